@@ -1,6 +1,8 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A controller, as a scenario uses it. If it is busy, a change or a recovery waits for the earlier calls.</summary>
+/// <summary>A scenario's handle on the student's controller, the operator's tool that changes which group serves which shard.</summary>
+/// <remarks>The lab promises a controller one call at a time. So if this controller is busy, a change or a recovery is queued behind the
+/// earlier calls.</remarks>
 public sealed class Controller : NodeHandle
 {
     internal Controller(SimulatedNode node)
@@ -8,23 +10,24 @@ public sealed class Controller : NodeHandle
     {
     }
 
-    /// <summary>The service that has started this controller; null if a scenario has created the node itself.</summary>
+    /// <summary>The cluster that started this controller, or null if the scenario created the node itself.</summary>
     internal ShardCluster? Cluster { get; init; }
 
     /// <summary>Gets the current configuration.</summary>
-    /// <remarks>If this controller is busy, a new one answers. So a scenario can ask while a change waits for a group.</remarks>
+    /// <remarks>If this controller is busy, a new controller is started to run the query. That lets a scenario query while a change is
+    /// stuck waiting for a group.</remarks>
     public Task<Configuration> QueryAsync() => HasOpenCall && Cluster is not null
         ? Cluster.AddController().QueryAsync()
         : OneAtATimeAsync(BeginQueryAsync);
 
-    /// <summary>Lets a group join.</summary>
+    /// <summary>Adds a group to the configuration.</summary>
     public Task JoinAsync(Group group)
     {
         var contract = group.Contract;
         return CallAsync(controller => controller.JoinAsync(contract));
     }
 
-    /// <summary>Lets a group leave.</summary>
+    /// <summary>Removes a group from the configuration.</summary>
     public Task LeaveAsync(Group group)
     {
         var id = group.Id;
@@ -38,16 +41,18 @@ public sealed class Controller : NodeHandle
         return CallAsync(controller => controller.MoveAsync(shard, id));
     }
 
-    /// <summary>Lets the controller complete a change that another one has begun.</summary>
-    /// <remarks>The recovery begins when no request of a dead controller is on its way to the store.</remarks>
+    /// <summary>Asks this controller to complete a change that another controller began.</summary>
+    /// <remarks>The lab promises that when a recovery begins, the requests of crashed controllers to the configuration store have arrived
+    /// or are lost. So the call is held back while any such request is in flight.</remarks>
     public Task RecoverAsync() => OneAtATimeAsync(BeginRecoveryAsync);
 
-    /// <summary>Checks that a change which needs a group that is down has not returned.</summary>
-    internal void CheckUnfinished(Task change, string seen)
+    /// <summary>Fails the trial with <paramref name="message"/> if a change has returned. Call it while a group that the change needs is
+    /// down.</summary>
+    internal void CheckUnfinished(Task change, string message)
     {
         if (change.IsCompleted)
             Node.NoteWrongResult(change);
-        Rules.OneOwner.Check(!change.IsCompleted, seen);
+        Rules.OneOwner.Check(!change.IsCompleted, message);
     }
 
     private Task CallAsync(Func<IShardController, Task> call) => OneAtATimeAsync(() => Node.InvokeAsync(call));
@@ -60,15 +65,17 @@ public sealed class Controller : NodeHandle
     }
 
     private Task BeginRecoveryAsync() => Cluster?.LastArrivalFromDeadControllers is { } arrival
-        ? RecoverAfterAsync(arrival)
+        ? RecoverAfterArrivalAsync(arrival)
         : Node.InvokeAsync((IShardController controller) => controller.RecoverAsync());
 
-    private async Task RecoverAfterAsync(TimeSpan arrival)
+    private async Task RecoverAfterArrivalAsync(TimeSpan arrival)
     {
-        int life = Node.Incarnation;
+        int incarnation = Node.Incarnation;
         await Node.World.Tester.Delay(arrival - Node.World.Now + TimeSpan.FromTicks(1));
-        if (Node.Incarnation != life)
+        // A crash during the wait ends the call, even if the controller has restarted since.
+        if (Node.Incarnation != incarnation)
             throw new NodeDownException(Node.Address);
+        // This checks again for requests in flight, because another controller may have crashed during the wait.
         await BeginRecoveryAsync();
     }
 }

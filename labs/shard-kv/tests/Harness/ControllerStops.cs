@@ -1,20 +1,26 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Stops a change, and then a recovery, before and after each of its calls to the store. Another controller takes over each
-/// time.</summary>
-/// <remarks><see cref="ChangeHistory"/> checks each configuration. The last client should be idle.</remarks>
+/// <summary>Tests that a controller can be interrupted anywhere, by stopping it before and after each of its calls to the configuration
+/// store.</summary>
+/// <remarks>
+/// <para>These positions are the <i>points</i> of a <see cref="StoreBreakpoint"/>. A <i>sweep</i> runs one round per point: the
+/// <i>victim</i> controller begins a change or a recovery, stops at the point, and suffers a fault there. A second controller, the
+/// <i>successor</i>, then completes whatever is unfinished, and a client checks that the shards are served.</para>
+/// <para>All changes go through <see cref="ChangeHistory"/>, which checks each resulting configuration. The cluster's last client should be
+/// idle, because the sweep uses it.</para>
+/// </remarks>
 internal sealed class ControllerStops
 {
-    // A controller that keeps renewing a lease has no last call. A change of the reference has 10 places.
-    private const int PlacesMax = 30;
+    // Bounds a sweep, because a controller that keeps renewing a lease has no last call. A change by the reference solution has 10 points.
+    private const int PointsMax = 30;
 
-    // In this time, a usual controller has stored its plan, and has frozen the shard.
-    private static readonly TimeSpan Beginning = 20.Milliseconds();
+    // Long enough for a typical controller to store its plan and freeze the shard.
+    private static readonly TimeSpan TimeToFreeze = 20.Milliseconds();
 
     private readonly ShardCluster _cluster;
     private readonly Controller _successor;
     private readonly ChangeHistory _changes;
-    private readonly Controller _stopped;
+    private readonly Controller _victim;
     private readonly Dice _dice;
     private readonly StoreBreakpoint _breakpoint = new();
 
@@ -23,31 +29,34 @@ internal sealed class ControllerStops
         _cluster = cluster;
         _successor = successor;
         _changes = new ChangeHistory(cluster, start);
-        _stopped = cluster.AddController(_breakpoint);
+        _victim = cluster.AddController(_breakpoint);
         _dice = new Dice(cluster.World.RandomFor("stops"));
     }
 
-    /// <summary>Crashes the controller at each place. The service needs two groups, and no change may be under way.</summary>
+    /// <summary>Crashes the victim at each point. The cluster needs two groups, and no change may be under way.</summary>
     public static async Task CrashAtEachCallAsync(ShardCluster cluster)
     {
-        var stops = await CreateAsync(cluster);
-        await stops.AtEachCallAsync(stops.CrashAsync);
+        var sweeper = await CreateAsync(cluster);
+        await sweeper.SweepRecoveryAndChangeAsync(sweeper.CrashAsync);
     }
 
-    /// <summary>Pauses the controller at each place. The service needs three groups, and no change may be under way.</summary>
+    /// <summary>Pauses the victim at each point. The cluster needs three groups, and no change may be under way.</summary>
     public static async Task PauseAtEachCallAsync(ShardCluster cluster)
     {
-        var stops = await CreateAsync(cluster);
-        await stops.AtEachCallAsync(stops.PauseAsync);
+        var sweeper = await CreateAsync(cluster);
+        await sweeper.SweepRecoveryAndChangeAsync(sweeper.PauseAsync);
     }
 
-    /// <summary>Lets another controller begin a move at each place of a change, and then loses the next request to the store. The first two
-    /// groups must have joined, and no change may be under way.</summary>
+    /// <summary>At each point of the victim's move, lets the successor begin a competing move and crash, and then drops the victim's next
+    /// request to the store.</summary>
+    /// <remarks>The first two groups must have joined, and no change may be under way.</remarks>
     public static async Task OvertakeAtEachCallAsync(ShardCluster cluster)
     {
-        var stops = await CreateAsync(cluster);
-        await stops.SweepAsync(
-            () => Task.CompletedTask, () => stops._changes.MakeAsync(stops._stopped, stops.MoveOf(shard: 0)), stops.OvertakeAsync);
+        var sweeper = await CreateAsync(cluster);
+        await sweeper.SweepAsync(
+            () => Task.CompletedTask,
+            () => sweeper._changes.MakeAsync(sweeper._victim, sweeper.MoveOf(shard: 0)),
+            sweeper.OvertakeAsync);
     }
 
     private static async Task<ControllerStops> CreateAsync(ShardCluster cluster)
@@ -56,33 +65,40 @@ internal sealed class ControllerStops
         return new ControllerStops(cluster, successor, await successor.QueryAsync());
     }
 
-    private async Task AtEachCallAsync(Func<Task, Task> stop)
+    private async Task SweepRecoveryAndChangeAsync(Func<Task, Task> injectFault)
     {
+        // Moves need the second group. If it has already joined, this changes nothing.
         await MakeAsync(new Change.Join(_cluster.Groups[1]));
-        await SweepAsync(() => AbandonMoveAsync(shard: 0), () => _changes.RecoverAsync(_stopped), stop);
+
+        // First sweep: the victim recovers a move that the successor has abandoned.
+        await SweepAsync(() => AbandonMoveAsync(shard: 0), () => _changes.RecoverAsync(_victim), injectFault);
+
+        // Second sweep: the victim makes changes of its own. Their kind is chosen once, and is a move in two trials out of three.
         var nextChange = _dice.OneOf(() => MoveOf(shard: 0), () => MoveOf(shard: 0), JoinOrLeave);
-        await SweepAsync(() => Task.CompletedTask, () => _changes.MakeAsync(_stopped, nextChange()), stop);
+        await SweepAsync(() => Task.CompletedTask, () => _changes.MakeAsync(_victim, nextChange()), injectFault);
     }
 
-    private async Task SweepAsync(Func<Task> prepare, Func<Task> begin, Func<Task, Task> stop)
+    // Runs rounds until the victim's work ends without reaching the breakpoint. injectFault receives the task of the stopped work, and must
+    // clear the breakpoint and wait for that task.
+    private async Task SweepAsync(Func<Task> prepare, Func<Task> beginWork, Func<Task, Task> injectFault)
     {
-        int place = 1;
-        while (place <= PlacesMax)
+        int point = 1;
+        while (point <= PointsMax)
         {
             var start = _cluster.World.Now;
             await prepare();
-            _breakpoint.Set(_stopped.Node, place);
-            var work = _cluster.RunAsync(() => ControllerScenarios.UnlessItCrashesAsync(begin()));
-            await _cluster.UntilAsync(Rules.Change, "a change of the configuration", $"{_stopped}", () => IsStoppedOrDone(work));
+            _breakpoint.Set(_victim.Node, point);
+            var work = _cluster.RunAsync(() => ControllerScenarios.UnlessItCrashesAsync(beginWork()));
+            await _cluster.UntilAsync(Rules.Change, "a change of the configuration", $"{_victim}", () => IsStoppedOrDone(work));
             if (!_breakpoint.IsHit)
                 break;
-            _cluster.World.Tell($"{_stopped} is stopped {(place % 2 == 1 ? "before" : "after")} its call {_breakpoint.Calls} to the store");
-            await stop(work);
+            _cluster.World.Tell($"{_victim} is stopped {(point % 2 == 1 ? "before" : "after")} its call {_breakpoint.Calls} to the store");
+            await injectFault(work);
             await RecoverAsync();
 
-            // The next move could hide that a shard has stayed frozen.
+            // Read from shards 0 and 1 now, because the next round's move could hide that a shard was left frozen.
             await _cluster.GetByLastClientAsync(ShardCluster.Keys.DistinctBy(Shards.Of).Take(2));
-            place += 1 + PlacesToSkip(_cluster.World.Now - start);
+            point += 1 + PointsToSkip(_cluster.World.Now - start);
         }
 
         _breakpoint.Clear();
@@ -92,67 +108,73 @@ internal sealed class ControllerStops
     {
         if (_breakpoint.IsHit || work.IsCompleted)
             return true;
+        // If the wait times out at this poll, the report should show the calls of this work.
         _cluster.World.NoteLate(work);
         return false;
     }
 
-    // If each stop costs a wait for a lease, a trial visits only some places, and other trials visit the others. On average, a second
-    // of waiting skips one place. So a sweep takes about as long with a long lease as with a short one.
-    private int PlacesToSkip(TimeSpan timeOfStop)
+    // If the submission uses leases, each round may have to wait for a lease to expire. So skip, on average, one point per second that the
+    // round took, and leave those points to other trials. A sweep then takes about as long with a long lease as with a short one.
+    private int PointsToSkip(TimeSpan roundTime)
     {
-        int seconds = (int)(timeOfStop.Ticks / TimeSpan.TicksPerSecond);
+        int seconds = (int)(roundTime.Ticks / TimeSpan.TicksPerSecond);
         return _dice.Between(0, 2 * seconds);
     }
 
     private Task CrashAsync(Task work)
     {
-        _stopped.Crash();
+        _victim.Crash();
         _breakpoint.Clear();
-        _stopped.Restart();
+        _victim.Restart();
         return work;
     }
 
-    // The controller resumes when its change is complete, or after later ones, of which the last may still be under way.
+    // The victim resumes with outdated knowledge: the successor has recovered its change, and may have made further changes, the last of
+    // which may be unfinished.
     private async Task PauseAsync(Task work)
     {
-        _stopped.Node.Pause();
+        _victim.Node.Pause();
         _breakpoint.Clear();
         await RecoverAsync();
-        for (int left = _dice.OneOf(0, 1, 1, 2); left > 0; left--)
+        for (int movesLeft = _dice.OneOf(0, 1, 1, 2); movesLeft > 0; movesLeft--)
             await MakeAsync(MoveOf(shard: 1));
         if (_dice.Chance(30))
             await AbandonMoveAsync(shard: 1);
-        _stopped.Node.Resume();
-        await _cluster.FinishAsync($"{_stopped}", work);
+        _victim.Node.Resume();
+        await _cluster.FinishAsync($"{_victim}", work);
     }
 
-    // If the lost request is a put, it returns Maybe, although the store has the other controller's plan.
+    // If the dropped request is the put of the victim's plan, the resend finds the successor's plan in the store. The put then returns
+    // Maybe, although it was never executed.
     private async Task OvertakeAsync(Task work)
     {
-        _stopped.Node.Pause();
+        _victim.Node.Pause();
         _breakpoint.Clear();
         await AbandonMoveAsync(shard: 1, UntilFirstCommandAsync);
-        _cluster.Network.Cut(_stopped.Node, _cluster.Store);
-        long calls = _stopped.Node.Calls;
-        _stopped.Node.Resume();
-        await _cluster.PassUntilAsync(Limits.Change, () => work.IsCompleted || _stopped.Node.Calls > calls);
+
+        // Keep the victim cut off from the store just until it has sent one more request.
+        _cluster.Network.Cut(_victim.Node, _cluster.Store);
+        long callsBefore = _victim.Node.Calls;
+        _victim.Node.Resume();
+        await _cluster.PassUntilAsync(Limits.Change, () => work.IsCompleted || _victim.Node.Calls > callsBefore);
         _cluster.Network.Heal();
 
-        // The controller must complete the abandoned move. It has lost a message, so it gets the time of a slow change.
+        // The victim must complete the abandoned move. Because it lost a message, it gets the longer time limit of a slow change.
         var takesOver = Rules.TakesOver.Plus(Rules.SlowChange.Limit - Rules.TakesOver.Limit);
-        await _cluster.WithinAsync(takesOver, "a change of the configuration", $"{_stopped}", work);
+        await _cluster.WithinAsync(takesOver, "a change of the configuration", $"{_victim}", work);
     }
 
-    // A new controller must first find the group's leader, as a clerk does in an operation.
+    // Waits until some group executes a command. A new controller must first find the group's leader, as a client must, so it gets the time
+    // limit of a client's operation.
     private Task UntilFirstCommandAsync()
     {
-        int applied = _cluster.Groups.Sum(group => group.AppliedIndex);
-        return _cluster.PassUntilAsync(Limits.UndisturbedOperation, () => _cluster.Groups.Sum(group => group.AppliedIndex) > applied);
+        int appliedBefore = _cluster.Groups.Sum(group => group.AppliedIndex);
+        return _cluster.PassUntilAsync(Limits.UndisturbedOperation, () => _cluster.Groups.Sum(group => group.AppliedIndex) > appliedBefore);
     }
 
-    private Task AbandonMoveAsync(int shard) => AbandonMoveAsync(shard, () => _cluster.PassAsync(Beginning));
+    private Task AbandonMoveAsync(int shard) => AbandonMoveAsync(shard, () => _cluster.PassAsync(TimeToFreeze));
 
-    // A controller begins a move, can't reach the new owner, and crashes.
+    // Leaves a move half done: the successor begins it while cut off from the new owner, and then crashes and restarts.
     private async Task AbandonMoveAsync(int shard, Func<Task> waitBeforeCrash)
     {
         var move = MoveOf(shard);
@@ -170,7 +192,7 @@ internal sealed class ControllerStops
 
     private Task RecoverAsync() => _cluster.ChangedAsync($"{_successor}", _changes.RecoverAsync(_successor));
 
-    // The shard goes back and forth between the first two groups.
+    // Chooses the first group that doesn't own the shard, so repeated moves send it back and forth between the first two groups.
     private Change.Move MoveOf(int shard) => new(shard, _cluster.Groups.First(group => group.Id != _changes.Known.Owners[shard]));
 
     private Change JoinOrLeave()

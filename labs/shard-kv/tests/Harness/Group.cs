@@ -4,35 +4,43 @@ using Labs.RaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A group of servers. Each runs the student's shard server on the student's replicated state machine and Raft.</summary>
-/// <remarks>In a search, a group may have a single server, which always runs on the model of Raft. A student's Raft may take a heartbeat
-/// for each command of such a group, which would slow down all waits of a clerk.</remarks>
+/// <summary>A replica group: the servers that together serve some of the shards.</summary>
+/// <remarks>
+/// <para>Each server stacks three of the student's classes: the shard server, on the replicated state machine of <c>kv-raft</c>, on Raft. A
+/// course may replace the student's Raft with the suite's stand-in, the <i>model</i> of Raft.</para>
+/// <para>A search may use groups of a single server, and these always run on the model. A student's Raft may need a heartbeat interval to
+/// commit each command in such a group, which would slow down everything that a client waits for.</para>
+/// </remarks>
 public sealed class Group : Cluster<Server>
 {
     private readonly long _logLimit;
     private readonly TimeSpan _commandTime;
-    private readonly ModelLog? _model;
+
+    // The log that the servers share if they run on the model; null if they run the student's Raft.
+    private readonly ModelLog? _modelLog;
 
     internal Group(Trial trial, int id, int size, long logLimit, TimeSpan commandTime)
         : base(trial)
     {
         (Id, _logLimit, _commandTime) = (id, logLimit, commandTime);
         Servers = [.. World.AddGroup($"group-{id}", size, Boot).Select(node => new Server(node))];
-        _model = size == 1 || Subject.Models.Contains(ModelLog.Lab) ? new ModelLog([.. Servers.Select(server => server.Node)]) : null;
+        _modelLog = size == 1 || Subject.Models.Contains(ModelLog.Lab) ? new ModelLog([.. Servers.Select(server => server.Node)]) : null;
         Contract = new ServerGroup(id, [.. Servers.Select(server => server.Node.Address)]);
         ObserveElections(server => server.Status is { } status ? (status.Term, status.IsLeader) : null);
     }
 
-    /// <summary>The group's number.</summary>
+    /// <summary>The group's number, from 1.</summary>
     public int Id { get; }
 
-    /// <summary>The group as the student's controller sees it.</summary>
+    /// <summary>The group's number and addresses, in the form that is passed to the student's controller.</summary>
     public ServerGroup Contract { get; }
 
-    /// <summary>The highest index that a server of the group has executed.</summary>
+    /// <summary>The highest log index that any server of the group has executed.</summary>
     internal int AppliedIndex => Servers.Max(server => server.AppliedIndex);
 
-    /// <summary>Checks that the group has executed a put of a key that it serves, given its index before that put.</summary>
+    /// <summary>Checks that a put which has just returned went through the log of this group, the key's owner.</summary>
+    /// <param name="key">The key that was put.</param>
+    /// <param name="indexBefore">The value of <see cref="AppliedIndex"/> before the put began.</param>
     internal void CheckExecutedPut(string key, int indexBefore) => Rules.OneOwner.Check(
         AppliedIndex > indexBefore,
         $"a put in \"{key}\" returned, but {this}, which owns shard {Shards.Of(key)}, has executed no command since the call");
@@ -40,7 +48,9 @@ public sealed class Group : Cluster<Server>
     /// <summary>Waits until one server leads, and returns it.</summary>
     public Task<Server> LeaderAsync() => FindAsync(Rules.Election, "a leader of a group", Servers, () => Leader);
 
-    /// <summary>Crashes the other servers, and starts them again so late that this one mostly becomes the leader.</summary>
+    /// <summary>Tries to make a server the leader, by crashing the others and restarting them late enough to give it a head
+    /// start.</summary>
+    /// <remarks>This usually works, but another server may still win the election.</remarks>
     public async Task ElectAsync(Server server)
     {
         foreach (var other in Except(server))
@@ -50,7 +60,8 @@ public sealed class Group : Cluster<Server>
         await LeaderAsync();
     }
 
-    /// <summary>The leader, if all running servers agree on it; otherwise <see langword="null"/>.</summary>
+    /// <summary>The only server that claims to lead, provided that all running servers are in its term; otherwise
+    /// <see langword="null"/>.</summary>
     public Server? Leader
     {
         get
@@ -71,22 +82,24 @@ public sealed class Group : Cluster<Server>
 
     public override string ToString() => $"group {Id}";
 
+    // Builds a server at each start or restart. The student's constructors create the layers from the top down, through the two factories.
     private object Boot(INode node, SimulatedNode handle)
     {
         var server = Servers[handle.Id];
         Func<IRaftHost, IRaft> startRaft = service =>
         {
+            // The guard keeps Raft from calling back into the state machine from inside Propose. AppliedHost records Server.AppliedIndex.
             var guard = new ProposeGuard(node);
             var host = guard.ForRaft(new AppliedHost(service, server));
-            server.Raft = _model is not null ? new ModelRaft(_model, node, host) : Subject.Create<IRaft>(node, host);
+            server.Raft = _modelLog is not null ? new ModelRaft(_modelLog, node, host) : Subject.Create<IRaft>(node, host);
             return guard.ForService(server.Raft, offersReads: true);
         };
-        return Subject.Create<IShardServer>(node, (Func<IStateMachine, IReplicatedStateMachine>)StartGroup);
+        return Subject.Create<IShardServer>(node, (Func<IStateMachine, IReplicatedStateMachine>)StartStateMachine);
 
-        IReplicatedStateMachine StartGroup(IStateMachine machine)
+        IReplicatedStateMachine StartStateMachine(IStateMachine machine)
         {
-            var group = Subject.Create<IReplicatedStateMachine>(node, machine, startRaft, _logLimit);
-            return _commandTime > TimeSpan.Zero ? new SlowStateMachine(node, group, _commandTime) : group;
+            var replicated = Subject.Create<IReplicatedStateMachine>(node, machine, startRaft, _logLimit);
+            return _commandTime > TimeSpan.Zero ? new SlowStateMachine(node, replicated, _commandTime) : replicated;
         }
     }
 }

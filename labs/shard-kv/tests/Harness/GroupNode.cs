@@ -1,9 +1,11 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A real server's node, limited to its group. All real servers share one name and are numbered, but the student's Raft may see
-/// only the servers of its own group.</summary>
+/// <summary>Wraps a server's node in a run with real processes, so that the student's Raft sees only the servers of its own
+/// group.</summary>
+/// <remarks>Such a run numbers all servers in one sequence, and each group is a consecutive block. With groups of three, server 4 appears
+/// as server 1, and its peers 3 and 5 appear as 0 and 2.</remarks>
 /// <param name="node">The real node.</param>
-/// <param name="size">The number of servers in a group.</param>
+/// <param name="size">The number of servers in each group.</param>
 internal sealed class GroupNode(INode node, int size) : INode
 {
     public int Id => node.Id % size;

@@ -2,87 +2,100 @@ using static Labs.ShardKvLab.Tests.TransactionScenarios;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Faults of a transaction's home around its decision. Each needs three groups and two idle clients.</summary>
+/// <summary>Checks that a transaction has only one outcome, even if its home fails or moves around the time of the decision.</summary>
+/// <remarks>
+/// <para>A transaction locks its keys, and then has the group of one key, its <i>home</i>, record the decision to commit or abort. Any
+/// client that finds a leftover lock asks the home for that decision.</para>
+/// <para>The suite can't see inside the student's clerk (the client library), so it aims the faults at what most clerks do: they lock the
+/// keys in ordinal order, and take the first key as the home. The <see cref="TransactionLog"/> detects a transaction that took effect only
+/// in part. Each method needs three groups and two idle clients.</para>
+/// </remarks>
 internal static class HomeFaults
 {
-    /// <summary>Crashes the leader of a transaction's home right after it has told the decision, and pauses the client. Another client must
-    /// get the same decision from the next leader.</summary>
+    /// <summary>Crashes the leader of the home's group right after it has replied with the decision, and pauses the client. Another client
+    /// must get the same decision from the next leader.</summary>
     public static async Task CrashHomeAsync(ShardCluster cluster, TransactionLog log)
     {
-        var (slow, other) = (cluster.Clients[0], cluster.Clients[1]);
+        var (paused, other) = (cluster.Clients[0], cluster.Clients[1]);
         var owners = (await cluster.AddController().QueryAsync()).Owners;
-        // Most clerks lock the keys in this order, and take the first one as the home.
         string[] ordered = [.. Lists.Order(StringComparer.Ordinal)];
         int home = owners[Shards.Of(ordered[0])];
-        // The home's group has no other key. So its leader answers twice: to the lock, and to the decision.
+        // Use no other key of the home's group, so that its leader's first reply is for the lock, and its second is for the decision.
         string[] keys = [ordered[0], .. ordered.Where(key => owners[Shards.Of(key)] != home)];
-        var reads = await log.ReadAsync(slow, keys);
+        var reads = await log.ReadAsync(paused, keys);
         (await cluster.Groups[home - 1].LeaderAsync()).CrashAt(EffectKind.Reply, 2, Boundary.After);
-        var transaction = log.TransactAsync(slow, reads, _ => true);
-        // The group can't have another leader so soon.
+        var transaction = log.TransactAsync(paused, reads, _ => true);
+        // Pause the client before the group can have elected another leader.
         await cluster.PassAsync(100.Milliseconds());
-        slow.Node.Pause();
+        paused.Node.Pause();
         await UseLockedAsync(cluster, other, log.ReadAsync(other, keys));
         cluster.EndFaults();
-        await cluster.FinishAsync($"{slow}", transaction);
+        await cluster.FinishAsync($"{paused}", transaction);
     }
 
-    /// <summary>Freezes a transaction's home before the decision, and lets the client go on. The shard's new owner is down, and gets the
-    /// content as it was before.</summary>
+    /// <summary>Freezes the home's shard for a move before the decision, and then lets the client continue.</summary>
+    /// <remarks>The new owner is down at first, and later receives the shard as it was at the freeze. So a decision that the old owner
+    /// still made would be lost.</remarks>
     public static async Task FreezeHomeAsync(ShardCluster cluster, TransactionLog log, Controller controller)
     {
-        var (slow, other) = (cluster.Clients[0], cluster.Clients[1]);
+        var (paused, other) = (cluster.Clients[0], cluster.Clients[1]);
         var owners = (await controller.QueryAsync()).Owners;
-        // Most clerks lock the keys in this order, and take the first one as the home. All others are in a second group.
         string[] ordered = [.. Lists.Order(StringComparer.Ordinal)];
         var (home, second) = (owners[Shards.Of(ordered[0])], owners[Shards.Of(ordered[1])]);
+        // All keys except the home are in a second group, and the home will move to the third.
         string[] keys = [ordered[0], .. ordered.Where(key => owners[Shards.Of(key)] == second)];
         var target = cluster.Groups.First(group => group.Id != home && group.Id != second);
-        var reads = await log.ReadAsync(slow, keys);
-        var transaction = log.TransactAsync(slow, reads, _ => true);
-        // Each lock takes about a millisecond.
+        var reads = await log.ReadAsync(paused, keys);
+        var transaction = log.TransactAsync(paused, reads, _ => true);
+        // Each lock takes about a millisecond, so the client is paused before the decision.
         await cluster.PassAsync(2.Milliseconds());
-        slow.Node.Pause();
+        paused.Node.Pause();
+
+        // The move freezes the home and stalls. The client then runs for a while against the frozen shard.
         target.CrashAll();
         var change = controller.MoveAsync(Shards.Of(ordered[0]), target);
         await cluster.PassAsync(100.Milliseconds());
-        slow.Node.Resume();
+        paused.Node.Resume();
         await cluster.PassAsync(100.Milliseconds());
-        slow.Node.Pause();
+        paused.Node.Pause();
+
+        // The move completes. The other client must get past the locks, within a budget of requests for each second that it waits.
         target.RestartAll();
         await cluster.ChangedAsync($"{controller}", change);
-        var (calls, start) = (cluster.Network.Calls, cluster.World.Now);
+        var (callsBefore, start) = (cluster.Network.Calls, cluster.World.Now);
         await UseLockedAsync(cluster, other, log.ReadAsync(other, keys));
         Rules.CallsForLocks.Times(1 + (long)(cluster.World.Now - start).TotalSeconds)
-            .Check(cluster.World, cluster.Network.Calls - calls, "requests while a client waits for locked keys");
+            .Check(cluster.World, cluster.Network.Calls - callsBefore, "requests while a client waits for locked keys");
         cluster.EndFaults();
-        await cluster.FinishAsync($"{slow}", transaction);
+        await cluster.FinishAsync($"{paused}", transaction);
     }
 
-    /// <summary>Freezes a transaction's home after the decision, when the client has crashed. Another client finds the second key locked,
-    /// and can't learn the decision until the home has arrived.</summary>
+    /// <summary>Freezes the home's shard for a move after the decision, when the client has crashed. Another client finds the second key
+    /// locked, and can't learn the decision until the shard has reached its new owner.</summary>
     public static async Task FreezeDecisionAsync(ShardCluster cluster, TransactionLog log, Controller controller)
     {
-        var (lost, other) = (cluster.Clients[0], cluster.Clients[1]);
+        var (crashing, other) = (cluster.Clients[0], cluster.Clients[1]);
         var owners = (await controller.QueryAsync()).Owners;
         string[] keys = [.. Lists.Order(StringComparer.Ordinal).Take(2)];
         var target = cluster.Groups.First(group => keys.All(key => owners[Shards.Of(key)] != group.Id));
-        var reads = await log.ReadAsync(lost, keys);
+        var reads = await log.ReadAsync(crashing, keys);
         // Most clerks send two lock commands, and then the decision.
-        lost.CrashAt(EffectKind.Send, 3, Boundary.After);
-        await ControllerScenarios.UnlessItCrashesAsync(log.TransactAsync(lost, reads, _ => true));
+        crashing.CrashAt(EffectKind.Send, 3, Boundary.After);
+        await ControllerScenarios.UnlessItCrashesAsync(log.TransactAsync(crashing, reads, _ => true));
         await cluster.PassAsync(20.Milliseconds());
+
+        // The move freezes the home and stalls, while the other client runs into the lock on the second key.
         target.CrashAll();
         var change = controller.MoveAsync(Shards.Of(keys[0]), target);
         await cluster.PassAsync(100.Milliseconds());
-        var use = log.ReadAsync(other, keys[1]);
+        var read = log.ReadAsync(other, keys[1]);
         await cluster.PassAsync(100.Milliseconds());
-        // This changes the time of day, but not the time for which the client has waited.
+        // A clerk that measures its wait for the lock by the time of day would now wait an extra hour.
         other.Node.JumpClock(-3600.Seconds());
         await cluster.PassAsync(Limits.NoAnswer);
         target.RestartAll();
         await cluster.ChangedAsync($"{controller}", change);
-        await UseLockedAsync(cluster, other, use);
+        await UseLockedAsync(cluster, other, read);
         cluster.EndFaults();
     }
 }

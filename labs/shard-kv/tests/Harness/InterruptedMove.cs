@@ -1,33 +1,38 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A move that only a recovery can complete.</summary>
+/// <summary>Checks that a recovery really completes a move, by interrupting the move at a point where it can't have finished.</summary>
+/// <remarks>A controller that crashes at a random time may already be done, and a later move may repair the shard. Either would hide a
+/// recovery that does nothing.</remarks>
 internal static class InterruptedMove
 {
-    /// <summary>Crashes a controller while its move waits for the new owner, which is down. A recovery waits, too. Afterwards, a group
-    /// must serve the shard again.</summary>
-    /// <param name="cluster">The service, without a change under way. Its last client must be idle.</param>
-    /// <param name="target">The new owner, which has joined, but doesn't have all shards.</param>
+    /// <summary>Crashes a controller while its move waits for the new owner, which is down. After a recovery by another controller, the
+    /// shard must be served again.</summary>
+    /// <param name="cluster">A cluster without a change under way. Its last client must be idle.</param>
+    /// <param name="target">The new owner: a group that has joined, but doesn't own all shards.</param>
     public static async Task RecoverAsync(ShardCluster cluster, Group target)
     {
-        var (first, second, observer) = (cluster.AddController(), cluster.AddController(), cluster.AddController());
+        var (crashing, recovering, observer) = (cluster.AddController(), cluster.AddController(), cluster.AddController());
         var before = await observer.QueryAsync();
         string key = ShardCluster.Keys.First(key => before.Owners[Shards.Of(key)] != target.Id);
         using var story = cluster.World.Announce("a controller crashes during a move to a group that is down; another one recovers");
         target.CrashAll();
-        var change = ControllerScenarios.UnlessItCrashesAsync(first.MoveAsync(Shards.Of(key), target));
+        var change = ControllerScenarios.UnlessItCrashesAsync(crashing.MoveAsync(Shards.Of(key), target));
         await cluster.PassAsync(500.Milliseconds());
-        first.Crash();
+        crashing.Crash();
         await change;
 
-        var recovery = second.RecoverAsync();
+        // The new owner is still down, so the recovery can't complete the move yet, and queries must still return the old configuration.
+        var recovery = recovering.RecoverAsync();
         await cluster.PassAsync(200.Milliseconds());
-        var now = await observer.QueryAsync();
+        var duringRecovery = await observer.QueryAsync();
         Rules.RightConfiguration.Check(
-            now.Number == before.Number, $"a controller returns configuration {now.Number}, but the change to it is not complete");
+            duringRecovery.Number == before.Number,
+            $"a controller returns configuration {duringRecovery.Number}, but the change to it is not complete");
         cluster.World.Announce("the new owner restarts after an interrupted move; when the recovery returns, a client gets a key");
         target.RestartAll();
-        await cluster.ChangedAsync($"{second}", recovery);
+        await cluster.ChangedAsync($"{recovering}", recovery);
 
+        // This get hangs if the shard was left frozen. Turn off the general limit on operations, so that the more specific wait reports it.
         cluster.Patience = null;
         await cluster.WithinAsync(
             Rules.FirstOperation,

@@ -2,7 +2,7 @@ using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A workload whose clients get and put values until it is stopped.</summary>
+/// <summary>Background traffic for a scenario: clients keep getting and putting keys of all shards until the workload is stopped.</summary>
 internal sealed class KvWorkload : VersionedWorkload<GetReply, PutResult>
 {
     public KvWorkload(ShardCluster cluster)

@@ -2,14 +2,22 @@ using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Checks that a clerk remembers each group's leader, by puts with wrong versions. None of its messages is lost, so a clerk that
-/// asks only leaders knows that these puts were not executed.</summary>
+/// <summary>Checks that the student's clerk (the client library) remembers the leader of each group, and asks it first.</summary>
+/// <remarks>
+/// <para>The checks send puts with a wrong version, through <c>Client.MismatchesAsync</c>, while none of the clerk's messages is lost. A
+/// clerk that asks only leaders gets an answer to every request, so it knows that the put was not executed, and must return
+/// <c>VersionMismatch</c>. A result of <c>Maybe</c> shows that it asked a follower, or mistook a refusal for a lost request.</para>
+/// <para>The client under test is always the cluster's first, and <see cref="ShardCluster.Asked"/> must be recording its requests. The
+/// values that are put only label the situations in a failure report.</para>
+/// </remarks>
 internal static class LeaderMemory
 {
     private static readonly TimeSpan HalfOfSlowMove = 500.Milliseconds();
-    private static readonly TimeSpan SlowWay = 20.Milliseconds();
+    private static readonly TimeSpan SlowLinkDelay = 20.Milliseconds();
 
-    /// <summary>Checks the first client after each result that an operation can have. One group serves all keys, with version 1.</summary>
+    /// <summary>Checks that no result of a get or put makes the clerk forget the leader, and that the clerk remembers a new leader
+    /// too.</summary>
+    /// <remarks>A single group must serve all shards, and the first of <see cref="ShardCluster.Keys"/> must have version 1.</remarks>
     public static async Task CheckAfterEachResultAsync(ShardCluster cluster)
     {
         var (client, group, key) = (cluster.Clients[0], cluster.Groups[0], ShardCluster.Keys[0]);
@@ -23,6 +31,7 @@ internal static class LeaderMemory
         await client.FindsNoKeyAsync("missing");
         await client.MismatchesAsync(key, "after a get of a missing key", 0);
 
+        // Replace the leader, and bring the old leader back as a follower.
         (await group.LeaderAsync()).Crash();
         await group.LeaderAsync();
         group.RestartAll();
@@ -33,21 +42,24 @@ internal static class LeaderMemory
         await client.MismatchesAsync(key, "after a change of leader", 0);
     }
 
-    /// <summary>Checks the first client with each of several groups, and after a group has refused a shard.</summary>
+    /// <summary>Checks that the clerk remembers a separate leader for each group, and that it doesn't return <c>Maybe</c> just because an
+    /// old owner has refused a request.</summary>
     public static async Task CheckAmongGroupsAsync(ShardCluster cluster, Controller controller)
     {
         var client = cluster.Clients[0];
-        await cluster.FinishAsync("one client", cluster.RunAsync(() => PutEachKeyAsync(client)));
+        await cluster.FinishAsync("one client", cluster.RunAsync(() => MismatchEachKeyAsync(client)));
 
-        // A clerk that forgets its leaders with the configuration mostly begins with the first server. If that leads, Maybe has no excuse.
+        // A clerk may forget its leaders when it finds a new configuration, and most clerks then begin with server 0. So prefer a group
+        // that server 0 leads, where such a clerk has no excuse for Maybe.
         var target = cluster.Groups.FirstOrDefault(group => group.Leader is { Id: 0 }) ?? cluster.Groups[0];
-        var key = await KeyOutsideAsync(controller, target);
+        var key = await KeyNotOwnedByAsync(controller, target);
         await cluster.MoveAsync(controller, Shards.Of(key), target);
         await cluster.FinishAsync("one client", client.MismatchesAsync(key, "after a move", 0, newOwner: target));
         await PutDuringMoveAsync(cluster, controller, target);
     }
 
-    /// <summary>Checks the first client with a key of each group, while a slow transaction of the last client locks that key.</summary>
+    /// <summary>Checks puts that run into a lock: for one key of each group, the clerk keeps putting while a slow transaction of the last
+    /// client locks that key.</summary>
     public static async Task CheckAtLocksAsync(ShardCluster cluster, Controller controller)
     {
         var (client, writer) = (cluster.Clients[0], cluster.Clients[^1]);
@@ -55,47 +67,48 @@ internal static class LeaderMemory
         string[] keys = [.. ShardCluster.Keys.DistinctBy(key => owners[Shards.Of(key)])];
         await cluster.FinishAsync("one client", cluster.RunAsync(() => FindLeadersAsync(client, keys)));
         foreach (var server in cluster.Groups.SelectMany(group => group.Servers))
-            cluster.Network.SetLatency(writer.Node, server.Node, SlowWay, SlowWay);
+            cluster.Network.SetLatency(writer.Node, server.Node, SlowLinkDelay, SlowLinkDelay);
         foreach (string key in keys)
         {
-            // The transaction only checks the key, because the history of gets and puts can't represent its change.
+            // With a null value, the transaction only locks the key and checks its version. It must not change the key, because the
+            // cluster's history of gets and puts can't represent transactions.
             var transaction = writer.PutAllAsync([new Put(key, null, 1), new Put($"beside {key}", "new", 0)]);
-            var both = Task.WhenAll(transaction, cluster.RunAsync(() => PutUntilAsync(key, transaction)));
+            var both = Task.WhenAll(transaction, cluster.RunAsync(() => MismatchUntilAsync(key, transaction)));
             await cluster.WithinAsync(Rules.OldLocks, "a transaction and the puts of its key to finish", $"{writer} and {client}", both);
         }
 
         cluster.Network.Heal();
 
-        async Task PutUntilAsync(string key, Task end)
+        async Task MismatchUntilAsync(string key, Task end)
         {
             while (!end.IsCompleted)
             {
                 await client.MismatchesAsync(key, "during a transaction", 0, mayWait: true);
-                await cluster.PassAsync(SlowWay);
+                await cluster.PassAsync(SlowLinkDelay);
             }
         }
     }
 
-    // The first round may find a new configuration, with which a clerk may forget its leaders.
+    // Gets each key twice, because during the first pass the clerk may find a new configuration, and forget its leaders.
     private static async Task FindLeadersAsync(Client client, IReadOnlyList<string> keys)
     {
         foreach (string key in keys.Concat(keys))
             await client.LookAsync(key);
     }
 
-    private static async Task PutEachKeyAsync(Client client)
+    private static async Task MismatchEachKeyAsync(Client client)
     {
         await FindLeadersAsync(client, ShardCluster.Keys);
         foreach (string key in ShardCluster.Keys)
             await client.MismatchesAsync(key, "too late", 0);
     }
 
-    /// <summary>Puts a key of a frozen shard. The configuration stays the same for a while, so the clerk asks the old owner again after its
-    /// refusal.</summary>
+    /// <summary>Puts a key whose shard is frozen by a stalled move. The stored configuration stays the same for a while, so the clerk is
+    /// refused by the old owner again and again.</summary>
     private static async Task PutDuringMoveAsync(ShardCluster cluster, Controller controller, Group target)
     {
         var client = cluster.Clients[0];
-        var key = await KeyOutsideAsync(controller, target);
+        var key = await KeyNotOwnedByAsync(controller, target);
         await cluster.FinishAsync("one client", client.LookAsync(key));
         foreach (var server in target.Servers)
             cluster.Network.Cut(controller.Node, server.Node);
@@ -108,7 +121,7 @@ internal static class LeaderMemory
         await cluster.FinishAsync("one client", put);
     }
 
-    private static async Task<string> KeyOutsideAsync(Controller controller, Group group)
+    private static async Task<string> KeyNotOwnedByAsync(Controller controller, Group group)
     {
         var owners = (await controller.QueryAsync()).Owners;
         return ShardCluster.Keys.First(key => owners[Shards.Of(key)] != group.Id);

@@ -1,19 +1,22 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A recovery that has to wait for a group at each step: the freeze, the install and the delete.</summary>
+/// <summary>Checks that a recovery never gives up, however long a group stays down.</summary>
+/// <remarks>Moving a shard takes three steps: a freeze at the old owner, an install at the new owner, and a delete at the old owner. A
+/// controller crashes during a change, and the recovering controller then meets a long outage at each of these steps.</remarks>
 internal static class LongRecovery
 {
-    // Each wait is longer than a timeout of half a minute, and one of them is longer than two minutes.
+    // One outage per step, in random order. Each outlasts a timeout of half a minute, and one outlasts a timeout of two minutes.
     private static readonly TimeSpan[] Outages = [35.Seconds(), 35.Seconds(), 125.Seconds()];
 
-    /// <summary>Interrupts a move, a leave or a join, and demands that the recovery completes it.</summary>
-    /// <param name="cluster">The service, with two groups that both have shards. It must have no faults, and no work under way.</param>
-    /// <param name="random">Chooses the change, and the step with the longest wait.</param>
+    /// <summary>Interrupts a move, a leave or a join, and checks that the recovery completes it.</summary>
+    /// <param name="cluster">A cluster with two groups that both own shards. It must have no faults, and no work under way.</param>
+    /// <param name="random">Chooses the change, and the step with the longest outage.</param>
     public static async Task RunAsync(ShardCluster cluster, Random random)
     {
         var (source, target) = (cluster.Groups[0], cluster.Groups[1]);
         var controller = cluster.AddController();
         int shard = (await controller.QueryAsync()).Owners.ToList().IndexOf(source.Id);
+        // Each of these changes moves shards from the source to the target. To be able to join, the target must leave first.
         Change[] changes = [new Change.Move(shard, target), new Change.Leave(source), new Change.Join(target)];
         var change = changes[random.Next(changes.Length)];
         if (change is Change.Join)
@@ -21,39 +24,42 @@ internal static class LongRecovery
         var before = await controller.QueryAsync();
         var next = change.After(before);
         string key = ShardCluster.Keys.First(key => before.Owners[Shards.Of(key)] != next.Owners[Shards.Of(key)]);
-        bool hasBegun = await InterruptAsync(cluster, change, target, key);
+        bool isFrozen = await InterruptAsync(cluster, change, target, key);
 
         TimeSpan[] outages = [.. Outages];
         random.Shuffle(outages);
+
+        // The freeze waits for the source. Then the install waits for the target, which has been down since the interruption.
         source.CrashAll();
         var recovery = controller.RecoverAsync();
         await cluster.PassAsync(outages[0]);
         source.RestartAll();
         await cluster.PassAsync(outages[1]);
-        if (hasBegun)
+        if (isFrozen)
         {
             controller.CheckUnfinished(
                 recovery, $"RecoverAsync has returned, but it can't have completed {change}: all servers of {target} were down");
         }
 
-        // A recovery that has already got the content may return now.
+        // The delete waits for the source. A recovery that already has the shards' content is allowed to return during this outage.
         source.CrashAll();
         target.RestartAll();
         await cluster.PassAsync(outages[2]);
         source.RestartAll();
-        if (hasBegun)
+        if (isFrozen)
             await cluster.ChangedToAsync(controller, recovery, next);
         else
             await cluster.ChangedAsync($"{controller}", recovery);
         await cluster.GetAllAsync();
     }
 
-    /// <summary>Crashes a controller whose change waits for the new owner, which stays down.</summary>
-    /// <returns>Whether the old owner has stopped serving the key. If not, the controller may have left nothing to recover.</returns>
+    /// <summary>Crashes a controller while its change waits for the new owner, and leaves the new owner down.</summary>
+    /// <returns>Whether the old owner has stopped serving the key. If it hasn't, the controller may have left nothing to recover, so the
+    /// caller can't demand that the change takes effect.</returns>
     private static async Task<bool> InterruptAsync(ShardCluster cluster, Change change, Group target, string key)
     {
         var (controller, client) = (cluster.AddController(), cluster.Clients[^1]);
-        // After this get, the clerk knows the old owner's leader.
+        // Let the client find the old owner's leader now, so that a slow get below can only mean a frozen shard.
         await cluster.GetByLastClientAsync([key]);
         target.CrashAll();
         var work = ControllerScenarios.UnlessItCrashesAsync(change.MakeAsync(controller));
@@ -64,7 +70,7 @@ internal static class LongRecovery
         var get = ControllerScenarios.UnlessItCrashesAsync(client.LookAsync(key));
         await cluster.PassUntilAsync(Limits.Operation, () => get.IsCompleted);
         bool isFrozen = !get.IsCompleted;
-        // The clerk would otherwise repeat its request for minutes.
+        // Cancel the get by crashing the client, which would otherwise repeat its request for minutes.
         client.Crash();
         await get;
         client.Restart();

@@ -2,7 +2,8 @@ using Labs.RaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A server of a group, as a scenario uses it. It never exposes the student's object.</summary>
+/// <summary>A scenario's handle on one server of a <see cref="Group"/>. It shows the state of the server's Raft, but never exposes the
+/// student's objects to the scenario.</summary>
 public sealed class Server : NodeHandle
 {
     internal Server(SimulatedNode node)
@@ -16,9 +17,9 @@ public sealed class Server : NodeHandle
     /// <summary>Whether the server is up and its Raft believes that it leads.</summary>
     public bool Leads => Status is { IsLeader: true };
 
-    /// <summary>The student's Raft in the server's current incarnation.</summary>
+    /// <summary>The Raft instance, the student's or the suite's stand-in, that the server created most recently.</summary>
     internal IRaft? Raft { get; set; }
 
-    /// <summary>The index of the last command that the server has executed.</summary>
+    /// <summary>The log index of the last command or snapshot that the server has applied.</summary>
     internal int AppliedIndex { get; set; }
 }

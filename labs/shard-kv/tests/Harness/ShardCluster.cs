@@ -3,9 +3,18 @@ using Labs.KvRaftLab.Tests;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>The sharded service of a trial: groups, controllers, clients, and the configuration store.</summary>
-/// <remarks>The <see cref="History"/> records every operation of a client, and checks it when it returns. <see cref="ConcludeAsync"/>
-/// checks all operations together, key by key.</remarks>
+/// <summary>The whole sharded key/value service of one trial, through which a scenario starts nodes, changes the configuration and checks
+/// the results.</summary>
+/// <remarks>
+/// <para>Groups of servers hold the shards. The <i>configuration</i> says which group owns which shard, and lives in the <i>store</i>, a
+/// node that the suite implements and that never fails. Controllers change the configuration and move the shards, and clients read it to
+/// find a key's group. Servers, controllers and clients run the student's code.</para>
+/// <para>A typical scenario calls <see cref="StartAsync"/>, injects faults, and ends with <see cref="ConcludeAsync"/>. The
+/// <see cref="History"/> records the clients' gets and puts, and checks each when it returns. <see cref="ConcludeAsync"/> then checks them
+/// together for linearizability, key by key.</para>
+/// <para>Each <c>await</c> that has to wait is an event of the simulation, so adding or moving one changes the trials of stored
+/// seeds.</para>
+/// </remarks>
 public sealed class ShardCluster : Cluster
 {
     private readonly ResultWatch _results = new();
@@ -14,8 +23,8 @@ public sealed class ShardCluster : Cluster
     private readonly List<Client> _clients = [];
     private readonly List<SimulatedNode> _controllers = [];
 
-    // The configuration after the last change that was checked.
-    private Configuration _checked = Configuration.Empty;
+    // The configuration after the last change that went through ChangeAsync. It misses changes made directly on a controller.
+    private Configuration _lastChecked = Configuration.Empty;
 
     /// <summary>Starts the store. The scenario starts everything else.</summary>
     public ShardCluster(Trial trial)
@@ -25,10 +34,14 @@ public sealed class ShardCluster : Cluster
         PatienceRule = Rules.Operation;
         Store = World.AddGroup("store", 1, (node, self) => new StoreProgram(node, self))[0];
         History = new VersionedHistory(World, Rules.OfHistory);
+        // Tell reports how to show each server's state, and which shard a key belongs to.
         World.ShowState(node => _groups.SelectMany(group => group.Servers).FirstOrDefault(server => server.Node == node) is { } server
             ? ShownState.Of(server)
             : null);
         World.ShowShards(Shards.Count, Shards.Of);
+
+        // ResultWatch fails a trial in which a query or get returned null or an incomplete result. OwnerWatch only explains other failures,
+        // by naming two groups that served the same shard.
         World.AtAnyEnd(_results.Check);
         World.AddExplanation(new OwnerWatch(_groups).Check);
     }
@@ -46,25 +59,28 @@ public sealed class ShardCluster : Cluster
     /// <summary>All clients, ordered by number.</summary>
     public IReadOnlyList<Client> Clients => _clients;
 
-    /// <summary>The size of Raft's saved state at which a server creates a snapshot. It applies to groups that are added later.</summary>
+    /// <summary>The size in bytes of Raft's saved state at which a server takes a snapshot. It applies to groups that are added
+    /// later.</summary>
     public long LogLimit { get; set; } = 20_000;
 
-    /// <summary>The time that a server takes for each command. It applies to groups that are added later.</summary>
+    /// <summary>The virtual time that a server spends on each command, by default none. It applies to groups that are added
+    /// later.</summary>
     public TimeSpan CommandTime { get; set; }
 
     internal VersionedHistory History { get; }
 
-    /// <summary>The list in which the first client notes the address of each request to a group; <see langword="null"/> if it doesn't.
-    /// Set it before that client starts.</summary>
+    /// <summary>Collects the address of each server to which the first client sends a request. To turn this on, set it to a list before
+    /// that client starts.</summary>
     internal List<string>? Asked { get; set; }
 
-    /// <summary>The number of servers that the seed has drawn for each group of a search.</summary>
+    /// <summary>The number of servers per group that the seed chose for this trial of a search.</summary>
     internal int DrawnGroupSize => _trial.Servers;
 
-    /// <summary>The time at which the store gets the last request of a dead controller; null if none is on its way.</summary>
+    /// <summary>The time at which the last in-flight request of a crashed controller reaches the store; null if there is no such
+    /// request.</summary>
     internal TimeSpan? LastArrivalFromDeadControllers => _controllers.Max(node => Network.LastArrivalAfterCrash(node, Store));
 
-    // ---- Beginning -----------------------------------------------------------------------------------------------------------
+    // ---- Startup -------------------------------------------------------------------------------------------------------------
 
     /// <summary>Starts a controller.</summary>
     public Controller AddController() => AddController(breakpoint: null);
@@ -83,7 +99,7 @@ public sealed class ShardCluster : Cluster
     {
         var profile = Profile;
         _groups.Add(new Group(_trial, _groups.Count + 1, size, LogLimit, CommandTime));
-        // The constructor of a cluster sets a reliable network.
+        // A Group is itself a Cluster, whose constructor resets the shared network to reliable. Restore the scenario's profile.
         Profile = profile;
         return _groups[^1];
     }
@@ -97,7 +113,8 @@ public sealed class ShardCluster : Cluster
         _clients.AddRange(nodes.Select(node => new Client(node, this)));
     }
 
-    /// <summary>Starts a controller, groups that join one after the other, and clients, the first of which puts all keys.</summary>
+    /// <summary>Starts a controller, clients, and groups that join one after the other. The first client then puts all <see cref="Keys"/>,
+    /// which leaves them at version 1.</summary>
     public async Task<Controller> StartAsync(int groups, int clients)
     {
         var controller = AddController();
@@ -107,11 +124,11 @@ public sealed class ShardCluster : Cluster
         PatienceRule = Rules.FirstOperation;
         foreach (var key in Keys)
         {
-            // Without a join of its own, this method doesn't know the owners.
-            var owner = groups > 0 ? _groups[_checked.Owners[Shards.Of(key)] - 1] : null;
-            int index = owner?.AppliedIndex ?? 0;
+            // Check that each put goes through the log of the key's owner. The owners are known only if this method has made a join.
+            var owner = groups > 0 ? _groups[_lastChecked.Owners[Shards.Of(key)] - 1] : null;
+            int indexBefore = owner?.AppliedIndex ?? 0;
             await _clients[0].PutsAsync(key, "first", 0);
-            owner?.CheckExecutedPut(key, index);
+            owner?.CheckExecutedPut(key, indexBefore);
         }
 
         PatienceRule = Rules.Operation;
@@ -120,28 +137,30 @@ public sealed class ShardCluster : Cluster
 
     // ---- Changes of the configuration ----------------------------------------------------------------------------------------
 
-    /// <summary>Lets a group join while all groups are up, and checks the new configuration.</summary>
+    /// <summary>Adds a group to the configuration, and checks the result. The time limit assumes that all groups are up.</summary>
     public Task JoinAsync(Controller controller, Group group) => JoinAsync(controller, group, Rules.Change);
 
-    /// <summary>Lets a group join within the time of a rule, and checks the new configuration.</summary>
+    /// <summary>Adds a group to the configuration within the time limit of a rule, and checks the result.</summary>
     internal Task JoinAsync(Controller controller, Group group, TimeRule rule) =>
         ChangeAsync(controller, rule, before => before.With(group.Contract), () => controller.JoinAsync(group));
 
-    /// <summary>Lets a group leave while all groups are up, and checks the new configuration.</summary>
+    /// <summary>Removes a group from the configuration, and checks the result. The time limit assumes that all groups are up.</summary>
     public Task LeaveAsync(Controller controller, Group group) => LeaveAsync(controller, group, Rules.Change);
 
-    /// <summary>Lets a group leave within the time of a rule, and checks the new configuration.</summary>
+    /// <summary>Removes a group from the configuration within the time limit of a rule, and checks the result.</summary>
     internal Task LeaveAsync(Controller controller, Group group, TimeRule rule) =>
         ChangeAsync(controller, rule, before => before.Without(group.Id), () => controller.LeaveAsync(group));
 
-    /// <summary>Moves a shard while all groups are up, and checks the new configuration.</summary>
+    /// <summary>Moves a shard, and checks the new configuration. The time limit assumes that all groups are up.</summary>
     public Task MoveAsync(Controller controller, int shard, Group group) =>
         ChangeAsync(controller, Rules.Change, before => before.WithOwner(shard, group.Id), () => controller.MoveAsync(shard, group));
 
-    /// <summary>Waits for a change while all groups are up.</summary>
+    /// <summary>Waits for a change to return, without checking the configuration. The time limit assumes that all groups are up.</summary>
+    /// <param name="of">Names the controller in the message of a timeout.</param>
+    /// <param name="change">The pending change or recovery.</param>
     public Task ChangedAsync(string of, Task change) => ChangedAsync(of, change, Rules.Change);
 
-    /// <summary>Waits for a change, within the time of a rule.</summary>
+    /// <summary>Waits for a change to return within the time limit of a rule.</summary>
     internal Task ChangedAsync(string of, Task change, TimeRule rule) => WithinAsync(rule, "a change of the configuration", of, change);
 
     /// <summary>Waits for a change that has begun earlier, and checks the new configuration.</summary>
@@ -157,7 +176,7 @@ public sealed class ShardCluster : Cluster
         await ChangedAsync($"{controller}", change(), rule);
         var after = await controller.QueryAsync();
         Check(after, expected(before));
-        _checked = after;
+        _lastChecked = after;
     }
 
     private static void Check(Configuration found, Configuration expected) => Rules.RightConfiguration.Check(
@@ -169,41 +188,47 @@ public sealed class ShardCluster : Cluster
         $"configuration {configuration.Number} with the owners {string.Join(' ', configuration.Owners)} "
         + $"and the groups [{string.Join(' ', configuration.Groups.Select(group => group.Id))}]";
 
-    /// <summary>Has the result of a query checked for completeness when the trial ends.</summary>
+    /// <summary>Registers a query, so that the end of the trial checks its result for nulls and missing owners.</summary>
     internal void NoteQuery(Controller controller, Task<Configuration> query) => _results.NoteQuery(controller, query);
 
-    /// <summary>Has the result of a get outside the history checked for completeness when the trial ends.</summary>
+    /// <summary>Registers a get that bypasses the <see cref="History"/>, so that the end of the trial checks its result for null.</summary>
     internal void NoteGet(Client client, string key, Task<GetReply> get) => _results.NoteGet(client, key, get);
 
-    // ---- What must come ------------------------------------------------------------------------------------------------------
+    // ---- Progress and final checks -------------------------------------------------------------------------------------------
 
-    /// <summary>Gets all keys, or the given ones, with a different client each time. The history checks each answer.</summary>
+    /// <summary>Gets the given keys, or by default all <see cref="Keys"/>, rotating through the clients. The history checks each
+    /// result.</summary>
     public Task GetAllAsync(IEnumerable<string>? keys = null) => GetAllAsync(keys ?? Keys, _clients);
 
-    /// <summary>Gets keys with the last client, while a workload uses the others.</summary>
+    /// <summary>Gets keys with only the last client, which scenarios leave idle while a workload uses the others.</summary>
     internal Task GetByLastClientAsync(IEnumerable<string> keys) => GetAllAsync(keys, [_clients[^1]]);
 
     private async Task GetAllAsync(IEnumerable<string> keys, List<Client> clients)
     {
-        // Each get has a limit, even without Patience: if no group serves a shard, its keys never answer.
+        // Patience, the general time limit for operations, may be off. So limit each get here, or a shard that no group serves would make
+        // it hang.
         foreach (var (i, key) in keys.Index())
             await FinishAsync($"a get of \"{key}\"", clients[i % clients.Count].GetAsync(key));
     }
 
-    /// <summary>Waits for everything that was under way at the end of the faults.</summary>
+    /// <summary>Waits for pending operations, within the time limit that applies once all faults have ended.</summary>
+    /// <param name="of">Says whose operations these are, in the message of a timeout.</param>
+    /// <param name="underWay">The pending operations.</param>
     public Task FinishAsync(string of, params IReadOnlyList<Task> underWay) =>
         WithinAsync(Rules.AfterFaults, "the pending operations after all faults", of, Task.WhenAll(underWay));
 
-    /// <summary>Whether the time of a rule is up, for a check that keeps the time itself.</summary>
+    /// <summary>Whether a rule's time limit has run out since <paramref name="start"/>. This and the next two methods expose the base
+    /// class's timing to a check that runs outside a wait, such as <see cref="OperationWatch"/>.</summary>
     internal bool IsLate(TimeRule rule, TimeSpan start) => IsPastLimit(rule, start);
 
-    /// <summary>Creates the exception for something that <see cref="IsLate"/>.</summary>
+    /// <summary>Creates the failure to throw when <see cref="IsLate"/> returns true.</summary>
     internal Exception TimedOutSince(TimeRule rule, TimeSpan start, string what) => TimedOut(ExtendedSince(rule, start), what);
 
-    /// <summary>Records how near something that returns now has come to the limit of a rule.</summary>
+    /// <summary>Records how close an operation that has just returned came to a rule's time limit.</summary>
     internal void NoteReturn(TimeRule rule, TimeSpan start, string what) => NoteEndOfWait(rule, start, what);
 
-    /// <summary>Checks the disks of groups that serve twelve values of 1,000 bytes each, and have taken snapshots since a move.</summary>
+    /// <summary>Checks that no server keeps the data of shards that have moved away, by limiting the size of its disk.</summary>
+    /// <remarks>The limit assumes that each group serves twelve values of 1,000 bytes, and has taken a snapshot since the move.</remarks>
     internal void CheckDisks()
     {
         foreach (var server in _groups.SelectMany(group => group.Servers))

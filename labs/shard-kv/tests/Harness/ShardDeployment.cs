@@ -4,16 +4,18 @@ using Labs.RaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>The sharded service as real processes: groups of three servers, and a process with the configuration store and a controller.
-/// The groups join one after the other, while clients work.</summary>
+/// <summary>Describes how <c>labs run</c> starts the student's sharded service as real processes, outside the simulator.</summary>
+/// <remarks>Consecutive servers form the groups. One more process, the coordinator, hosts both the configuration store and the student's
+/// controller. The controller adds the groups one after the other, so that shards move while clients work.</remarks>
 public sealed class ShardDeployment : Deployment
 {
     private const int GroupSize = 3;
 
-    // Raft saves its whole log each time, and a snapshot contains all data, so both should be short.
+    // The size in bytes of Raft's saved state at which a server takes a snapshot. Raft writes its whole log at every save, and a snapshot
+    // contains all data, so both should stay small.
     private const long LogLimit = 32 * 1024;
 
-    private static readonly TimeSpan NextJoin = 3.Seconds();
+    private static readonly TimeSpan TimeBetweenJoins = 3.Seconds();
 
     public override SequentialModel Model => SequentialModel.VersionedKv;
 
@@ -31,17 +33,19 @@ public sealed class ShardDeployment : Deployment
 
     public override Func<ServerStatus> StartServer(Subject subject, INode node)
     {
-        var member = new GroupNode(node, GroupSize);
+        var groupNode = new GroupNode(node, GroupSize);
         IRaft? raft = null;
+        // The student's constructors create the layers from the top down, through these factories: shard server, replicated state machine,
+        // Raft. The guard keeps Raft from calling back into the state machine from inside Propose.
         Func<IRaftHost, IRaft> startRaft = service =>
         {
-            var guard = new ProposeGuard(member);
-            raft = subject.Create<IRaft>(member, guard.ForRaft(service));
+            var guard = new ProposeGuard(groupNode);
+            raft = subject.Create<IRaft>(groupNode, guard.ForRaft(service));
             return guard.ForService(raft, offersReads: true);
         };
         Func<IStateMachine, IReplicatedStateMachine> startGroup =
-            machine => subject.Create<IReplicatedStateMachine>(member, machine, startRaft, LogLimit);
-        var server = subject.Create<IShardServer>(member, startGroup);
+            machine => subject.Create<IReplicatedStateMachine>(groupNode, machine, startRaft, LogLimit);
+        var server = subject.Create<IShardServer>(groupNode, startGroup);
         string group = $"group {(node.Id / GroupSize) + 1}";
         return () => raft?.Status switch
         {
@@ -54,13 +58,14 @@ public sealed class ShardDeployment : Deployment
 
     public override void StartCoordinator(Subject subject, INode node)
     {
+        // The store answers the clients over the network, and the controller calls it directly.
         var controller = subject.Create<IShardController>(node, new StoreProgram(node));
         node.Start(async () =>
         {
             foreach (var group in Groups(node))
             {
                 await controller.JoinAsync(group);
-                await node.Delay(NextJoin);
+                await node.Delay(TimeBetweenJoins);
             }
         });
     }
@@ -71,6 +76,8 @@ public sealed class ShardDeployment : Deployment
         return Contract.Answers.Client(clerk.GetAsync, clerk.PutAsync);
     }
 
+    // The user chooses the number of servers, which is not passed to the coordinator. So discover it by connecting to each address until
+    // one is unknown. Servers that don't fill a group are left out.
     private IEnumerable<ServerGroup> Groups(INode node)
     {
         for (var id = 1; id * GroupSize <= ServersMax; id++)

@@ -1,12 +1,14 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A transaction whose messages are so slow that another client would see each of its puts, if they were separate.</summary>
+/// <summary>Checks that a reader never sees only one of a transaction's two puts.</summary>
+/// <remarks>On a fast network, two separate puts would land too close together for a reader to notice. So the writer's links are slowed
+/// down, while another client keeps reading both keys.</remarks>
 internal static class SlowTransaction
 {
-    /// <summary>Lets a client change new keys of two groups twice: first alone, and then over slow links, while another client keeps
-    /// reading them.</summary>
-    /// <param name="cluster">The service, with at least two groups and without faults. Its last two clients must be idle.</param>
-    /// <param name="log">The operations of all clients.</param>
+    /// <summary>Runs two transactions on new keys in two groups: one without competition, and then a slow one while another client
+    /// reads.</summary>
+    /// <param name="cluster">A cluster without faults, with at least two groups. Its last two clients must be idle.</param>
+    /// <param name="log">Records and checks the operations of all clients.</param>
     public static async Task CheckAsync(ShardCluster cluster, TransactionLog log)
     {
         using var story = cluster.World.Announce(
@@ -21,11 +23,11 @@ internal static class SlowTransaction
         var reads = log.ReadAsync(reader, keys);
         await cluster.FinishAsync($"{reader}", reads);
         cluster.World.Announce("a client keeps reading two keys while another client's transaction changes them over slow links");
-        // With different delays, even requests that are sent together arrive apart.
+        // The delays differ, so that even requests that are sent together arrive at different times.
         await SlowDownAsync(keys[0], 20.Milliseconds());
         await SlowDownAsync(keys[1], 50.Milliseconds());
-        var watched = log.TransactAsync(writer, await reads, _ => true);
-        var both = Task.WhenAll(watched, ReadAsync());
+        var slowTransaction = log.TransactAsync(writer, await reads, _ => true);
+        var both = Task.WhenAll(slowTransaction, KeepReadingAsync());
         await cluster.WithinAsync(Rules.OldLocks, "a transaction and the gets of its keys to finish", $"{writer} and {reader}", both);
         cluster.Network.Heal();
         log.Check();
@@ -37,9 +39,9 @@ internal static class SlowTransaction
                 cluster.Network.SetLatency(writer.Node, server.Node, delay, delay);
         }
 
-        async Task ReadAsync()
+        async Task KeepReadingAsync()
         {
-            while (!watched.IsCompleted)
+            while (!slowTransaction.IsCompleted)
             {
                 await log.ReadAsync(reader, keys);
                 await cluster.PassAsync(5.Milliseconds());

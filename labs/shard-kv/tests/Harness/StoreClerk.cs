@@ -2,12 +2,15 @@ using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A clerk of the configuration store, for a student's clerk or controller on the same node.</summary>
-/// <param name="node">The node.</param>
+/// <summary>The suite's client library for the configuration store, which is handed to the constructors of the student's clerk and
+/// controller.</summary>
+/// <remarks>It runs on the caller's node, and resends each request until the store replies. Like a clerk of <c>kv-raft</c>, it returns
+/// <c>Maybe</c> if a resent put finds another version, because the earlier attempt may have been executed.</remarks>
+/// <param name="node">The caller's node.</param>
 /// <param name="address">The store's address.</param>
-/// <param name="isReadOnly">Whether the clerk refuses puts. Otherwise, a student's clerk could keep all keys in the store, which never
-/// fails.</param>
-/// <param name="breakpoint">The place at which a scenario stops the caller; null if it never does.</param>
+/// <param name="isReadOnly">Whether puts throw. This is set for a student's clerk, which could otherwise cheat by keeping all keys in the
+/// store, since the store never fails.</param>
+/// <param name="breakpoint">Lets a scenario stop the caller just before or after a call; null if no scenario does.</param>
 internal sealed class StoreClerk(INode node, string address, bool isReadOnly, StoreBreakpoint? breakpoint = null) : IClerk
 {
     private static readonly TimeSpan Pause = 10.Milliseconds();
@@ -25,29 +28,31 @@ internal sealed class StoreClerk(INode node, string address, bool isReadOnly, St
         ArgumentNullException.ThrowIfNull(value);
         if (isReadOnly)
             throw new InvalidOperationException("a clerk can only read the configuration store; clients' keys belong in the groups");
-        var (reply, isFirst) = await AskAsync(key, value, version);
+        var (reply, isFirstAttempt) = await AskAsync(key, value, version);
         if (reply.IsDone)
             return PutResult.Ok;
         if (reply.Version == 0)
             return PutResult.NoKey;
-        return isFirst ? PutResult.VersionMismatch : PutResult.Maybe;
+        return isFirstAttempt ? PutResult.VersionMismatch : PutResult.Maybe;
     }
 
-    private async Task<(StoreReply Reply, bool IsFirst)> AskAsync(string key, string? value, long version)
+    // Sends a request until the store replies. A null value makes the request a get.
+    private async Task<(StoreReply Reply, bool IsFirstAttempt)> AskAsync(string key, string? value, long version)
     {
-        bool hasPlaces = breakpoint?.NoteCall(key, isPut: value is not null) ?? false;
-        await PassBreakpointAsync(hasPlaces);
-        for (var isFirst = true; ; isFirst = false)
+        bool hasStopPoints = breakpoint?.NoteCall(key, isPut: value is not null) ?? false;
+        await PassBreakpointAsync(hasStopPoints);
+        for (var isFirstAttempt = true; ; isFirstAttempt = false)
         {
+            // Each attempt gets a new random ID, so the store filters out only the network's duplicates, and not these resends.
             if (await _store.CallAsync(new StoreRequest(key, value, version, node.Random.NextInt64())) is { } reply)
             {
-                await PassBreakpointAsync(hasPlaces);
-                return (reply, isFirst);
+                await PassBreakpointAsync(hasStopPoints);
+                return (reply, isFirstAttempt);
             }
 
             await node.Delay(Pause);
         }
     }
 
-    private Task PassBreakpointAsync(bool hasPlaces) => hasPlaces ? breakpoint!.PassAsync(node) : Task.CompletedTask;
+    private Task PassBreakpointAsync(bool hasStopPoints) => hasStopPoints ? breakpoint!.PassAsync(node) : Task.CompletedTask;
 }

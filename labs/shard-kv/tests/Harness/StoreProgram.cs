@@ -2,15 +2,23 @@ using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>The server of the configuration store, which never fails. Code on its own node can use it directly.</summary>
+/// <summary>The server of the configuration store: an in-memory key/value map with versioned puts, in which controllers keep the assignment
+/// of shards to groups.</summary>
+/// <remarks>The store never crashes, so it saves nothing. Other nodes reach it through a <see cref="StoreClerk"/>. In a run with real
+/// processes, the controller shares the store's node, and calls the <see cref="IClerk"/> methods directly. Both paths must follow the same
+/// rules: a missing key has version 0, and a put succeeds only if it names the current version.</remarks>
 internal sealed class StoreProgram : IClerk
 {
     private readonly Dictionary<string, (string Value, long Version)> _entries = new(StringComparer.Ordinal);
-    private readonly Dictionary<long, StoreReply> _puts = [];
+
+    // The reply to each put by its ID, so that a duplicate made by the network gets the same reply as the original.
+    private readonly Dictionary<long, StoreReply> _putReplies = [];
+
+    // Null in a run with real processes.
     private readonly SimulatedNode? _simulated;
 
-    // The event in which each key has got its value, for reports.
-    private readonly Dictionary<string, int> _writes = new(StringComparer.Ordinal);
+    // The trace event in which each key got its value, so that a report can link a read to the write that it saw.
+    private readonly Dictionary<string, int> _writeEvents = new(StringComparer.Ordinal);
 
     public StoreProgram(INode node, SimulatedNode? simulated = null)
     {
@@ -26,9 +34,9 @@ internal sealed class StoreProgram : IClerk
 
     public Task<PutResult> PutAsync(string key, string value, long version)
     {
-        long present = _entries.GetValueOrDefault(key).Version;
-        if (present != version)
-            return Task.FromResult(present == 0 ? PutResult.NoKey : PutResult.VersionMismatch);
+        long currentVersion = _entries.GetValueOrDefault(key).Version;
+        if (currentVersion != version)
+            return Task.FromResult(currentVersion == 0 ? PutResult.NoKey : PutResult.VersionMismatch);
         _entries[key] = (value, version + 1);
         return Task.FromResult(PutResult.Ok);
     }
@@ -36,21 +44,21 @@ internal sealed class StoreProgram : IClerk
     private StoreReply Answer(StoreRequest request)
     {
         var (value, version) = _entries.GetValueOrDefault(request.Key, ("", 0));
-        // A put that succeeds has already seen the value that it replaces.
+        // Gets and refused puts count as reads for the report. A successful put doesn't, because its sender already knew the old value.
         if (request.Value is null || request.Version != version)
-            _simulated?.NoteRead(_writes.GetValueOrDefault(request.Key));
+            _simulated?.NoteRead(_writeEvents.GetValueOrDefault(request.Key));
         if (request.Value is null)
             return new StoreReply(value, version, IsDone: false);
-        if (_puts.TryGetValue(request.Sending, out var known))
-            return known;
+        if (_putReplies.TryGetValue(request.Sending, out var earlierReply))
+            return earlierReply;
 
         var isDone = version == request.Version;
         if (isDone)
         {
             _entries[request.Key] = (request.Value, version + 1);
-            _writes[request.Key] = _simulated?.CurrentEvent ?? 0;
+            _writeEvents[request.Key] = _simulated?.CurrentEvent ?? 0;
         }
 
-        return _puts[request.Sending] = new StoreReply(value, version, isDone);
+        return _putReplies[request.Sending] = new StoreReply(value, version, isDone);
     }
 }

@@ -2,16 +2,20 @@ using Labs.Checking.Transactions;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>The anomaly of the shortest beginning of a history that has one. A later one may involve innocent transactions.</summary>
-/// <param name="Anomaly">The anomaly.</param>
-/// <param name="Time">The end of that beginning, in ticks.</param>
+/// <summary>The earliest violation of strict serializability in a history of transactions, which is the best one to show in a failure
+/// report.</summary>
+/// <remarks>Once the data is wrong, later anomalies may involve innocent transactions. So a binary search over time finds the shortest
+/// prefix of the history that already has an anomaly. Whether the trial fails still depends only on the whole history.</remarks>
+/// <param name="Anomaly">The anomaly in that prefix.</param>
+/// <param name="Time">The end of that prefix, in ticks.</param>
 internal sealed record FirstAnomaly(TransactionAnomaly Anomaly, long Time)
 {
-    /// <summary>Checks a history. Returns null if it is strictly serializable.</summary>
+    /// <summary>Returns the first anomaly of a history, or null if the history is strictly serializable.</summary>
     public static FirstAnomaly? In(List<Transaction> history)
     {
         if (ListAppendChecker.Check(history) is not { } whole)
             return null;
+        // The candidates for the end of the prefix. A transaction that never returned contributes the time of its call.
         long[] times = [.. history.Select(transaction => transaction.Return ?? transaction.Call).Order()];
         var first = new FirstAnomaly(whole, times[^1]);
         int low = 0;
@@ -19,7 +23,7 @@ internal sealed record FirstAnomaly(TransactionAnomaly Anomaly, long Time)
         while (low < high)
         {
             int middle = (low + high) / 2;
-            if (UpTo(history, times[middle]) is { } earlier)
+            if (CheckPrefix(history, times[middle]) is { } earlier)
             {
                 first = earlier;
                 high = middle;
@@ -33,28 +37,33 @@ internal sealed record FirstAnomaly(TransactionAnomaly Anomaly, long Time)
         return first;
     }
 
-    /// <summary>Returns the last transaction that reads a key without what another one appends, and that key.</summary>
-    /// <remarks>If there is none, the first transaction has read something that is wrong by itself.</remarks>
+    /// <summary>Chooses the read on which the report should focus.</summary>
+    /// <remarks>Among the anomaly's transactions that returned by <see cref="Time"/>, this is the latest whose read of a key lacks a value
+    /// that another of them appends. If there is none, the anomaly's first transaction has read something that is wrong by itself, and is
+    /// returned with its first key.</remarks>
     public (Transaction Reader, string Key) FindConflict()
     {
-        var all = Anomaly.Transactions;
+        var involved = Anomaly.Transactions;
         var misses =
-            from reader in all
+            from reader in involved
             where reader.Return <= Time
             from read in reader.Steps
-            from append in all.Except([reader]).SelectMany(writer => writer.Steps)
+            from append in involved.Except([reader]).SelectMany(writer => writer.Steps)
             where append.Key == read.Key && append.Appended is { } value && read.List?.Contains(value) == false
             orderby reader.Return descending
             select (reader, read.Key);
-        return misses.FirstOrDefault((all[0], all[0].Steps[0].Key));
+        return misses.FirstOrDefault((involved[0], involved[0].Steps[0].Key));
     }
 
-    private static FirstAnomaly? UpTo(List<Transaction> history, long time)
+    // Checks the history as it looked at the given time, when transactions that returned later were still pending.
+    private static FirstAnomaly? CheckPrefix(List<Transaction> history, long time)
     {
         var begun = history.FindAll(transaction => transaction.Call <= time);
-        var known = begun.ConvertAll(transaction => transaction.Return > time ? transaction with { Return = null } : transaction);
-        if (ListAppendChecker.Check(known) is not { } anomaly)
+        var prefix = begun.ConvertAll(transaction => transaction.Return > time ? transaction with { Return = null } : transaction);
+        if (ListAppendChecker.Check(prefix) is not { } anomaly)
             return null;
-        return new FirstAnomaly(anomaly with { Transactions = [.. anomaly.Transactions.Select(one => begun[known.IndexOf(one)])] }, time);
+        // The checker saw copies of the pending transactions. Map them back to the originals, which the caller looks up by reference.
+        return new FirstAnomaly(
+            anomaly with { Transactions = [.. anomaly.Transactions.Select(copy => begun[prefix.IndexOf(copy)])] }, time);
     }
 }

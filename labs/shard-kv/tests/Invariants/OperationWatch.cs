@@ -1,56 +1,68 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A time limit for the clients' gets and puts while shards move, which applies until it is disposed. A change may take longer
-/// than an operation. So if the two overlap, the operation's time begins when the change returns.</summary>
+/// <summary>Enforces a time limit on the clients' gets and puts while shards move, from its creation until it is disposed.</summary>
+/// <remarks>
+/// <para>A configuration change may take longer than an operation is allowed to, and an operation may have to wait for it. So if the two
+/// overlap, the operation's time starts when the change returns. The cluster's usual limit for operations, <c>Patience</c>, can't be
+/// restarted like that, so this class replaces it with a check after every event of a node.</para>
+/// <para>Only the oldest pending call is watched, because it is the first that can be late.</para>
+/// </remarks>
 internal sealed class OperationWatch : IDisposable
 {
     private const string What = "an operation to return";
 
-    // A client's own wait can't start again. It gets a limit that no trial reaches, because a trial without that wait has other events.
-    private static readonly TimeSpan Unreached = 3600.Seconds();
+    // Replaces Patience, so that the usual limit never fires. Setting Patience to null would remove each client's timed wait, which would
+    // change the events, and so the trials of stored seeds.
+    private static readonly TimeSpan UnreachableLimit = 3600.Seconds();
 
     private readonly ShardCluster _cluster;
     private readonly TimeRule _rule;
     private readonly TimeRule? _patienceBefore;
+
+    // The change that is under way, if any. Until it returns, _endOfChange keeps moving up to the current time.
     private Task? _change;
     private TimeSpan _endOfChange;
-    private ClerkCall? _oldest;
-    private bool _isOver;
+
+    private ClerkCall? _oldestCall;
+    private bool _isDisposed;
 
     public OperationWatch(ShardCluster cluster, TimeRule rule)
     {
         (_cluster, _rule, _patienceBefore) = (cluster, rule, cluster.PatienceRule);
         if (_patienceBefore is not null)
-            cluster.Patience = Unreached;
+            cluster.Patience = UnreachableLimit;
+        // Record that the trial applies this rule, as an ordinary wait would.
         rule.ApplyIn(cluster.World);
         cluster.World.AddInvariant(_ => Check());
     }
 
-    /// <summary>Stops the time until a change has returned.</summary>
+    /// <summary>Suspends the limit until a change returns, and then restarts it for all pending operations.</summary>
+    /// <remarks>Only the most recently passed change counts.</remarks>
     public void AllowFor(Task change) => _change = change;
 
     public void Dispose()
     {
-        FollowChange();
+        UpdateEndOfChange();
         ForgetReturnedCall();
-        _isOver = true;
+        _isDisposed = true;
         _cluster.PatienceRule = _patienceBefore;
     }
 
     private void Check()
     {
-        if (_isOver || _cluster.IsReal)
+        // An invariant can't be unregistered, so it turns itself off. Time limits don't apply to real processes.
+        if (_isDisposed || _cluster.IsReal)
             return;
-        FollowChange();
+        UpdateEndOfChange();
         ForgetReturnedCall();
-        _oldest ??= _cluster.Clients.Select(client => client.OpenCall).OfType<ClerkCall>().MinBy(call => call.Began);
-        if (_oldest is null || !_cluster.IsLate(_rule, StartOf(_oldest)))
+        _oldestCall ??= _cluster.Clients.Select(client => client.OpenCall).OfType<ClerkCall>().MinBy(call => call.Began);
+        if (_oldestCall is null || !_cluster.IsLate(_rule, StartOf(_oldestCall)))
             return;
-        _cluster.World.NoteLate(_oldest.Result);
-        throw _cluster.TimedOutSince(_rule, StartOf(_oldest), $"{What} ({_oldest})");
+        _cluster.World.NoteLate(_oldestCall.Result);
+        throw _cluster.TimedOutSince(_rule, StartOf(_oldestCall), $"{What} ({_oldestCall})");
     }
 
-    private void FollowChange()
+    private void UpdateEndOfChange()
     {
         if (_change is null)
             return;
@@ -61,10 +73,10 @@ internal sealed class OperationWatch : IDisposable
 
     private void ForgetReturnedCall()
     {
-        if (_oldest is not { Result.IsCompleted: true })
+        if (_oldestCall is not { Result.IsCompleted: true })
             return;
-        _cluster.NoteReturn(_rule, StartOf(_oldest), $"{What}, after any change");
-        _oldest = null;
+        _cluster.NoteReturn(_rule, StartOf(_oldestCall), $"{What}, after any change");
+        _oldestCall = null;
     }
 
     private TimeSpan StartOf(ClerkCall call) => call.Began > _endOfChange ? call.Began : _endOfChange;
