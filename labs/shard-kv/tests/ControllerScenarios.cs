@@ -1,16 +1,22 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Parts B and C: controllers crash, are cut off, return, and work at the same time.</summary>
-/// <remarks>Every scenario also checks that the operations of all clients together are linearizable. At the end, it crashes each group's
-/// leader; the next leaders must have everything that the clients were told.</remarks>
+/// <summary>Tests of parts B and C: a configuration change must survive a controller that crashes, stalls or competes with
+/// others.</summary>
+/// <remarks>
+/// <para>A controller moves a shard with three commands, called <i>orders</i>: freeze at the old owner, install at the new owner, and
+/// delete at the old owner. It keeps the configuration in the <i>store</i>, together with its <i>plan</i>, the change that it has
+/// begun.</para>
+/// <para>Every scenario ends with <see cref="ShardCluster.ConcludeAsync"/>, which crashes each group's leader, reads all keys, and checks
+/// that the clients' operations are linearizable. <c>Patience = null</c> lifts the time limit on single operations, and <c>LogLimit</c> is
+/// the size of Raft's state, in bytes, that triggers a snapshot. "6.5840" names the matching tests of MIT's course.</para>
+/// </remarks>
 public sealed class ControllerScenarios
 {
     private enum Crash { AtTheEnd, AtRandom }
 
-    /// <summary>A change waits for a group that must give or take shards but is down, and completes when the group is up again. So
-    /// does a recovery.</summary>
-    /// <remarks>6.5840: TestJoinLeave5B. Usual bugs: the controller gives up, but stores the new configuration anyway; a recovery
-    /// returns or drops the plan after a timeout.</remarks>
+    /// <summary>A change or a recovery waits while a group that must give or take shards is down, and completes once it is back.</summary>
+    /// <remarks>6.5840: TestJoinLeave5B. Usual bugs: the controller gives up, but stores the new configuration anyway; a recovery returns
+    /// or drops the plan after a timeout.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.12.0")]
     public async Task A_change_waits_for_a_group_that_is_down(ShardCluster cluster)
     {
@@ -19,13 +25,13 @@ public sealed class ControllerScenarios
         (Group Down, bool IsLeaving)[] changes = [(first, true), (first, false), (second, true), (second, false)];
         foreach (var (round, (down, isLeaving)) in changes.Index())
         {
-            var other = down == first ? second : first;
+            var otherGroup = down == first ? second : first;
             var before = await controller.QueryAsync();
-            using var story = cluster.World.Announce(
+            using var phase = cluster.World.Announce(
                 $"{down} is told to {(isLeaving ? "leave" : "join")} while it is down; later it restarts");
             down.CrashAll();
             var change = isLeaving ? controller.LeaveAsync(down) : controller.JoinAsync(down);
-            // The first time, this is too long for a controller that gives up after many attempts, or that pauses longer and longer.
+            // The first outage is long enough to expose a controller that limits its retries, or that backs off without a bound.
             await cluster.PassAsync(round == 0 ? 25.Seconds() : Limits.NoAnswer);
             var method = isLeaving ? "LeaveAsync" : "JoinAsync";
             controller.CheckUnfinished(change, $"{method} of {down} has returned, but all of its servers were down, so no shard could move");
@@ -36,7 +42,7 @@ public sealed class ControllerScenarios
             await cluster.ChangedToAsync(controller, change, isLeaving ? before.Without(down.Id) : before.With(down.Contract));
             cluster.World.Announce("after a change that had to wait for a group, clients get all keys, and a shard is reassigned");
             await cluster.GetAllAsync();
-            await cluster.MoveAsync(controller, cluster.RandomFor(round).Next(Shards.Count), other);
+            await cluster.MoveAsync(controller, cluster.RandomFor(round).Next(Shards.Count), otherGroup);
         }
 
         await InterruptedMove.RecoverAsync(cluster, cluster.Groups[1]);
@@ -45,8 +51,8 @@ public sealed class ControllerScenarios
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>A controller crashes during a move, and another one completes it. The old owner then gives away its other shards, and can
-    /// leave although it has none.</summary>
+    /// <summary>A group can leave although it has no shards, having lost them through an interrupted move and then ordinary
+    /// moves.</summary>
     /// <remarks>Usual bug: the controller doesn't store a configuration in which all shards have the same owners as before.</remarks>
     [Scenario(Part = "B", AddedIn = "1.5.0", ChangedIn = "1.10.0")]
     public async Task A_group_without_shards_can_leave(ShardCluster cluster)
@@ -61,11 +67,10 @@ public sealed class ControllerScenarios
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>If a controller crashes at any step of a change, another one completes the change, or finds that it has not
-    /// begun.</summary>
+    /// <summary>After a controller crashes at any step of a change, a recovery completes the change or finds that it never began.</summary>
     /// <remarks>6.5840: TestRecoverCtrler5B. Usual bugs: the store doesn't say which change the first controller was making; a frozen shard
-    /// counts as empty, or is missing in the snapshot; the second controller makes another plan; a recovery needs a
-    /// configuration.</remarks>
+    /// counts as empty, or is missing in the snapshot; the second controller makes a different plan; a recovery fails if there is no
+    /// configuration yet.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.10.0")]
     public async Task Another_controller_completes_an_interrupted_change(ShardCluster cluster)
     {
@@ -82,43 +87,45 @@ public sealed class ControllerScenarios
         foreach (var (round, crash) in crashes.Concat(crashes).Index())
         {
             var random = cluster.RandomFor(round);
-            var (first, second, group) = (cluster.AddController(), cluster.AddController(), cluster.Groups[1]);
-            var before = await second.QueryAsync();
+            var (crashing, successor, group) = (cluster.AddController(), cluster.AddController(), cluster.Groups[1]);
+            var before = await successor.QueryAsync();
+            // Group 2 leaves if it is a member, and joins otherwise.
             var next = before.Groups.Count == 2 ? before.Without(group.Id) : before.With(group.Contract);
             await cluster.PassAsync(1.Milliseconds());
-            using var story = cluster.World.Announce(crash == Crash.AtTheEnd
+            using var phase = cluster.World.Announce(crash == Crash.AtTheEnd
                 ? "a controller loses contact with the store during a change, and crashes; another one recovers"
                 : "a controller crashes at a random step of a change, or after it; another one recovers");
             if (crash == Crash.AtTheEnd)
-                await CrashAtTheEndAsync(cluster, first, ChangeAsync);
+                await CrashAtTheEndAsync(cluster, crashing, ChangeAsync);
             else
             {
-                first.CrashAt(EffectKind.Send, random.Next(1, 24), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
+                crashing.CrashAt(EffectKind.Send, random.Next(1, 24), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
                 await UnlessItCrashesAsync(ChangeAsync());
             }
 
-            first.Crash();
+            crashing.Crash();
             if (random.Next(2) == 0)
             {
                 cluster.World.Announce("a controller that began a change has crashed; all servers restart, and another one recovers");
                 await RestartFromSnapshotsAsync(cluster);
             }
 
-            await cluster.ChangedAsync($"{second}", second.RecoverAsync());
-            var after = await second.QueryAsync();
+            await cluster.ChangedAsync($"{successor}", successor.RecoverAsync());
+            var after = await successor.QueryAsync();
             Rules.RightConfiguration.Check(
                 (after.Number == before.Number && after.Owners.SequenceEqual(before.Owners))
                     || (after.Number == next.Number && after.Owners.SequenceEqual(next.Owners)),
                 $"a controller crashed during a change, and the recovery left {ShardCluster.Text(after)}, "
                 + $"which is neither the old {ShardCluster.Text(before)} nor the new {ShardCluster.Text(next)}");
+            // All shards must be served again, and the configuration must not change after the recovery has returned.
             await cluster.GetByLastClientAsync(ShardCluster.Keys);
-            var later = await second.QueryAsync();
+            var later = await successor.QueryAsync();
             Rules.RightConfiguration.Check(
                 later.Number == after.Number,
                 $"the recovery returned too early: configuration {after.Number} changed to configuration {later.Number} shortly "
                 + $"afterwards");
 
-            Task ChangeAsync() => before.Groups.Count == 2 ? first.LeaveAsync(group) : first.JoinAsync(group);
+            Task ChangeAsync() => before.Groups.Count == 2 ? crashing.LeaveAsync(group) : crashing.JoinAsync(group);
         }
 
         cluster.World.Announce("a controller crashes at one call to the store after the other, and a second one takes over");
@@ -126,9 +133,10 @@ public sealed class ControllerScenarios
         await cluster.ConcludeAsync(load.StopAsync());
     }
 
-    /// <summary>Orders of a dead controller that arrive seconds late, several times, don't undo newer puts or later moves.</summary>
-    /// <remarks>Usual bugs: a group doesn't compare the numbers of orders, or doesn't save them in its snapshot; a repeated install
-    /// replaces values that clients have put since.</remarks>
+    /// <summary>A crashed controller's orders undo neither newer puts nor later moves, even if they arrive seconds late or
+    /// repeatedly.</summary>
+    /// <remarks>Usual bugs: a group doesn't compare the configuration numbers in orders, or doesn't save them in its snapshot; a repeated
+    /// install replaces values that clients have put since.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.10.0")]
     public async Task Late_orders_of_a_dead_controller_undo_nothing(ShardCluster cluster)
     {
@@ -136,29 +144,29 @@ public sealed class ControllerScenarios
         await cluster.StartAsync(2, 4);
         var observer = cluster.Clients[3];
         cluster.Patience = null;
-        // All clients use the two shards that move.
+        // The first four keys are in shards 0 and 1, which are the shards that move.
         var load = new KvWorkload(cluster) { Keys = [.. ShardCluster.Keys.Take(4)], PauseMax = 60.Milliseconds() };
         load.Start(cluster.Clients.Take(3));
         for (var round = 0; round < 4; round++)
         {
             var random = cluster.RandomFor(round);
-            var (first, second) = (cluster.AddController(), cluster.AddController());
+            var (crashing, successor) = (cluster.AddController(), cluster.AddController());
             var shard = random.Next(2);
-            using var story = cluster.World.Announce(
+            using var phase = cluster.World.Announce(
                 "a controller's orders to one group become seconds late; it crashes, and another one takes over");
-            var change = UnlessItCrashesAsync(MoveOverAsync(cluster, first, shard));
-            // The next order to one of the groups arrives late: freeze, install or delete. Each takes 1 ms, or longer while the controller
-            // looks for the leader.
+            var change = UnlessItCrashesAsync(MoveToOtherGroupAsync(cluster, crashing, shard));
+            // Slow down the links to one group at a random moment, so that the freeze, the install or the delete is delayed. An order takes
+            // 1 ms, or longer while the controller looks for the leader, so the nested Next favors short waits.
             await cluster.PassAsync(random.Next(random.Next(1, 60)).Milliseconds());
             foreach (var server in cluster.Groups[random.Next(2)].Servers)
-                cluster.Network.SetLatency(first.Node, server.Node, 1.Seconds(), Limits.LateOrder);
+                cluster.Network.SetLatency(crashing.Node, server.Node, 1.Seconds(), Limits.LateOrder);
             await cluster.PassAsync(1.Seconds());
-            first.Crash();
+            crashing.Crash();
             await change;
-            await cluster.ChangedAsync($"{second}", second.RecoverAsync());
-            // Mostly the shard comes back to its old owner.
+            await cluster.ChangedAsync($"{successor}", successor.RecoverAsync());
+            // While the order is still in flight, usually move the shard back to its old owner, and usually restart all servers.
             if (random.Next(4) > 0)
-                await cluster.ChangedAsync($"{second}", MoveOverAsync(cluster, second, shard));
+                await cluster.ChangedAsync($"{successor}", MoveToOtherGroupAsync(cluster, successor, shard));
             if (random.Next(4) > 0)
                 await RestartFromSnapshotsAsync(cluster);
             await cluster.PassAsync(Limits.LateOrder);
@@ -166,55 +174,56 @@ public sealed class ControllerScenarios
                 await cluster.WithinAsync(Rules.Rerouted, "a key after a controller's delayed request", key, observer.GetAsync(key));
         }
 
-        // Above, a controller may have died after its move, or the next move may have hidden that the recovery did nothing.
+        // The rounds above may never have needed a recovery: a controller can crash after finishing its move, and the next move can hide
+        // that a recovery did nothing. So stage a move that only a recovery can complete.
         await InterruptedMove.RecoverAsync(cluster, cluster.Groups[1]);
         await cluster.FinishAsync("all clients", load.StopAsync());
         cluster.World.Announce("two shards move, and one moves back; copies of a crashed controller's orders arrive late");
-        await RepeatOrdersAsync(cluster, observer);
+        await DeliverOrdersTwiceAsync(cluster, observer);
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>The old owner removes the shards that have moved from its disks, even if their controller has crashed.</summary>
+    /// <summary>The old owner removes moved shards from its disks, even if the controller that moved them has crashed.</summary>
     /// <remarks>Usual bugs: the controller deletes only after it has stored the new configuration, so a recovery finds nothing to do; a
     /// recovery skips a shard that the new owner already has.</remarks>
     [Scenario(Part = "B", AddedIn = "1.4.0", ChangedIn = "1.10.0")]
     public async Task A_recovery_removes_moved_content(ShardCluster cluster)
     {
         cluster.LogLimit = 4000;
-        var first = await cluster.StartAsync(1, 1);
-        var (old, joining, random) = (cluster.Groups[0], cluster.AddGroup(), cluster.RandomFor(0));
+        var crashing = await cluster.StartAsync(1, 1);
+        var (oldOwner, joining, random) = (cluster.Groups[0], cluster.AddGroup(), cluster.RandomFor(0));
         await PutLongValuesAsync(version: 1);
         cluster.World.Announce("a group is down when it is told to join; it restarts, and the controller crashes");
         // While the new owner is down, the controller can only freeze the shards.
         joining.CrashAll();
-        var change = UnlessItCrashesAsync(first.JoinAsync(joining));
+        var change = UnlessItCrashesAsync(crashing.JoinAsync(joining));
         await cluster.PassAsync(1.Seconds());
-        // Then it crashes with none of its deletes sent, or at any later order.
+        // Then the controller is either cut off from the old owner, so that it can install but not delete, or crashes at a random send.
         bool isCutOff = random.Next(3) > 0;
-        foreach (var server in old.Servers.Where(_ => isCutOff))
-            cluster.Network.Cut(first.Node, server.Node);
+        foreach (var server in oldOwner.Servers.Where(_ => isCutOff))
+            cluster.Network.Cut(crashing.Node, server.Node);
         joining.RestartAll();
         await joining.LeaderAsync();
         if (!isCutOff)
-            first.CrashAt(EffectKind.Send, random.Next(1, 18), Boundary.Before);
+            crashing.CrashAt(EffectKind.Send, random.Next(1, 18), Boundary.Before);
         await cluster.PassAsync(2.Seconds());
-        first.Crash();
+        crashing.Crash();
         await change;
 
         cluster.World.Announce(isCutOff
             ? "a controller lost contact with the old owner during a join, and crashed; another one recovers"
             : "a controller has crashed at a random step of a join, or after it; another one recovers");
-        var second = cluster.AddController();
-        await cluster.ChangedAsync($"{second}", second.RecoverAsync());
-        if ((await second.QueryAsync()).Groups.Count == 1)
+        var successor = cluster.AddController();
+        await cluster.ChangedAsync($"{successor}", successor.RecoverAsync());
+        if ((await successor.QueryAsync()).Groups.Count == 1)
         {
             // The change has not begun, so the old owner must still serve all shards.
             await cluster.GetAllAsync();
-            await cluster.JoinAsync(second, joining);
+            await cluster.JoinAsync(successor, joining);
         }
 
         cluster.World.Announce("after the recovery of a join, a client puts all keys twice, and the test measures the disks");
-        // Each server takes a snapshot without the keys that have moved.
+        // Grow the logs until each server has taken a new snapshot, which should no longer contain the moved keys.
         await PutLongValuesAsync(version: 2);
         await PutLongValuesAsync(version: 3);
         await cluster.PassAsync(Rules.DiskSeconds.Seconds());
@@ -248,15 +257,16 @@ public sealed class ControllerScenarios
         var load = new KvWorkload(cluster);
         load.Start(cluster.Clients);
         var groups = Enumerable.Range(0, 4).Select(_ => cluster.AddGroup()).ToList();
-        List<Task> plans = [.. groups.Select(group => cluster.RunAsync(() => ComeAndGoAsync(cluster, group)))];
-        await cluster.WithinAsync(Rules.SlowChange, "the changes of four controllers", "that work at once", Task.WhenAll(plans));
+        List<Task> changes = [.. groups.Select(group => cluster.RunAsync(() => JoinAndLeaveAsync(cluster, group)))];
+        await cluster.WithinAsync(Rules.SlowChange, "the changes of four controllers", "that work at once", Task.WhenAll(changes));
         await cluster.ConcludeAsync(load.StopAsync());
     }
 
-    /// <summary>A controller that was paused or cut off during a change does no harm when it continues after another one has completed the
-    /// change and made new ones.</summary>
+    /// <summary>A controller that was paused or cut off during a change does no harm when it resumes, although a successor has completed
+    /// that change and made further changes.</summary>
     /// <remarks>6.5840: TestPartitionControllerJoin5C, TestPartitionRecovery...5C (four tests). Usual bugs: the old controller overwrites
-    /// newer configurations; a group follows its old orders; a controller carries out its plan after Maybe.</remarks>
+    /// newer configurations; a group obeys its outdated orders; a controller carries out its plan although its put to the store returned
+    /// Maybe.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task An_old_controller_that_resumes_does_no_harm(ShardCluster cluster)
     {
@@ -272,25 +282,27 @@ public sealed class ControllerScenarios
             var random = cluster.RandomFor(round);
             var (old, successor) = (cluster.AddController(), cluster.AddController());
             var joining = cluster.AddGroup();
-            var isDown = random.Next(2) == 0;
-            if (isDown)
+            // If the joining group is down, the old controller gets stuck in the middle of the join. Otherwise, it is stopped at a random
+            // moment in the first milliseconds.
+            var isGroupDown = random.Next(2) == 0;
+            if (isGroupDown)
                 joining.CrashAll();
             else
                 await joining.LeaderAsync();
             var change = old.JoinAsync(joining);
-            await cluster.PassAsync(isDown ? 1.Seconds() : random.Between(0.Milliseconds(), 12.Milliseconds()));
+            await cluster.PassAsync(isGroupDown ? 1.Seconds() : random.Between(0.Milliseconds(), 12.Milliseconds()));
             var isPaused = random.Next(2) == 0;
-            var stop = isPaused ? "paused" : "cut off";
-            using var story = cluster.World.Announce(isDown
-                ? $"a controller is {stop} during the join of a group that is down; another one takes over, and moves shards"
-                : $"a controller is {stop} just after it has begun a join; another one recovers, and moves shards");
+            var faultText = isPaused ? "paused" : "cut off";
+            using var phase = cluster.World.Announce(isGroupDown
+                ? $"a controller is {faultText} during the join of a group that is down; another one takes over, and moves shards"
+                : $"a controller is {faultText} just after it has begun a join; another one recovers, and moves shards");
             if (isPaused)
                 old.Node.Pause();
             else
                 cluster.Network.Isolate(old.Node);
-            // While the group is down, the successor begins the same change, and has to wait, too.
-            var completion = isDown ? successor.JoinAsync(joining) : successor.RecoverAsync();
-            if (isDown)
+            // If the group is down, the successor asks for the same join instead of recovering, and must wait for the group, too.
+            var completion = isGroupDown ? successor.JoinAsync(joining) : successor.RecoverAsync();
+            if (isGroupDown)
             {
                 await cluster.PassAsync(100.Milliseconds());
                 successor.CheckUnfinished(completion, $"{successor} says that {joining} has joined, but all of its servers are down");
@@ -298,23 +310,26 @@ public sealed class ControllerScenarios
 
             joining.RestartAll();
             await cluster.WithinAsync(
-                isDown ? Rules.TakesOver : Rules.Change, "another controller's change to finish", $"{successor}, after {old}", completion);
+                isGroupDown ? Rules.TakesOver : Rules.Change,
+                "another controller's change to finish",
+                $"{successor}, after {old}",
+                completion);
             // If the old controller was stopped before it stored its plan, the new group has not joined, and can't get a shard.
             var recovered = await successor.QueryAsync();
-            var members = cluster.Groups.Where(group => group != joining || recovered.Groups.Any(one => one.Id == group.Id)).ToList();
+            var members = cluster.Groups.Where(group => group != joining || recovered.Groups.Any(member => member.Id == group.Id)).ToList();
             for (var i = 0; i < 6; i++)
             {
-                var to = members[random.Next(members.Count)];
-                await cluster.ChangedAsync($"{successor}", successor.MoveAsync(random.Next(Shards.Count), to));
+                var newOwner = members[random.Next(members.Count)];
+                await cluster.ChangedAsync($"{successor}", successor.MoveAsync(random.Next(Shards.Count), newOwner));
             }
 
-            cluster.World.Announce($"the controller that was {stop} goes on, after another one has moved shards");
+            cluster.World.Announce($"the controller that was {faultText} goes on, after another one has moved shards");
             cluster.EndFaults();
             await cluster.FinishAsync($"{old}", change);
-            var now = await successor.QueryAsync();
+            var current = await successor.QueryAsync();
             Rules.RightConfiguration.Check(
-                now.Groups.Any(group => group.Id == joining.Id),
-                $"{old} says that {joining} has joined, but configuration {now.Number} doesn't have it");
+                current.Groups.Any(group => group.Id == joining.Id),
+                $"{old} says that {joining} has joined, but configuration {current.Number} doesn't have it");
         }
 
         cluster.World.Announce("a controller is paused at one call to the store after the other, while a second one takes over");
@@ -330,7 +345,7 @@ public sealed class ControllerScenarios
     {
         var successor = await cluster.StartAsync(2, 1);
         var (leaving, staying) = (cluster.Groups[0], cluster.Groups[1]);
-        // The old controller stops at its freeze in the first round, and at its install in the second.
+        // The group that is down decides where the old controller gets stuck: first at the freeze, and then at the install.
         foreach (var down in new[] { leaving, staying })
         {
             cluster.World.Announce($"{leaving} is told to leave while {down} is down; the controller pauses, and another takes over");
@@ -355,47 +370,49 @@ public sealed class ControllerScenarios
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>Moves two shards, and lets each order arrive again when its controller is dead. By then, both shards have newer values,
-    /// and one of them has moved back.</summary>
-    /// <remarks>After duplicated requests, the history believes no refusal of a put. So this comes last in a scenario.</remarks>
-    private static async Task RepeatOrdersAsync(ShardCluster cluster, Client client)
+    /// <summary>Moves two shards, and delivers a copy of each order after the controller has crashed, when both shards have newer values
+    /// and one shard has moved back.</summary>
+    /// <remarks>Call this last in a scenario, because it weakens later checks: once the network has duplicated requests, the history of
+    /// operations must assume that a put may have been executed even if it returned <c>VersionMismatch</c>.</remarks>
+    private static async Task DeliverOrdersTwiceAsync(ShardCluster cluster, Client client)
     {
-        var (first, second) = (cluster.AddController(), cluster.AddController());
+        var (crashing, successor) = (cluster.AddController(), cluster.AddController());
         string[] keys = [.. ShardCluster.Keys.DistinctBy(Shards.Of).Take(2)];
-        var late = 1500.Milliseconds();
-        cluster.Profile = cluster.Reliable with { DuplicateRequestPerMille = 1000, DuplicateDelay = new(late, late) };
+        var copyDelay = 1500.Milliseconds();
+        cluster.Profile = cluster.Reliable with { DuplicateRequestPerMille = 1000, DuplicateDelay = new(copyDelay, copyDelay) };
         foreach (var key in keys)
-            await cluster.ChangedAsync($"{first}", MoveOverAsync(cluster, first, Shards.Of(key)));
+            await cluster.ChangedAsync($"{crashing}", MoveToOtherGroupAsync(cluster, crashing, Shards.Of(key)));
         cluster.Profile = cluster.Reliable;
-        first.Crash();
+        crashing.Crash();
 
-        await cluster.ChangedAsync($"{second}", second.RecoverAsync());
-        await cluster.ChangedAsync($"{second}", MoveOverAsync(cluster, second, Shards.Of(keys[0])));
+        await cluster.ChangedAsync($"{successor}", successor.RecoverAsync());
+        await cluster.ChangedAsync($"{successor}", MoveToOtherGroupAsync(cluster, successor, Shards.Of(keys[0])));
         cluster.PatienceRule = Rules.AfterFaults;
         foreach (var key in keys)
             await client.PutAsync(key, "after the move", (await client.GetAsync(key)).Version);
 
-        await cluster.PassAsync(late);
+        await cluster.PassAsync(copyDelay);
         cluster.Patience = null;
         foreach (var key in keys)
             await cluster.WithinAsync(Rules.Rerouted, "a key after a controller's delayed request", key, client.GetAsync(key));
     }
 
-    /// <summary>Moves a shard to the other one of two groups.</summary>
-    private static async Task MoveOverAsync(ShardCluster cluster, Controller controller, int shard)
+    /// <summary>Moves a shard to whichever of groups 1 and 2 doesn't own it.</summary>
+    private static async Task MoveToOtherGroupAsync(ShardCluster cluster, Controller controller, int shard)
     {
         var owner = (await controller.QueryAsync()).Owners[shard];
-        await controller.MoveAsync(shard, cluster.Groups[2 - owner]);
+        await controller.MoveAsync(shard, cluster.Groups[2 - owner]); // Group IDs start at 1, but indexes at 0.
     }
 
-    /// <summary>Crashes a controller that has sent all of its orders, but couldn't store that the change is complete.</summary>
+    /// <summary>Begins a change, and crashes its controller when it has sent all orders, but hasn't stored the new configuration.</summary>
     private static async Task CrashAtTheEndAsync(ShardCluster cluster, Controller controller, Func<Task> beginChange)
     {
-        // First, it can store only its plan.
+        // First, the controller reaches only the store, so that it can record its plan but send no order.
         Cut([.. cluster.Groups.SelectMany(group => group.Servers).Select(server => server.Node)]);
         var change = UnlessItCrashesAsync(beginChange());
         await cluster.PassAsync(100.Milliseconds());
         cluster.Network.Heal();
+        // Then it reaches only the groups, so that it can move the shards but not record the result.
         Cut([cluster.Store]);
         await cluster.PassAsync(2.Seconds());
         controller.Crash();
@@ -412,7 +429,7 @@ public sealed class ControllerScenarios
         }
     }
 
-    /// <summary>Restarts all servers, after enough client operations for new snapshots.</summary>
+    /// <summary>Gives the running workload time to trigger new snapshots, and then crashes and restarts all servers.</summary>
     private static async Task RestartFromSnapshotsAsync(ShardCluster cluster)
     {
         await cluster.PassAsync(500.Milliseconds());
@@ -426,32 +443,32 @@ public sealed class ControllerScenarios
     private static async Task JoinAsync(Controller controller, Group group)
     {
         await controller.JoinAsync(group);
-        await CheckAsync(controller, group, isIn: true);
+        await CheckMembershipAsync(controller, group, isMember: true);
     }
 
-    private static async Task ComeAndGoAsync(ShardCluster cluster, Group group)
+    private static async Task JoinAndLeaveAsync(ShardCluster cluster, Group group)
     {
         for (var i = 0; i < 3; i++)
         {
             var controller = cluster.AddController();
             await controller.RecoverAsync();
             await controller.JoinAsync(group);
-            await CheckAsync(controller, group, isIn: true);
+            await CheckMembershipAsync(controller, group, isMember: true);
             await controller.LeaveAsync(group);
-            await CheckAsync(controller, group, isIn: false);
+            await CheckMembershipAsync(controller, group, isMember: false);
         }
     }
 
-    private static async Task CheckAsync(Controller controller, Group group, bool isIn)
+    private static async Task CheckMembershipAsync(Controller controller, Group group, bool isMember)
     {
-        var now = await controller.QueryAsync();
+        var current = await controller.QueryAsync();
         Rules.RightConfiguration.Check(
-            now.Groups.Any(member => member.Id == group.Id) == isIn,
-            $"{controller} says that {group} has {(isIn ? "joined" : "left")}, but configuration {now.Number} {(isIn ? "doesn't have" : "still has")} "
+            current.Groups.Any(member => member.Id == group.Id) == isMember,
+            $"{controller} says that {group} has {(isMember ? "joined" : "left")}, but configuration {current.Number} {(isMember ? "doesn't have" : "still has")} "
             + $"it");
     }
 
-    /// <summary>Waits for something that a node does, unless the node crashes.</summary>
+    /// <summary>Waits for a call on a controller or a client, and returns normally if that node crashes during the call.</summary>
     internal static async Task UnlessItCrashesAsync(Task change)
     {
         try
@@ -460,7 +477,7 @@ public sealed class ControllerScenarios
         }
         catch (NodeDownException)
         {
-            // What it has begun can still continue without it.
+            // The call may still take effect, because requests that the node has already sent can still arrive.
         }
     }
 }

@@ -1,29 +1,29 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Part A: early clients, and unusual keys and values.</summary>
+/// <summary>Tests of edge cases in part A: a client that starts before any group has joined, and unusual keys and values.</summary>
 public sealed class EdgeCaseScenarios
 {
-    /// <summary>A client that asks before there is a configuration gets its answer from the first group.</summary>
+    /// <summary>A get that begins before there is a configuration waits, and is answered once the first group has joined.</summary>
     /// <remarks>Usual bug: a clerk without a configuration gives up, or reports a missing key.</remarks>
     [Scenario(Part = "A", AddedIn = "1.5.0")]
     public async Task A_client_waits_until_the_first_group_has_joined(ShardCluster cluster)
     {
         var controller = cluster.AddController();
         cluster.AddClients(2);
-        cluster.Patience = null;
-        var early = cluster.Clients[1].GetAsync(ShardCluster.Keys[0]);
-        await cluster.PassAsync(45.Seconds()); // Too long for a clerk that gives up, or that pauses longer and longer.
-        Rules.RightAnswer.Check(!early.IsCompleted, "a get returned, but no group has joined");
+        cluster.Patience = null; // No time limit for the get.
+        var earlyGet = cluster.Clients[1].GetAsync(ShardCluster.Keys[0]);
+        await cluster.PassAsync(45.Seconds()); // Long enough to expose a clerk that gives up, or that backs off without a bound.
+        Rules.RightAnswer.Check(!earlyGet.IsCompleted, "a get returned, but no group has joined");
 
         await cluster.JoinAsync(controller, cluster.AddGroup());
-        await cluster.FinishAsync("one client", early);
+        await cluster.FinishAsync("one client", earlyGet);
         cluster.PatienceRule = Rules.FirstOperation;
         await cluster.Clients[0].PutsAsync(ShardCluster.Keys[0], "first", 0);
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>A shard moves with keys and values that are empty, or contain any characters.</summary>
-    /// <remarks>Usual bug: a shard's content is a text with separators.</remarks>
+    /// <summary>Keys and values survive a move to another group, even if they are empty or contain punctuation and white space.</summary>
+    /// <remarks>Usual bug: a shard's content is serialized as text with separators, which can also occur in a key or a value.</remarks>
     [Scenario(Part = "A", AddedIn = "1.5.0", ChangedIn = "1.8.0")]
     public async Task Keys_and_values_can_be_any_strings(ShardCluster cluster)
     {
@@ -31,6 +31,7 @@ public sealed class EdgeCaseScenarios
         var controller = await cluster.StartAsync(1, 1);
         await cluster.Clients[0].PutsAsync(Odd, Odd, 0);
         await cluster.Clients[0].PutsAsync("", "", 0);
+        // Move all shards to a second group, and shut down the first, so that only the moved copies can answer.
         await cluster.JoinAsync(controller, cluster.AddGroup());
         await cluster.LeaveAsync(controller, cluster.Groups[0]);
         cluster.Groups[0].CrashAll();

@@ -1,72 +1,79 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Part A: more groups do more work.</summary>
+/// <summary>A test of part A's purpose: adding groups must raise the throughput.</summary>
+/// <remarks>Computing takes no time in the simulation, so a single group could serve any load. The scenario therefore charges 10 ms of
+/// virtual time for each command, which limits a group to 100 commands a second.</remarks>
 public sealed class ThroughputScenarios
 {
     private static readonly TimeSpan Length = 1.Seconds();
 
-    /// <summary>The service does more operations with 8 groups than with one, if each group can execute only 100 commands a
-    /// second. Afterwards, a client's puts with wrong versions must be refused without a Maybe, even if their shards move.</summary>
-    /// <remarks>Usual bugs: one group forwards requests to the others; the clerk tries one group after the other; it remembers one leader
-    /// for all groups; after a refusal by the old owner, it treats its next request as a resend, or forgets who leads.</remarks>
+    /// <summary>Eight groups complete several times as many gets a second as a single group.</summary>
+    /// <remarks>Afterwards, the scenario checks that a clerk remembers each group's leader: its puts with wrong versions must return
+    /// VersionMismatch and not Maybe, even if their shards move. Usual bugs: one group forwards requests to the others; the clerk tries one
+    /// group after the other; it remembers one leader for all groups; after a refusal by the old owner, it treats its next request as a
+    /// resend, or forgets who leads.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task More_groups_execute_more_operations(ShardCluster cluster)
     {
         cluster.CommandTime = 10.Milliseconds();
-        cluster.Asked = [];
+        cluster.Asked = []; // Record which servers client 0 sends its requests to.
         var controller = await cluster.StartAsync(1, 24);
-        cluster.Patience = null;
+        cluster.Patience = null; // No time limit for single operations.
         cluster.World.Announce("the service grows from 1 to 8 groups, and the test counts the gets of many clients");
-        int first = 0, last = 0;
+        int countWithOneGroup = 0, count = 0;
         foreach (int groups in new[] { 1, 2, 4, 8 })
         {
             while (cluster.Groups.Count < groups)
                 await cluster.JoinAsync(controller, cluster.AddGroup());
-            last = await CountAsync(cluster, (await controller.QueryAsync()).Owners);
-            first = groups == 1 ? last : first;
-            cluster.World.Tell($"{(groups == 1 ? "1 group does" : $"{groups} groups do")} {last / Length.TotalSeconds:N0} operations a second");
+            count = await CountGetsAsync(cluster, (await controller.QueryAsync()).Owners);
+            countWithOneGroup = groups == 1 ? count : countWithOneGroup;
+            cluster.World.Tell(
+                $"{(groups == 1 ? "1 group does" : $"{groups} groups do")} {count / Length.TotalSeconds:N0} operations a second");
         }
 
-        Rules.Speedup.Times(Math.Max(1, first)).Check(cluster.World, last, "operations by 8 groups in 1 s");
+        Rules.Speedup.Times(Math.Max(1, countWithOneGroup)).Check(cluster.World, count, "operations by 8 groups in 1 s");
         cluster.World.Announce("a client puts with wrong versions, also when shards move; none of its messages is lost");
         await LeaderMemory.CheckAmongGroupsAsync(cluster, controller);
         await cluster.ConcludeAsync();
     }
 
-    private static async Task<int> CountAsync(ShardCluster cluster, IReadOnlyList<int> owners)
+    /// <summary>Keeps the groups busy with gets, and returns the number that complete within <see cref="Length"/>.</summary>
+    /// <remarks>The gets use <see cref="Client.LookAsync"/>, so they stay out of the history that is checked for linearizability.</remarks>
+    private static async Task<int> CountGetsAsync(ShardCluster cluster, IReadOnlyList<int> owners)
     {
-        var (done, isOver) = (0, false);
+        var (completedGets, isOver) = (0, false);
         string[] keyOfEachGroup = [.. ShardCluster.Keys.DistinctBy(key => owners[Shards.Of(key)])];
-        // Six clients keep a group busy. If more of them waited for one group, clerks with a short timeout would never get an answer.
-        var active = cluster.Clients.Take(6 * keyOfEachGroup.Length).ToList();
-        // First, each clerk finds the groups and their leaders. It may pause after each server that doesn't lead.
-        await ReturnAsync(active.ConvertAll(client => cluster.RunAsync(() => FindAsync(client))));
-        var clients = active.Select(client => cluster.RunAsync(() => GetAsync(client))).ToList();
+        // Six clients per group keep it busy. With more, its queue would grow so long that a clerk with a short timeout never got a reply.
+        var activeClients = cluster.Clients.Take(6 * keyOfEachGroup.Length).ToList();
+        // Finding the leaders must not be measured, because a clerk may pause after each follower that it tries.
+        await WaitForAllAsync(activeClients.ConvertAll(client => cluster.RunAsync(() => FindLeadersAsync(client))));
+        var getLoops = activeClients.Select(client => cluster.RunAsync(() => KeepGettingAsync(client))).ToList();
+        // Let the load reach a steady state before counting.
         await cluster.PassAsync(500.Milliseconds());
-        done = 0;
+        completedGets = 0;
         await cluster.PassAsync(Length);
-        int counted = done;
+        int counted = completedGets;
         isOver = true;
-        await ReturnAsync(clients);
+        await WaitForAllAsync(getLoops);
         return counted;
 
-        Task ReturnAsync(List<Task> gets) =>
+        Task WaitForAllAsync(List<Task> gets) =>
             cluster.WithinAsync(Rules.AfterFaults, "the gets of clients that wait for busy groups", "all clients", Task.WhenAll(gets));
 
-        // Asks twice, because a clerk may forget the leaders when it reads a new configuration.
-        async Task FindAsync(Client client)
+        // Visits each group twice, because a clerk may forget the leaders when it reads a new configuration during the first pass.
+        async Task FindLeadersAsync(Client client)
         {
             for (var i = 0; i < 2 * keyOfEachGroup.Length; i++)
                 await client.LookAsync(keyOfEachGroup[(client.Id + i) % keyOfEachGroup.Length]);
         }
 
-        async Task GetAsync(Client client)
+        async Task KeepGettingAsync(Client client)
         {
             for (var i = client.Id; !isOver; i++)
             {
                 string key = ShardCluster.Keys[i % ShardCluster.Keys.Count];
                 await client.LookAsync(key);
-                done++;
+                completedGets++;
             }
         }
     }

@@ -2,49 +2,53 @@ using static Labs.ShardKvLab.Tests.TransactionScenarios;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A transaction on two groups whose client crashes, perhaps after the decision, when only one key has its new value. Another
-/// client must see both puts, or neither.</summary>
-/// <remarks>The service needs three groups, two idle clients, and no faults.</remarks>
+/// <summary>Checks that a transaction on two groups stays atomic if its client crashes late in the two-phase commit.</summary>
+/// <remarks>By then, the transaction may be decided while only one key has its new value. Another client then reads the keys, and must see
+/// both puts or neither. The cluster must have three groups and no faults, and clients 0 and 1 must be idle.</remarks>
 internal static class AbandonedTransaction
 {
-    // Most clerks send two locks, the decision, and two releases. For others, the first release is the decision.
-    private static readonly int[] Sends = [3, 4];
+    // The client crashes after this many messages. Most clerks send two locks, the decision, and two releases, so the crash follows the
+    // decision or the first release. In other designs, the first release is itself the decision.
+    private static readonly int[] SendsBeforeCrash = [3, 4];
 
     /// <summary>Lets the other client read right after the crash.</summary>
-    public static Task ReadAsync(ShardCluster cluster, TransactionLog log) => CheckAsync(cluster, log, _ => Task.CompletedTask);
+    public static Task ReadAsync(ShardCluster cluster, TransactionLog log) => CrashAndReadAsync(cluster, log, _ => Task.CompletedTask);
 
     /// <summary>Moves the shards of both keys before the other client reads.</summary>
     public static Task MoveAndReadAsync(ShardCluster cluster, TransactionLog log, Controller controller) =>
-        CheckAsync(cluster, log, keys => MoveAsync(cluster, controller, keys));
+        CrashAndReadAsync(cluster, log, keys => MoveToThirdGroupAsync(cluster, controller, keys));
 
-    /// <summary>Restarts all servers from snapshots before the other client reads. A snapshot must be due at 500 bytes.</summary>
+    /// <summary>Restarts all servers from snapshots before the other client reads.</summary>
+    /// <remarks>The groups must have been started with a <see cref="ShardCluster.LogLimit"/> of 500 bytes.</remarks>
     public static Task RestartAndReadAsync(ShardCluster cluster, TransactionLog log) =>
-        CheckAsync(cluster, log, _ => RestartAsync(cluster));
+        CrashAndReadAsync(cluster, log, _ => RestartFromSnapshotsAsync(cluster));
 
-    private static async Task CheckAsync(ShardCluster cluster, TransactionLog log, Func<string[], Task> meanwhile)
+    private static async Task CrashAndReadAsync(ShardCluster cluster, TransactionLog log, Func<string[], Task> beforeReading)
     {
-        var (lost, other) = (cluster.Clients[0], cluster.Clients[1]);
-        foreach (int sends in Sends)
+        var (crashing, reader) = (cluster.Clients[0], cluster.Clients[1]);
+        foreach (int sends in SendsBeforeCrash)
         {
             string[] keys = (await LockedKeys.KeysAsync(cluster, $"abandoned {sends}"))[..2];
-            // The clerk finds the leaders first.
-            var reads = log.ReadAsync(lost, keys);
-            await cluster.FinishAsync($"{lost}", reads);
+            // The reads supply the versions. They also let the clerk find the leaders, so that no counted message goes to a follower.
+            var reads = log.ReadAsync(crashing, keys);
+            await cluster.FinishAsync($"{crashing}", reads);
 
-            lost.CrashAt(EffectKind.Send, sends, Boundary.After);
-            await cluster.FinishAsync($"{lost}", ControllerScenarios.UnlessItCrashesAsync(log.TransactAsync(lost, await reads, _ => true)));
+            crashing.CrashAt(EffectKind.Send, sends, Boundary.After);
+            await cluster.FinishAsync(
+                $"{crashing}", ControllerScenarios.UnlessItCrashesAsync(log.TransactAsync(crashing, await reads, _ => true)));
             await cluster.PassAsync(20.Milliseconds());
-            lost.Node.CancelPlannedCrash();
-            lost.Restart();
+            // A clerk that needs fewer messages has not crashed, and must not crash in a later phase instead.
+            crashing.Node.CancelPlannedCrash();
+            crashing.Restart();
 
-            await meanwhile(keys);
-            // The second reads show half a transaction, whichever half is missing.
-            await UseLockedAsync(cluster, other, log.ReadAsync(other, [.. keys, .. keys]));
+            await beforeReading(keys);
+            // Half a transaction shows only if its applied put is read before its missing put. Two passes cover both orders.
+            await UseLockedAsync(cluster, reader, log.ReadAsync(reader, [.. keys, .. keys]));
             log.Check();
         }
     }
 
-    private static async Task MoveAsync(ShardCluster cluster, Controller controller, string[] keys)
+    private static async Task MoveToThirdGroupAsync(ShardCluster cluster, Controller controller, string[] keys)
     {
         var owners = (await controller.QueryAsync()).Owners;
         var target = cluster.Groups.First(group => keys.All(key => owners[Shards.Of(key)] != group.Id));
@@ -52,13 +56,13 @@ internal static class AbandonedTransaction
             await cluster.MoveAsync(controller, Shards.Of(key), target);
     }
 
-    private static async Task RestartAsync(ShardCluster cluster)
+    private static async Task RestartFromSnapshotsAsync(ShardCluster cluster)
     {
-        // These puts are refused, so they make only the logs longer.
+        // Trigger a snapshot in each group with a long put. Its key doesn't exist, so the put is refused and only grows the log.
         var client = cluster.Clients[1];
         foreach (string key in await LockedKeys.KeysAsync(cluster, "missing"))
             await cluster.FinishAsync($"{client}", client.PutAsync(key, new string('x', 500), 1));
-        // The followers learn of the commit with the next heartbeat.
+        // Wait for the next heartbeat, with which the followers learn that the put is committed and take their snapshots, too.
         await cluster.PassAsync(200.Milliseconds());
         foreach (var group in cluster.Groups)
         {

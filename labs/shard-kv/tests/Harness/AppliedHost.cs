@@ -3,7 +3,11 @@ using Labs.RaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Passes what Raft commits on to the student's replicated state machine, and records the index.</summary>
+/// <summary>A wrapper between Raft and the student's replicated state machine that tracks how much of the log a server has
+/// applied.</summary>
+/// <remarks>Tests use <see cref="Server.AppliedIndex"/> to tell whether a group has executed a command, without knowing the student's
+/// commands. <c>ShowApplying</c> lets a failure report name the first index at which two replicas differ, and must be called before the
+/// student's code gets the entry.</remarks>
 internal sealed class AppliedHost(IRaftHost host, Server server) : IRaftHost
 {
     public void Apply(ApplyMessage message)

@@ -1,10 +1,9 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A get or a put that a client has begun.</summary>
-/// <param name="Client">The client.</param>
-/// <param name="Verb">What it does, as in <c>gets</c>.</param>
-/// <param name="Key">The key.</param>
-/// <param name="Began">The time of the call.</param>
+/// <summary>A get or a put that a client has begun, kept so that <see cref="OperationWatch"/> can time it and name it if it is
+/// late.</summary>
+/// <param name="Verb">The word for the operation in a report: <c>gets</c> or <c>puts</c>.</param>
+/// <param name="Began">The virtual time at which the clerk was called.</param>
 /// <param name="Result">The task that completes when the call returns.</param>
 internal sealed record ClerkCall(Client Client, string Verb, string Key, TimeSpan Began, Task Result)
 {

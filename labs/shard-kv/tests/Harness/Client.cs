@@ -3,7 +3,14 @@ using Labs.KvRaftLab.Tests;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A client, as a scenario uses it. If it is busy, an operation waits for the earlier ones.</summary>
+/// <summary>A scenario's handle on a client node, through which it calls the student's clerk.</summary>
+/// <remarks>
+/// <para>A clerk is promised one call at a time, so an operation on a busy client waits for the earlier operations. <c>GetAsync</c> and
+/// <c>PutAsync</c> are recorded in the cluster's history, which checks them for linearizability. That history can't represent transactions,
+/// so keys that transactions change must be used through <see cref="LookAsync"/> and <see cref="PutUnrecordedAsync"/> instead.</para>
+/// <para><c>PutsAsync</c> and <c>MismatchesAsync</c> are assertions: they do a put, and fail the trial if it has an unexpected
+/// result.</para>
+/// </remarks>
 public sealed class Client(SimulatedNode node, ShardCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
 {
@@ -13,7 +20,9 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     /// <summary>The get or put that has not returned yet; null if there is none.</summary>
     internal ClerkCall? OpenCall => _lastCall is { Result.IsCompleted: false } ? _lastCall : null;
 
-    /// <summary>Whether a search has duplicated one of its requests during its current operation.</summary>
+    /// <summary>Whether a search has duplicated one of this client's requests during its current operation.</summary>
+    /// <remarks>A put may then return <c>VersionMismatch</c> although it was executed, because its duplicate found the version that the put
+    /// itself had created.</remarks>
     internal bool WasDuplicated { get; set; }
 
     protected override bool IsMismatchSure => base.IsMismatchSure && !WasDuplicated;
@@ -26,53 +35,54 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     public override Task<PutResult> PutAsync(string key, string value, long version) =>
         BeginAsync("puts", key, () => PutAsync(key, value, version, (IShardClerk clerk) => clerk.PutAsync(key, value, version)));
 
-    /// <summary>Puts a value with the right version, without faults and without other clients that put this key.</summary>
+    /// <summary>Puts a value, and fails the trial unless the result is <c>Ok</c>.</summary>
+    /// <remarks>Use it only with the right version, while there are no faults and no other client puts this key.</remarks>
     public Task PutsAsync(string key, string value, long version) => PutsAsync(key, value, version, PutResult.Ok);
 
-    /// <summary>Puts a value with a wrong version, without faults, after the clerk has got an answer from the key's group.</summary>
+    /// <summary>Puts a value with a wrong version, and fails the trial unless the result is <c>VersionMismatch</c>.</summary>
+    /// <remarks>Use it only without faults, and after the key's group has answered this clerk. A result of <c>Maybe</c> then has two
+    /// possible causes: the clerk forgot the leader and asked a follower first, or it returned <c>Maybe</c> although all its requests were
+    /// answered. The other overloads tell these causes apart, so that the report names the right rule.</remarks>
     internal Task MismatchesAsync(string key, string value, long version) => _cluster.Asked is null
         ? MismatchesAsync(key, value, version, requests: 1)
         : MismatchesAsync(key, value, version, newOwner: null);
 
-    /// <summary>Puts a value with a wrong version. If the clerk answers <c>Maybe</c>, the number of its requests tells why.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="value">The value.</param>
-    /// <param name="version">The wrong version.</param>
+    /// <summary>Expects <c>VersionMismatch</c>, and finds the cause of a <c>Maybe</c> by counting the clerk's requests.</summary>
     /// <param name="requests">The number of requests that a clerk needs if it asks no follower.</param>
     internal async Task MismatchesAsync(string key, string value, long version, int requests = 1)
     {
-        long before = Node.Calls;
+        long callsBefore = Node.Calls;
         var result = await PutAsync(key, value, version);
-        long sent = Node.Calls - before;
-        if (WrongMaybe(key, value, version, result) is not { } told)
+        long sent = Node.Calls - callsBefore;
+        if (DescribeSuspectMaybe(key, value, version, result) is not { } error)
             return;
 
         throw sent > requests
-            ? Rules.RememberLeader.Broken($"{told}; its clerk sent {sent} requests to the store and the groups, although the leader has not changed")
-            : Rules.Maybe.Broken($"{told}, but each of its requests got an answer");
+            ? Rules.RememberLeader.Broken($"{error}; its clerk sent {sent} requests to the store and the groups, although the leader has not changed")
+            : Rules.Maybe.Broken($"{error}, but each of its requests got an answer");
     }
 
-    /// <summary>Puts a value with a wrong version. If the clerk answers <c>Maybe</c>, <see cref="ShardCluster.Asked"/> tells why.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="value">The value.</param>
-    /// <param name="version">The wrong version.</param>
-    /// <param name="newOwner">The group to which the key's shard moves. The clerk may forget its leader with the new configuration.</param>
-    /// <param name="mayWait">Whether the key is frozen or locked, so that a server may hold the request until it times out.</param>
+    /// <summary>Expects <c>VersionMismatch</c>, and finds the cause of a <c>Maybe</c> from the servers that the clerk has asked.</summary>
+    /// <remarks>This works only for client 0, because <see cref="ShardCluster.Asked"/> records no other client's requests.</remarks>
+    /// <param name="newOwner">The group to which the key's shard moves, if any. Asking its followers excuses a <c>Maybe</c>, because a
+    /// clerk may forget the leaders when it reads a new configuration.</param>
+    /// <param name="mayWait">Whether the key may be frozen or locked. A server may then hold the request until it times out, so an
+    /// unanswered request excuses a <c>Maybe</c>.</param>
     internal async Task MismatchesAsync(string key, string value, long version, Group? newOwner = null, bool mayWait = false)
     {
         var asked = _cluster.Asked ?? throw new InvalidOperationException("set ShardCluster.Asked before the clients start");
         asked.Clear();
         long unansweredBefore = UnansweredCalls;
         var result = await PutAsync(key, value, version);
-        if (WrongMaybe(key, value, version, result) is not { } told || (mayWait && UnansweredCalls > unansweredBefore))
+        if (DescribeSuspectMaybe(key, value, version, result) is not { } error || (mayWait && UnansweredCalls > unansweredBefore))
             return;
 
-        var followers = _cluster.Groups.SelectMany(group => group.Servers)
+        var askedFollowers = _cluster.Groups.SelectMany(group => group.Servers)
             .Where(server => !server.Leads && asked.Contains(server.Node.Address))
             .ToList();
-        Rules.Maybe.Check(followers.Count > 0, $"{told}, although its clerk asked no follower, and no message was lost");
-        if (followers.Except(newOwner?.Servers ?? []).FirstOrDefault() is { } follower)
-            throw Rules.RememberLeader.Broken($"{told}; its clerk asked the follower {follower}, although the leader had answered before");
+        Rules.Maybe.Check(askedFollowers.Count > 0, $"{error}, although its clerk asked no follower, and no message was lost");
+        if (askedFollowers.Except(newOwner?.Servers ?? []).FirstOrDefault() is { } follower)
+            throw Rules.RememberLeader.Broken($"{error}; its clerk asked the follower {follower}, although the leader had answered before");
     }
 
     /// <summary>Gets a key without recording it in the history, which can't represent transactions.</summary>
@@ -80,7 +90,7 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     public Task<GetReply> LookAsync(string key) => BeginAsync("gets", key, () =>
     {
         var get = Node.InvokeAsync((IShardClerk clerk) => clerk.GetAsync(key));
-        _cluster.NoteGet(this, key, get);
+        _cluster.NoteGet(this, key, get); // The history won't see this reply, so have it checked for null when the trial ends.
         return get;
     });
 
@@ -88,12 +98,14 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
     internal Task<PutResult> PutUnrecordedAsync(string key, string value, long version) =>
         BeginAsync("puts", key, () => Node.InvokeAsync((IShardClerk clerk) => clerk.PutAsync(key, value, version)));
 
-    /// <summary>Does several puts as one transaction.</summary>
-    /// <returns>Whether the puts were done.</returns>
+    /// <summary>Executes several puts as one transaction, without recording it in the history.</summary>
+    /// <returns>Whether the transaction committed.</returns>
     /// <exception cref="NodeDownException">The client crashed before the transaction returned.</exception>
     public Task<bool> PutAllAsync(IReadOnlyList<Put> puts) =>
         OneAtATimeAsync(() => Node.InvokeAsync((IShardClerk clerk) => clerk.PutAllAsync([.. puts])));
 
+    /// <summary>Runs a get or a put after the client's earlier operations, and exposes it as <see cref="OpenCall"/> while it
+    /// runs.</summary>
     private Task<T> BeginAsync<T>(string verb, string key, Func<Task<T>> call) => OneAtATimeAsync(() =>
     {
         var result = call();
@@ -101,15 +113,18 @@ public sealed class Client(SimulatedNode node, ShardCluster cluster)
         return result;
     });
 
-    /// <summary>Checks the result of a put with a wrong version. Returns the words for a suspect <c>Maybe</c>, or null.</summary>
-    private string? WrongMaybe(string key, string value, long version, PutResult result)
+    /// <summary>Checks the result of a put with a wrong version, and fails the trial unless it is <c>VersionMismatch</c> or
+    /// <c>Maybe</c>.</summary>
+    /// <returns>The start of a failure message if the result is a <c>Maybe</c> that the caller must explain; null if the result is
+    /// acceptable.</returns>
+    private string? DescribeSuspectMaybe(string key, string value, long version, PutResult result)
     {
         if (result == PutResult.VersionMismatch)
             return null;
 
-        string told = $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of VersionMismatch";
-        Rules.RightAnswer.Check(result == PutResult.Maybe, told);
-        // A real server may answer late even without faults. The clerk then sends the request again, and can't be sure of the result.
-        return _cluster.IsReal ? null : told;
+        string error = $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of VersionMismatch";
+        Rules.RightAnswer.Check(result == PutResult.Maybe, error);
+        // Outside the simulator, a server may reply late even without faults. The clerk then resends, and can't be sure of the result.
+        return _cluster.IsReal ? null : error;
     }
 }
