@@ -1,6 +1,13 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>Part A: servers merge their changes, and all get the same set and the same total.</summary>
+/// <summary>Part A: each server accepts changes to a shared set and a shared total on its own, and all servers must converge.</summary>
+/// <remarks>
+/// <para>A scenario makes changes directly on the servers, usually during faults. Then it calls <c>EndFaults</c>, which restores all links
+/// and restarts crashed servers, and waits for agreement. The cluster records every change, so its <c>AgreeOn...</c> methods also check
+/// that nothing was lost, invented or counted twice.</para>
+/// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers. <c>Draw(random, n)</c> picks n different
+/// servers.</para>
+/// </remarks>
 public sealed class MergeScenarios
 {
     /// <summary>An element that is added on one server is soon on all servers.</summary>
@@ -16,7 +23,8 @@ public sealed class MergeScenarios
         }
     }
 
-    /// <summary>A server that can reach no other still answers from its own changes, and shares them when it is connected again.</summary>
+    /// <summary>A server that can reach no other server still shows its own changes at once, and shares them when it is
+    /// reconnected.</summary>
     /// <remarks>Usual bugs: a server waits for the others before it answers; it forgets changes that it could not send.</remarks>
     [Scenario(Part = "A", Servers = 5, ChangedIn = "1.5.0")]
     public async Task An_isolated_server_answers_from_its_own_data(EventualCluster cluster)
@@ -25,11 +33,13 @@ public sealed class MergeScenarios
         var random = cluster.RandomFor(0);
         foreach (var server in cluster.Servers)
         {
+            // Every server adds "common" twice, and must still show it only once. ShowsOnly expects exactly these changes, so isNeeded
+            // tells shrinking (the simplification of a failed trial) that the check means nothing without them.
             string[] elements = [$"{server.Id} a", $"{server.Id} b", "common"];
             foreach (var element in elements)
                 await cluster.AddAsync(server, element, isNeeded: true);
             await cluster.AddAsync(server, "common", isNeeded: true);
-            // Most of these numbers need more than 32 bits.
+            // Most of these numbers need more than 32 bits, which catches a total that is stored in an int.
             var change = random.NextInt64(-5_000_000_000_000, 5_000_000_000_000);
             await cluster.CountAsync(server, change, isNeeded: true);
             await cluster.CountAsync(server, 1, isNeeded: true);
@@ -43,7 +53,7 @@ public sealed class MergeScenarios
     }
 
     /// <summary>An element can be empty, or contain any characters. Elements that differ only in case are different.</summary>
-    /// <remarks>Usual bug: an empty element counts as none.</remarks>
+    /// <remarks>Usual bug: the empty string is treated as "no element".</remarks>
     [Scenario(Part = "A", AddedIn = "1.5.0")]
     public async Task Elements_can_be_any_strings(EventualCluster cluster)
     {
@@ -53,7 +63,7 @@ public sealed class MergeScenarios
         await cluster.AgreeOnSetAsync();
     }
 
-    /// <summary>All servers end with exactly the confirmed elements although one message in five is lost, and others are late or
+    /// <summary>All servers end up with exactly the elements that were added, although one message in five is lost, and others are late or
     /// duplicated.</summary>
     /// <remarks>Usual bugs: a server sends each change only once; a late message replaces newer data.</remarks>
     [Scenario(Part = "A", Servers = 5)]
@@ -98,9 +108,9 @@ public sealed class MergeScenarios
     }
 
     /// <summary>A server that crashes and restarts still has all changes that it has accepted.</summary>
-    /// <remarks>Usual bugs: a server saves after it has answered, or not at all; a restarted server counts from 0 again, and the others
-    /// take its small number for an old one; changes that it loads count twice; an element that is added again takes a number, which isn't
-    /// saved.</remarks>
+    /// <remarks>Usual bugs: a server saves a change only after it has returned to the caller, or not at all; a restarted server numbers its
+    /// changes from 0 again, so the others ignore its new changes as old; changes that are loaded from disk count twice; adding an existing
+    /// element uses up a change number, but the number is not saved.</remarks>
     [Scenario(Part = "A", Servers = 3)]
     public async Task Accepted_changes_survive_a_crash(EventualCluster cluster)
     {
@@ -113,17 +123,21 @@ public sealed class MergeScenarios
             var (change, pause) = (random.Next(1, 1000), random.Between(0.Milliseconds(), 500.Milliseconds()));
             if (random.Next(2) == 0)
             {
-                // The change comes just after a merge, and no other server can give it back.
+                // Wait until the server has merged another server's element, and then cut all links. So its own changes come right after a
+                // merge, and if it loses them in a crash, no other server has a copy to give back.
                 var earlier = $"before element {round}";
                 await cluster.AddAsync(servers[1], earlier);
                 await cluster.PassUntilAsync(1.Seconds(), () => server.Elements?.Contains(earlier) == true);
                 cluster.ConnectOnly();
             }
 
+            // Sometimes plan a crash just before or after one of the server's next three effects, such as a save or a send (null means any
+            // kind). A change that the crash interrupts may or may not count.
             if (random.Next(2) == 0)
                 server.CrashAt(null, random.Next(1, 4), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             await cluster.CountAsync(server, change);
             await cluster.AddAsync(server, $"element {round}");
+            // Sometimes crash right after the changes, and sometimes after a pause in which they may have spread.
             if (random.Next(2) == 0)
                 server.Crash();
             await cluster.PassAsync(pause);
@@ -137,15 +151,17 @@ public sealed class MergeScenarios
         await cluster.AgreeOnTotalAsync();
 
         cluster.World.Announce("a server adds one element twice, restarts while it is cut off, adds another, and returns");
-        // The second addition changes nothing. If it uses up a number, the others soon know that number, so it must survive the crash.
-        var last = cluster.Servers[0];
-        await cluster.AddAsync(last, "twice");
-        await cluster.AddAsync(last, "twice");
+        // The second Add leaves the set unchanged, but a server that numbers its changes may still use up a number, which the others soon
+        // learn. If the crash makes the server forget that number, it reuses it for the next element, and the others believe that they
+        // already have that change.
+        var target = cluster.Servers[0];
+        await cluster.AddAsync(target, "twice");
+        await cluster.AddAsync(target, "twice");
         await cluster.PassAsync(1.Seconds());
         cluster.ConnectOnly();
-        last.Crash();
-        last.Restart();
-        await cluster.AddAsync(last, "after the crash");
+        target.Crash();
+        target.Restart();
+        await cluster.AddAsync(target, "after the crash");
         cluster.EndFaults();
         await cluster.AgreeOnSetAsync();
     }

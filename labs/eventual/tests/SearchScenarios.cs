@@ -1,17 +1,23 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>Searches for bugs that no other scenario was written for. <see cref="ReplicaSearch"/> draws their plans.</summary>
+/// <summary>The randomized tests, one for each part, which look for bugs that no handwritten scenario covers.</summary>
+/// <remarks>In each trial, a subclass of <see cref="ReplicaSearch"/> generates a random plan of operations and faults. The seed picks the
+/// number of servers from <c>ServersFrom</c>, where repeating a number makes it more likely. <c>LimitSeconds</c> is virtual time, and is so
+/// high because a plan can let hours pass.</remarks>
 public sealed class SearchScenarios
 {
-    /// <summary>No element and no change of the total is lost or counted twice, whatever happens to single messages and saves.</summary>
+    /// <summary>No element and no change of the total is lost or counted twice, even if individual messages are lost, delayed or
+    /// duplicated, or a server crashes right after a save.</summary>
     [Scenario(Part = "A", ServersFrom = [2, 3, 3, 3, 3, 3, 2, 4, 5], LimitSeconds = 90_000, AddedIn = "1.2.0", ChangedIn = "1.8.0")]
     public Task Search_in_sets_and_totals(EventualCluster cluster) => new MergeSearch(cluster).RunAsync();
 
-    /// <summary>All servers settle on the put with the highest stamp, also for empty and equal values.</summary>
+    /// <summary>All servers settle on the put with the highest stamp, even if values are empty or several puts have the same
+    /// value.</summary>
     [Scenario(Part = "B", ServersFrom = [2, 3, 3, 3, 3, 3, 2, 4, 5], LimitSeconds = 90_000, AddedIn = "1.2.0", ChangedIn = "1.8.0")]
     public Task Search_in_puts(EventualCluster cluster) => new StoreSearch(cluster, clients: 0).RunAsync();
 
-    /// <summary>Sessions keep their four guarantees, and a session that stays with its server is never told that it is behind.</summary>
+    /// <summary>Sessions keep their four guarantees (read your writes, monotonic reads, monotonic writes, and writes follow reads), and a
+    /// session that stays with its server never gets the answer <c>Behind</c>.</summary>
     [Scenario(Part = "C", ServersFrom = [2, 3, 3, 3, 3, 3, 2, 2, 4], LimitSeconds = 90_000, AddedIn = "1.2.0", ChangedIn = "1.12.0")]
     public Task Search_in_sessions(EventualCluster cluster) => new StoreSearch(cluster, clients: 3).RunAsync();
 

@@ -1,8 +1,18 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>Part C: clients that change servers still see their own puts, and never an older state.</summary>
+/// <summary>Part C: a client that moves between servers still sees its own puts, and never a state older than one it has seen.</summary>
+/// <remarks>
+/// <para>Each client has a <i>session</i>, which keeps track of what the client has seen. A server that lacks any of that must answer
+/// <c>Behind</c> instead of serving the request. Every get and put is recorded, and <c>History.Check</c> verifies the session guarantees
+/// afterwards, so a get whose result is ignored here is still checked. <c>least</c> is the number of gets that must have been able to
+/// reveal a violation, so that a submission can't pass by refusing requests.</para>
+/// <para>Mind the "s": <c>GetAsync</c> and <c>PutAsync</c> make one attempt, which may be refused. <c>GetsAsync</c> and <c>PutsAsync</c>
+/// retry until they succeed, and fail the trial if that takes too long. <c>ConnectOnly()</c> without arguments cuts all links between the
+/// servers, but clients still reach every server. <c>Announce</c> names the current phase for the failure report, and "" ends it.</para>
+/// </remarks>
 public sealed class SessionScenarios
 {
+    // How the servers are separated in a round of A_session_that_moves_sees_nothing_older. StoryOf describes each kind.
     private enum Split
     {
         ForMinutes,
@@ -10,11 +20,11 @@ public sealed class SessionScenarios
         Brief,
     }
 
-    /// <summary>A client that puts a key on one server never reads an older value on another server. That server may say that it is
-    /// behind, but only until it has caught up.</summary>
-    /// <remarks>Usual bugs: a server answers with the old value; it says that it is behind although it has everything; it never answers
-    /// because it waits for a put that it already has; it doesn't save that it has seen a put which a newer one had already
-    /// replaced.</remarks>
+    /// <summary>A client that puts a key on one server never reads an older value on another server. The other server may answer
+    /// <c>Behind</c>, but only until it has caught up.</summary>
+    /// <remarks>Usual bugs: a server answers with the old value; it answers <c>Behind</c> although it has everything; it never answers,
+    /// because it waits for a put that it already has; when it receives a put that loses to a newer put, it doesn't save that it has seen
+    /// the loser.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task A_session_reads_its_own_puts_on_every_server(EventualCluster cluster)
     {
@@ -33,21 +43,30 @@ public sealed class SessionScenarios
             }
         }
 
-        await RestartAfterAnOlderPutAsync(cluster, clients[0], clients[1]);
+        await RestartAfterLosingPutAsync(cluster, clients[0], clients[1]);
         cluster.World.Announce("");
         cluster.History.Check(least: 30);
     }
 
-    /// <summary>While servers can't reach each other, a client that changes servers never sees an older value, and one that stays always
-    /// gets an answer.</summary>
-    /// <remarks>Usual bugs: a session forgets what it has seen when it changes servers, or after some time; it remembers only its last key;
-    /// a server that is behind accepts a put; a server that can reach no other refuses all clients; a server asks the others before it
-    /// answers; a server doesn't save the puts of sessions; a session takes over what a refusal contains; it remembers only its
-    /// puts.</remarks>
+    /// <summary>While servers can't reach each other, a client that changes servers never sees an older value, and a client that stays with
+    /// its server is always served.</summary>
+    /// <remarks>
+    /// <para>In each round, a put reaches servers[0] while the links are cut, and clients that have seen it move to servers[1], which may
+    /// lack it.</para>
+    /// <para>Usual bugs: a session forgets what it has seen when it changes servers, or after some time; it remembers only its last key, or
+    /// only its puts; it updates what it has seen from a <c>Behind</c> reply; a server that is behind accepts a put; a server that can
+    /// reach no other server refuses all clients; a server asks the others before it answers; a server doesn't save the puts of
+    /// sessions.</para>
+    /// </remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task A_session_that_moves_sees_nothing_older(EventualCluster cluster)
     {
         var clients = cluster.StartClients(5);
+        // mover:    makes the put on servers[0], and then moves to servers[1].
+        // viewer:   makes the same move, but has only read the put.
+        // stayer:   uses only servers[1] during the round.
+        // reader:   looks on servers[1] for mover's later put, which must not be visible without the earlier put.
+        // newcomer: has seen nothing, so no server may refuse it.
         var (mover, stayer, reader, newcomer, viewer) = (clients[0], clients[1], clients[2], clients[3], clients[4]);
         Split[] splits = [Split.ForMinutes, Split.OneWay, Split.Brief, Split.OneWay, Split.Brief, Split.OneWay];
         foreach (var (round, split) in splits.Index())
@@ -59,40 +78,43 @@ public sealed class SessionScenarios
 
             cluster.World.Announce(StoryOf(split));
             cluster.ConnectOnly();
-            // A caller learns only after some seconds that a server can't be reached.
+            // A call to an unreachable server takes up to several seconds to fail.
             cluster.Profile = cluster.Reliable.WithLongDelays();
-            // The second server hears the first one, but can't ask or answer it.
+            // Restore one direction only: servers[1] gets messages from servers[0], but its own requests and replies are lost. So it may
+            // hear of changes that it can't fetch.
             if (split == Split.OneWay)
                 cluster.Network.Join(servers[0].Node, servers[1].Node);
             await mover.PutsAsync(servers[0], "first", $"{round}, apart");
+            // Using another key must not make the session forget the put.
             await mover.GetsAsync(servers[0], "other");
-            // This client makes the same move, but has only read the put.
             await viewer.GetAsync(servers[0], "first");
-            // No other server has the put yet, so it must survive a crash.
+            // The put may exist on no other server yet, so it must survive a crash.
             servers[0].Crash();
             servers[0].Restart();
-            // The servers can be apart for any length of time.
+            // A partition can last for any length of time, so what a session has seen must never expire.
             if (split == Split.ForMinutes)
             {
                 await cluster.PassAsync(120.Seconds());
-                // For a session that looks at the time of day, a day passes.
+                // In case the session expires by the time of day, make a day pass on its clock.
                 mover.Node.JumpClock(TimeSpan.FromDays(1));
-                // The restarted server can still reach no other, but this client has seen nothing that it could lack.
-                await IsAnsweredAsync(newcomer, servers[0], "new");
+                // The restarted server hasn't reached any other server yet, but it must serve a client that has seen nothing.
+                await CheckIsServedAsync(newcomer, servers[0], "new");
             }
 
+            // Give servers[1] a put that servers[0] lacks, and then let the other clients try servers[1].
             await stayer.PutsAsync(servers[1], "third", $"{round}");
             var get = await mover.GetAsync(servers[1], "first");
             var put = await mover.PutAsync(servers[1], "second", $"{round}");
-            // A server that refuses a session shows it nothing. So its first server still has everything that it has seen.
+            // A refusal shows the session nothing, not even stayer's put. So after two refusals, servers[0] still has everything that the
+            // session has seen, and must serve it.
             if (get.Status == AnswerStatus.Behind && put.Status == AnswerStatus.Behind)
-                await IsAnsweredAsync(mover, servers[0], $"returned {round}");
+                await CheckIsServedAsync(mover, servers[0], $"returned {round}");
             await viewer.GetAsync(servers[1], "first");
             await reader.GetAsync(servers[1], "second");
             await reader.GetAsync(servers[1], "first");
-            // Now the server has noticed that it can reach no other.
+            // Give servers[1] time to notice that it can't reach the others. It must still serve the client that stayed.
             await cluster.PassAsync(5.Seconds());
-            await IsAnsweredAsync(stayer, servers[1], $"stayed {round}");
+            await CheckIsServedAsync(stayer, servers[1], $"stayed {round}");
 
             cluster.World.Announce("the servers are connected again, and two clients that have moved get a key");
             cluster.EndFaults();
@@ -103,10 +125,10 @@ public sealed class SessionScenarios
         cluster.History.Check(least: 20);
     }
 
-    /// <summary>A client that reads an answer on one server also finds the question there, although another client put it on another
-    /// server.</summary>
-    /// <remarks>Usual bugs: each put has a separate message, and the question's is lost; a server passes on only its own clients' puts; a
-    /// server accepts the answer although it lacks the question.</remarks>
+    /// <summary>Causality across keys: one client puts a question, and a second client reads it and puts an answer. Any server that shows
+    /// the answer must also show the question.</summary>
+    /// <remarks>Usual bugs: each put travels in its own message, and the question's message is lost; a server passes on only its own
+    /// clients' puts; a server accepts the answer although it lacks the question.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task No_answer_is_shown_without_its_question(EventualCluster cluster)
     {
@@ -119,11 +141,13 @@ public sealed class SessionScenarios
         {
             var servers = cluster.Shuffled(cluster.RandomFor(round));
             cluster.Network.Heal();
+            // The question can reach servers[2] only through servers[1], where the answer is put.
             cluster.Separate(servers[0], servers[2]);
             await clients[0].PutsAsync(servers[0], $"question {round}", "why?");
             await clients[1].GetsAsync(servers[1], $"question {round}", IsThere);
             await clients[1].PutsAsync(servers[1], $"answer {round}", "because");
             await clients[2].GetsAsync(servers[2], $"answer {round}", IsThere);
+            // The answer is visible, so the history check demands that this get finds the question at once.
             await clients[2].GetsAsync(servers[2], $"question {round}");
         }
 
@@ -133,8 +157,8 @@ public sealed class SessionScenarios
         static bool IsThere(Answer answer) => answer.Value is not null;
     }
 
-    /// <summary>A put whose reply is lost is done only once.</summary>
-    /// <remarks>Usual bug: the session sends the put again, so other clients see two stamps for one value.</remarks>
+    /// <summary>A put whose reply is lost is executed only once.</summary>
+    /// <remarks>Usual bug: the session sends the put again, so other clients see two stamps for one put.</remarks>
     [Scenario(Part = "C")]
     public async Task A_put_without_a_reply_is_done_once(EventualCluster cluster)
     {
@@ -149,11 +173,12 @@ public sealed class SessionScenarios
             await writer.PutsAsync(server, key, "old");
             await reader.GetsAsync(server, key);
 
+            // Cut only the direction from the server to the writer, so that the put arrives but its reply is lost.
             cluster.Network.Cut(server.Node, writer.Node);
             var put = writer.PutAsync(server, key, "value");
             while (!put.IsCompleted)
             {
-                // The reply is lost now, but a second attempt would succeed.
+                // Once the put is visible, its reply has been lost. Restore the link, so that a resent put would succeed.
                 if ((await reader.GetAsync(server, key)).Value == "value")
                     cluster.Network.Heal();
                 await cluster.PassAsync(random.Between(1.Milliseconds(), 10.Milliseconds()));
@@ -162,7 +187,7 @@ public sealed class SessionScenarios
             await put;
         }
 
-        // A second attempt may also come later.
+        // A session might also resend a put in the background, after it has returned. Wait for that, and read all keys again.
         cluster.Network.Heal();
         await cluster.PassAsync(3.Seconds());
         for (var round = 0; round < 10; round++)
@@ -170,16 +195,17 @@ public sealed class SessionScenarios
         cluster.History.Check(least: 10);
     }
 
-    /// <summary>Sessions keep their guarantees while five clients change servers for each operation, servers crash and links
-    /// fail.</summary>
-    /// <remarks>Usual bugs: a restarted server lacks a value that it had shown; a session takes a put without an answer for a successful
-    /// one.</remarks>
+    /// <summary>Sessions keep their guarantees in a storm: five clients pick a random server for each operation, while servers crash and
+    /// links fail.</summary>
+    /// <remarks>Usual bugs: a restarted server lacks a value that it had shown; a session reports a put as successful although it got no
+    /// reply.</remarks>
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.9.0")]
     public async Task Sessions_keep_their_guarantees_in_a_storm(EventualCluster cluster)
     {
         var clients = cluster.StartClients(5);
         var load = new SessionWorkload(cluster);
         load.Start(clients);
+        // The README promises that the network never duplicates a session's messages.
         var faults = cluster.Faults(hasDuplicates: false);
         for (var round = 1; round <= 20; round++)
             await faults.InjectAsync(cluster.RandomFor(round));
@@ -187,6 +213,7 @@ public sealed class SessionScenarios
         cluster.EndFaults();
         await cluster.PassAsync(5.Seconds());
         await load.StopAsync();
+        // With the faults over, every client must be served again, whatever it has seen.
         foreach (var client in clients)
             await client.GetsAsync(cluster.Servers[client.Id], "key 0");
         await cluster.AgreeOnKeysAsync();
@@ -194,7 +221,8 @@ public sealed class SessionScenarios
         if (cluster.History.CheckAndCountGets() >= GetsMin)
             return;
 
-        // Servers that spread changes slowly, or wait before they answer Behind, have given few results so far.
+        // Too few gets could be checked. That can happen to a correct submission whose servers spread changes slowly, or wait before they
+        // answer Behind. So add gets of the workload's four keys, now that the servers agree.
         for (var get = 0; get < 2 * GetsMin; get++)
             await clients[get % clients.Count].GetsAsync(cluster.Servers[get % 3], $"key {get % 4}");
         cluster.History.Check(GetsMin);
@@ -207,7 +235,8 @@ public sealed class SessionScenarios
         _ => "the servers are apart; one restarts after a put, and its clients move to another",
     };
 
-    // The second server must refuse the answer.
+    // The second server lacks the question, so it must refuse the put of the answer. If it accepts the put, the reader finds the answer
+    // without the question.
     private static async Task AnswerOnAServerWithoutTheQuestionAsync(
         EventualCluster cluster, SessionClient asker, SessionClient answerer, SessionClient reader)
     {
@@ -223,32 +252,36 @@ public sealed class SessionScenarios
         await cluster.AgreeOnKeysAsync();
     }
 
-    /// <summary>Lets a server get an older put than its own one, and crashes it. It must still know that it has seen both.</summary>
-    private static async Task RestartAfterAnOlderPutAsync(EventualCluster cluster, SessionClient client, SessionClient other)
+    // A server receives a put that loses to its own newer put of the same key, so none of its values change. It must still remember, across
+    // a crash, that it has seen the losing put. Otherwise it would answer Behind to a session that has stayed with it.
+    private static async Task RestartAfterLosingPutAsync(EventualCluster cluster, SessionClient client, SessionClient other)
     {
         await cluster.PassAsync(1.Seconds());
         using var story = cluster.World.Announce("two clients put the same key on servers that can't reach each other");
         cluster.ConnectOnly();
         await other.PutsAsync(cluster.Servers[0], "apart", "older");
-        // However long the session waits, this server doesn't get the put.
+        // This server can't get the put, however long the session waits, so it must not return a value.
         await other.GetAsync(cluster.Servers[2], "apart");
         var server = cluster.Servers[1];
+        // Two puts, so that this server's stamp should be higher than that of the other server's single put.
         await client.PutsAsync(server, "apart", "newer");
         await client.PutsAsync(server, "apart", "newest");
         cluster.World.Announce("servers with different puts of one key are connected again, and a client gets that key");
         cluster.EndFaults();
         await cluster.AgreeOnKeysAsync();
-        // The older put arrives, but no client sees a difference.
+        // The losing put changes no value, so agreement doesn't prove that it has arrived. Wait for it, and then let the session see the
+        // server's merged state.
         await cluster.PassAsync(1.Seconds());
         await client.GetsAsync(server, "apart");
         cluster.World.Announce("after puts of one key have merged, a server restarts, cut off, and its client asks it again");
         cluster.ConnectOnly();
         server.Crash();
         server.Restart();
-        await IsAnsweredAsync(client, server, "after the crash");
+        await CheckIsServedAsync(client, server, "after the crash");
     }
 
-    private static async Task IsAnsweredAsync(SessionClient client, Server server, string value)
+    // Checks that a put and a get both succeed at the first attempt. The server must have everything that the client has seen.
+    private static async Task CheckIsServedAsync(SessionClient client, Server server, string value)
     {
         var put = await client.PutAsync(server, "stayed", value);
         var get = await client.GetAsync(server, "stayed");

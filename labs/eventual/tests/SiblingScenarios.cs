@@ -1,13 +1,22 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>Part D: the values of concurrent writes stay side by side until a client merges them.</summary>
+/// <summary>Part D: the values of concurrent writes to a key are kept side by side, as <i>siblings</i>, until a client merges
+/// them.</summary>
+/// <remarks>
+/// <para>A read returns the siblings and a <i>context</i> that describes them. The client passes that context to its next write, which must
+/// replace exactly the values that the client has read. A client is not a node here, but only a <see cref="SeenValues"/>: the result of its
+/// last read.</para>
+/// <para><c>ReplaceAsync(from, to, ...)</c> reads on the first server, and writes on the second with that context. <c>AgreeAsync</c> waits
+/// until every server has exactly the values that no write has replaced. <c>ConnectOnly()</c> without arguments cuts all links between the
+/// servers, and <c>EndFaults</c> restores them.</para>
+/// </remarks>
 public sealed class SiblingScenarios
 {
     private const string Cart = "cart";
 
-    /// <summary>A write replaces the values that its client has read, on any server, and no others.</summary>
-    /// <remarks>Usual bugs: the last write wins; a server that accepts two concurrent writes takes the second for a replacement; a server
-    /// replaces only the values that it already has.</remarks>
+    /// <summary>A write replaces the values that its client has read, whichever server it read them from, and no other values.</summary>
+    /// <remarks>Usual bugs: the last write wins; a server that accepts two concurrent writes treats the second as a replacement of the
+    /// first; a server replaces only the values that it already has.</remarks>
     [Scenario(Part = "D")]
     public async Task A_write_replaces_only_what_its_client_has_read(SiblingCluster cluster)
     {
@@ -16,12 +25,14 @@ public sealed class SiblingScenarios
             cluster.World.Announce("a client reads a value from one server, and replaces it on another that hasn't received it yet");
             var servers = cluster.Shuffled(cluster.RandomFor(round));
             cluster.ConnectOnly();
+            // The first value reaches servers[1] only after the write that replaces it, and must not become a sibling then.
             await cluster.ReplaceAsync(servers[0], servers[0], Cart, $"{round}: first value");
             await cluster.ReplaceAsync(servers[0], servers[1], Cart, $"{round}: second value");
             cluster.EndFaults();
             await cluster.AgreeAsync();
 
             cluster.World.Announce("two clients that have read the same values both write on one server");
+            // Neither client has read the other's write, so both values must survive. (ReadAsync returns null if the server is down.)
             var seen = await cluster.ReadAsync(servers[0], Cart) ?? SeenValues.None;
             await cluster.WriteAsync(servers[1], Cart, $"{round}: first client", seen);
             await cluster.WriteAsync(servers[1], Cart, $"{round}: second client", seen);
@@ -47,6 +58,7 @@ public sealed class SiblingScenarios
             await cluster.AgreeAsync();
 
             cluster.World.Announce("a write replaces both values while a server that has them is cut off; then it returns");
+            // This server misses the merge, and must not bring the two old values back when it returns.
             cluster.Isolate(servers[4]);
             await cluster.ReplaceAsync(servers[0], servers[1], Cart, $"{round}: merged");
             await cluster.PassAsync(1.Seconds());
@@ -55,32 +67,35 @@ public sealed class SiblingScenarios
         }
     }
 
-    /// <summary>After a random mix of all faults, all servers have exactly the values that no write has replaced, and also after a
-    /// restart.</summary>
-    /// <remarks>Usual bugs: those of the previous scenarios; a server that restarts uses a number again, or forgets which values were
-    /// replaced.</remarks>
+    /// <summary>After a storm, which is a random mix of faults, all servers have exactly the values that no write has replaced. This still
+    /// holds after they all restart and write again.</summary>
+    /// <remarks>Usual bugs: those of the previous scenarios; a restarted server reuses the number that identified an earlier write, or
+    /// forgets which values were replaced.</remarks>
     [Scenario(Part = "D", Servers = 5)]
     public async Task No_value_is_lost_and_none_comes_back_in_a_storm(SiblingCluster cluster)
     {
         var kinds = new ServerFaults<SiblingServer>(cluster);
+        // Every trial uses the two repairs in the first list, and a random selection of the faults in the second.
         var faults = new FaultInjector(
             cluster,
             cluster.RandomFor(0),
             [kinds.Heal, kinds.RestartAll],
             [kinds.CutOffSome, kinds.CutOneWay, kinds.PauseSome, kinds.CrashSome, kinds.CrashAtEffect, kinds.ChangeNetwork]);
-        var seen = new SeenValues[3];
-        Array.Fill(seen, SeenValues.None);
+        // One entry for each client. A client may write long after its last read, or several times with the same context.
+        var lastReads = new SeenValues[3];
+        Array.Fill(lastReads, SeenValues.None);
         cluster.World.Announce("three clients read and write one key during a random mix of faults");
         for (var round = 1; round <= 40; round++)
         {
             var random = cluster.RandomFor(round);
-            var client = random.Next(seen.Length);
+            var client = random.Next(lastReads.Length);
+            // Skip paused servers, because a call would block the scenario until the server resumes.
             foreach (var server in cluster.Draw(random, 2).Where(server => !server.Node.IsPaused))
             {
                 if (random.Next(2) == 0)
-                    seen[client] = await cluster.ReadAsync(server, Cart) ?? seen[client];
+                    lastReads[client] = await cluster.ReadAsync(server, Cart) ?? lastReads[client];
                 else
-                    await cluster.WriteAsync(server, Cart, $"{round} on {server}", seen[client]);
+                    await cluster.WriteAsync(server, Cart, $"{round} on {server}", lastReads[client]);
             }
 
             await faults.InjectAsync(random);
@@ -90,6 +105,7 @@ public sealed class SiblingScenarios
         cluster.EndFaults();
         await cluster.AgreeAsync();
         cluster.World.Announce("all servers restart while they are apart; each replaces its values, and they are connected again");
+        // With the links cut, each server has only its own disk to tell it which values and write numbers it had before the crash.
         cluster.ConnectOnly();
         cluster.CrashAll();
         cluster.RestartAll();

@@ -1,16 +1,21 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>Part A: changes spread to all servers with few messages.</summary>
+/// <summary>Part A: changes must reach all servers, even indirectly, and without wasting requests or bytes.</summary>
+/// <remarks>Sending all data to everyone all the time would make the servers agree, so two of these scenarios measure the traffic. They
+/// read the network's running totals before and after a phase, and compare the difference with a budget from <see cref="Rules"/>.</remarks>
 public sealed class SpreadScenarios
 {
-    /// <summary>All changes reach all servers, through others, although only one link works at a time.</summary>
-    /// <remarks>Each link works for a second. Usual bugs: a server passes on only its own changes; it waits for a server that is cut off,
-    /// and misses the second in which it could reach another one.</remarks>
+    /// <summary>All changes reach all servers by being passed on, although only one link works at a time.</summary>
+    /// <remarks>The servers form a chain. Its links work one after the other, each for a second, from one end to the other and back. Usual
+    /// bugs: a server passes on only its own changes; it waits for a call to an unreachable server, and misses the second in which it could
+    /// reach its neighbour.</remarks>
     [Scenario(Part = "A", Servers = 5)]
     public async Task Changes_travel_through_other_servers(EventualCluster cluster)
     {
-        // A caller learns only after some seconds that a server can't be reached.
+        // A call to an unreachable server takes up to several seconds to fail.
         cluster.Profile = cluster.Reliable.WithLongDelays();
+        // Cut all links, and give each server its own changes. Each server counts a different power of two, so a wrong total shows whose
+        // change is missing.
         cluster.ConnectOnly();
         var chain = cluster.Shuffled(cluster.RandomFor(0));
         foreach (var server in chain)
@@ -25,16 +30,17 @@ public sealed class SpreadScenarios
         var links = chain.Zip(chain.Skip(1)).ToList();
         foreach (var (one, other) in links.Concat(links.AsEnumerable().Reverse()))
         {
+            // Link cuts every other link. NoteEnd checks nothing, but lets a later failure name the first link that missed an element.
             var link = cluster.Link(one, other);
             await cluster.PassAsync(Limits.Link);
             cluster.NoteEnd(link);
         }
 
         cluster.ConnectOnly();
-        // Each link has had its time.
-        var now = EventualCluster.With(Rules.Link, TimeSpan.Zero);
-        await cluster.AgreeOnSetAsync(now);
-        await cluster.AgreeOnTotalAsync(now.WithHints("different-totals"));
+        // Every link has had the time that the rule allows, so the servers must agree already, without any further waiting.
+        var immediately = EventualCluster.With(Rules.Link, TimeSpan.Zero);
+        await cluster.AgreeOnSetAsync(immediately);
+        await cluster.AgreeOnTotalAsync(immediately.WithHints("different-totals"));
     }
 
     /// <summary>Two halves that were separated for half a minute soon agree, and send only the elements that differ.</summary>
@@ -42,15 +48,16 @@ public sealed class SpreadScenarios
     [Scenario(Part = "A", Servers = 5, ChangedIn = "1.9.0")]
     public async Task Reconnected_halves_send_only_what_differs(EventualCluster cluster)
     {
-        const int Each = 10;
+        const int ElementsPerSide = 10;
         cluster.World.Announce("the servers get a hundred long elements, and must agree");
-        await FillAsync(cluster);
-        // A server may send an element until the receiver confirms it, even if that one has got it from a third server.
+        await AddLongElementsAsync(cluster);
+        // A correct server may resend an element until the receiver acknowledges it, even if the receiver already got it from a third
+        // server. Let that finish before the partition, or these long elements would be counted when it ends.
         await cluster.PassAsync(2.Seconds());
         var half = cluster.Draw(cluster.RandomFor(0), 2);
         cluster.World.Announce("the servers are split for half a minute, and each side gets ten elements");
         cluster.Partition(half, cluster.Except(half));
-        for (var round = 0; round < Each; round++)
+        for (var round = 0; round < ElementsPerSide; round++)
         {
             var random = cluster.RandomFor(round);
             await cluster.AddAsync(half[random.Next(half.Count)], $"one half, {round}");
@@ -60,40 +67,42 @@ public sealed class SpreadScenarios
 
         cluster.World.Announce("two sides that differ in twenty elements are connected again, and the bytes are counted");
         cluster.EndFaults();
-        var bytes = cluster.Network.Bytes;
+        var bytesBefore = cluster.Network.Bytes;
         var start = cluster.World.Now;
         await cluster.AgreeOnSetAsync();
         await cluster.PassAsync(1.Seconds());
+        // The budget is an allowance for each element that differed, plus the idle traffic of every second that has begun.
         var seconds = (long)Math.Ceiling((cluster.World.Now - start).TotalSeconds);
-        Rules.BytesPerElement.Times(2 * Each).Plus(seconds * Limits.QuietBytes).Check(
-            cluster.World, cluster.Network.Bytes - bytes, "bytes to reconcile two partitions that differed in 20 elements");
+        Rules.BytesPerElement.Times(2 * ElementsPerSide).Plus(seconds * Limits.QuietBytes).Check(
+            cluster.World, cluster.Network.Bytes - bytesBefore, "bytes to reconcile two partitions that differed in 20 elements");
     }
 
-    /// <summary>Servers that agree send few messages and few bytes.</summary>
+    /// <summary>Servers that agree send few messages and few bytes, but still spread a new change.</summary>
     /// <remarks>Usual bugs: servers always send all their data; there is no pause between two messages.</remarks>
     [Scenario(Part = "A", Servers = 5)]
     public async Task Servers_that_agree_send_little(EventualCluster cluster)
     {
         cluster.World.Announce("the servers get a hundred long elements, and must agree");
-        await FillAsync(cluster);
+        await AddLongElementsAsync(cluster);
         cluster.World.Announce("nothing changes for six seconds, and the requests and bytes are counted");
         await cluster.PassAsync(1.Seconds());
-        var (calls, bytes) = (cluster.Network.Calls, cluster.Network.Bytes);
+        var (callsBefore, bytesBefore) = (cluster.Network.Calls, cluster.Network.Bytes);
         await cluster.PassAsync(5.Seconds());
-        Rules.QuietCalls.Times(5).Check(cluster.World, cluster.Network.Calls - calls, "requests in 5 s in which nothing changed");
-        Rules.QuietBytes.Times(5).Check(cluster.World, cluster.Network.Bytes - bytes, "bytes in 5 s in which nothing changed");
+        Rules.QuietCalls.Times(5).Check(cluster.World, cluster.Network.Calls - callsBefore, "requests in 5 s in which nothing changed");
+        Rules.QuietBytes.Times(5).Check(cluster.World, cluster.Network.Bytes - bytesBefore, "bytes in 5 s in which nothing changed");
 
         cluster.World.Announce("one server gets an element after six quiet seconds");
         await cluster.AddAsync(cluster.Servers[0], "after the pause");
         await cluster.AgreeOnSetAsync();
     }
 
-    private static async Task FillAsync(EventualCluster cluster)
+    // Makes the set so large that resending it breaks the budgets. In particular, five copies of the whole set must exceed the budget for
+    // reconnecting two halves.
+    private static async Task AddLongElementsAsync(EventualCluster cluster)
     {
-        // Five copies of the whole set must exceed the limit for two halves that differ.
-        var filling = new string('.', 300);
+        var padding = new string('.', 300);
         for (var number = 0; number < 100; number++)
-            await cluster.AddAsync(cluster.Servers[number % cluster.Servers.Count], $"{number}{filling}");
+            await cluster.AddAsync(cluster.Servers[number % cluster.Servers.Count], $"{number}{padding}");
         await cluster.AgreeOnSetAsync();
     }
 }

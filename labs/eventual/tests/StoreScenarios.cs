@@ -1,7 +1,14 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>Part B: a key/value store in which the last put wins.</summary>
-/// <remarks>Before each put, the scenario reads the key on the same server: the put's stamp must be higher.</remarks>
+/// <summary>Part B: a replicated key/value store in which the last put wins.</summary>
+/// <remarks>
+/// <para>A server gives each put a number, its <i>stamp</i>, and all servers must settle on the put with the highest stamp. A put of
+/// <c>null</c> deletes the key. Most checks are in the cluster: <c>PutAsync</c> first reads the key on the same server, and records both
+/// results. <c>AgreeOnKeysAsync</c> waits for agreement, and then checks that each put got a new stamp, higher than the stamp it
+/// replaced.</para>
+/// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers. <c>EndFaults</c> restores the links, and restarts
+/// crashed servers. <c>Draw(random, n)</c> picks n different servers.</para>
+/// </remarks>
 public sealed class StoreScenarios
 {
     /// <summary>A later put replaces an earlier one on all servers, whichever server gets it.</summary>
@@ -12,7 +19,7 @@ public sealed class StoreScenarios
         for (var round = 0; round < 8; round++)
         {
             var random = cluster.RandomFor(round);
-            // A put of the same value is also a new put.
+            // There are only two values, so a key often gets the value that it already has. Such a put needs a new stamp too.
             await cluster.PutAsync(cluster.Draw(random, 1)[0], random.Next(2) == 0 ? "other key" : "key", $"value {random.Next(2)}");
             await cluster.AgreeOnKeysAsync();
         }
@@ -38,6 +45,8 @@ public sealed class StoreScenarios
         for (var round = 0; round < 3; round++)
         {
             var random = cluster.RandomFor(round);
+            // Each server puts both keys without hearing of the others. They all start from the same state and make similar numbers of
+            // puts, so stamps that come from a plain counter collide.
             cluster.ConnectOnly();
             foreach (var server in cluster.Shuffled(random))
             {
@@ -51,10 +60,10 @@ public sealed class StoreScenarios
         }
     }
 
-    /// <summary>A put replaces the value that its server has shown, even if the servers' clocks are hours apart and run at different
+    /// <summary>A put replaces the value that its server had, even if the servers' clocks are hours apart and run at different
     /// speeds.</summary>
-    /// <remarks>Usual bug: stamps are times. A server whose clock is an hour slow then loses every put for an hour, and still confirms
-    /// them.</remarks>
+    /// <remarks>Usual bug: stamps are times of day. A server whose clock is an hour slow then accepts puts for an hour that all lose to
+    /// older puts.</remarks>
     [Scenario(Part = "B")]
     public async Task Clocks_do_not_decide_which_put_wins(EventualCluster cluster)
     {
@@ -63,13 +72,15 @@ public sealed class StoreScenarios
             var random = cluster.RandomFor(round);
             foreach (var server in cluster.Servers)
             {
+                // Each clock jumps by up to 5,000 s, and runs up to 10 % fast or slow (the drift is in parts per million).
                 server.Node.JumpClock(random.Between(-5.Seconds(), 5.Seconds()) * 1000);
                 server.ClockDrift = random.Next(-100_000, 100_001);
             }
 
-            var changed = cluster.Draw(random, 1)[0];
-            await cluster.PutAsync(changed, "key", $"value {round}");
-            await cluster.CountAsync(changed, random.Next(1, 100));
+            var writer = cluster.Draw(random, 1)[0];
+            await cluster.PutAsync(writer, "key", $"value {round}");
+            // Merging the total must not depend on clocks either.
+            await cluster.CountAsync(writer, random.Next(1, 100));
             await cluster.AgreeOnTotalAsync();
             await cluster.AgreeOnKeysAsync();
         }
@@ -86,31 +97,33 @@ public sealed class StoreScenarios
             await cluster.PutAsync(cluster.Servers[0], key, "old");
         await cluster.AgreeOnKeysAsync();
 
-        var away = cluster.Draw(cluster.RandomFor(0), 1);
-        var others = cluster.Except(away);
-        cluster.Partition(away, others);
+        // One server is cut off with the old values, while the others delete or replace all keys but one.
+        var cutOff = cluster.Draw(cluster.RandomFor(0), 1);
+        var others = cluster.Except(cutOff);
+        cluster.Partition(cutOff, others);
         await cluster.PutAsync(others[0], keys[0], null);
         await cluster.PutAsync(others[1], keys[1], null);
         await cluster.PutAsync(others[1], keys[1], "new");
         await cluster.PutAsync(others[1], keys[2], "again");
         await cluster.PassAsync(120.Seconds());
 
-        // For servers that look at the time of day, a year passes.
+        // A server may be cut off for any length of time, so a deletion must never expire. In case the servers expire deletions by the time
+        // of day, make a year pass on their clocks.
         foreach (var server in others)
             server.Node.JumpClock(TimeSpan.FromDays(365));
         await cluster.PassAsync(1.Seconds());
 
-        // It restarts when the faults end, and must still know of the deletions.
+        // This server restarts when the faults end, and must still know of the deletions.
         others[1].Crash();
 
         cluster.EndFaults();
         await cluster.AgreeOnKeysAsync();
     }
 
-    /// <summary>A server that crashes just before or after it saves a put never gives the same stamp to two puts, and never a lower stamp
-    /// than it had seen.</summary>
-    /// <remarks>Usual bugs: a server doesn't save the number from which it makes stamps; it saves a put only after it has confirmed it; it
-    /// doesn't save what it gets from other servers.</remarks>
+    /// <summary>A server that crashes just before or after it saves a put never gives the same stamp to two puts, and never gives a stamp
+    /// lower than one it had seen.</summary>
+    /// <remarks>Usual bugs: a server doesn't save the counter from which it makes stamps; it saves a put only after <c>Put</c> has
+    /// returned; it doesn't save what it gets from other servers.</remarks>
     [Scenario(Part = "B")]
     public async Task A_restarted_server_reuses_no_stamp(EventualCluster cluster)
     {
@@ -120,6 +133,7 @@ public sealed class StoreScenarios
         {
             var random = cluster.RandomFor(round);
             cluster.ConnectOnly();
+            // In about half of the rounds, the server crashes at its next save. Otherwise, it crashes as soon as the put has returned.
             if (random.Next(2) == 0)
                 server.CrashAt(EffectKind.Save, 1, random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             await cluster.PutAsync(server, "key", $"value {round}");
@@ -132,12 +146,13 @@ public sealed class StoreScenarios
         cluster.EndFaults();
         await cluster.AgreeOnKeysAsync();
         cluster.World.Announce("a server learns of another's puts, restarts while it is cut off, puts the same key, and returns");
-        await PutAfterNewerOnesAsync(cluster, server);
+        await PutAfterMergeAndRestartAsync(cluster, server);
     }
 
-    /// <summary>A server that starts late, with an empty disk, catches up with the others, and then its own puts win.</summary>
-    /// <remarks>Usual bugs: servers send only new changes; a message has only some of many changes, but the version vector of all; a new
-    /// server makes low stamps, and its puts lose to old ones; servers send all values if anything differs.</remarks>
+    /// <summary>A server that starts late, with an empty disk, catches up with the others, and then its own puts win. The scenario also
+    /// checks the byte budgets of a store with large values and many deletions.</summary>
+    /// <remarks>Usual bugs: servers send only new changes; a message carries only some of the missing changes, but a version vector that
+    /// covers them all; a new server makes low stamps, so its puts lose to old puts; servers send all values if anything differs.</remarks>
     [Scenario(Part = "B")]
     public async Task A_server_that_starts_late_catches_up(EventualCluster cluster)
     {
@@ -153,6 +168,7 @@ public sealed class StoreScenarios
             await cluster.PassAsync(random.Between(0.Milliseconds(), 50.Milliseconds()));
         }
 
+        // A large backlog catches servers that limit the size of a message, and never send the rest.
         for (var number = 0; number < 300; number++)
             await cluster.AddAsync(others[number % others.Count], $"element {number}");
 
@@ -161,6 +177,7 @@ public sealed class StoreScenarios
         await cluster.AgreeOnKeysAsync();
         await cluster.AgreeOnSetAsync();
         cluster.World.Announce("the server that started late puts long values in ten keys");
+        // These puts must win over the old values. They are long, so that resending them breaks the budgets below.
         for (var key = 0; key < 10; key++)
             await cluster.PutAsync(late, $"key {key}", $"late{new string('.', 2000)}");
         await cluster.AgreeOnKeysAsync();
@@ -173,14 +190,14 @@ public sealed class StoreScenarios
         await cluster.AgreeOnKeysAsync();
 
         cluster.World.Announce("nothing changes after many puts and deletions, and the bytes are counted");
-        // Servers that agree don't send all values and deletions again and again.
+        // Servers that keep resending the long values, or the deletions with their long keys, exceed the budget.
         await cluster.PassAsync(1.Seconds());
-        var bytes = cluster.Network.Bytes;
+        var bytesBefore = cluster.Network.Bytes;
         await cluster.PassAsync(5.Seconds());
-        Rules.QuietBytes.Times(5).Check(cluster.World, cluster.Network.Bytes - bytes, "bytes in 5 s in which no key was put");
+        Rules.QuietBytes.Times(5).Check(cluster.World, cluster.Network.Bytes - bytesBefore, "bytes in 5 s in which no key was put");
     }
 
-    /// <summary>All servers agree on keys, set and total after a random mix of all faults.</summary>
+    /// <summary>All servers agree on the keys, the set and the total after a storm, which is a random mix of all kinds of fault.</summary>
     /// <remarks>Usual bugs: those of the previous scenarios, in combination.</remarks>
     [Scenario(Part = "B", Servers = 5)]
     public async Task All_servers_agree_after_a_storm(EventualCluster cluster)
@@ -189,11 +206,12 @@ public sealed class StoreScenarios
         for (var round = 1; round <= 25; round++)
         {
             var random = cluster.RandomFor(round);
-            // A change on a server that is down would count as uncertain, and too many totals would be possible.
+            // Skip servers that are down: the cluster would record their changes as "may have happened", and then accept too many different
+            // totals. Skip paused servers, because a call would block the scenario until the server resumes.
             foreach (var server in cluster.Draw(random, 3).Where(server => server.IsUp && !server.Node.IsPaused))
             {
                 await cluster.PutAsync(server, $"key {random.Next(3)}", $"{round} on {server}");
-                // An element can have the same text as a key.
+                // Some elements have the same text as a key. The set and the store must not get in each other's way.
                 await cluster.AddAsync(server, random.Next(10) == 0 ? $"key {random.Next(3)}" : $"element {random.Next(50)}");
                 await cluster.CountAsync(server, random.Next(-50, 50));
             }
@@ -207,12 +225,12 @@ public sealed class StoreScenarios
         await cluster.AgreeOnTotalAsync();
     }
 
-    /// <summary>Puts short values one after the other. The servers must not send their long values again each time.</summary>
+    /// <summary>Puts short values one after the other, and checks that the servers don't resend their long values for each put.</summary>
     private static async Task PutShortValuesAsync(EventualCluster cluster, Server server)
     {
         const int Puts = 20;
         await cluster.PassAsync(1.Seconds());
-        var (bytes, start) = (cluster.Network.Bytes, cluster.World.Now);
+        var (bytesBefore, start) = (cluster.Network.Bytes, cluster.World.Now);
         for (var put = 0; put < Puts; put++)
         {
             await cluster.PutAsync(server, "short", $"{put}");
@@ -220,25 +238,30 @@ public sealed class StoreScenarios
         }
 
         await cluster.AgreeOnKeysAsync();
+        // The budget is an allowance for each put, plus the idle traffic of every second that has begun.
         var seconds = (long)Math.Ceiling((cluster.World.Now - start).TotalSeconds);
         Rules.BytesPerPut.Times(Puts).Plus(seconds * Limits.QuietBytes).Check(
-            cluster.World, cluster.Network.Bytes - bytes, "bytes while 20 short values were put");
+            cluster.World, cluster.Network.Bytes - bytesBefore, "bytes while 20 short values were put");
     }
 
-    // Another server puts the key several times, so its stamps are clearly higher. This server gets these puts, and then crashes.
-    private static async Task PutAfterNewerOnesAsync(EventualCluster cluster, Server server)
+    // Checks that stamps learned from other servers survive a crash. Another server puts the key several times, so that its stamp is
+    // clearly higher than any of this server's own. This server merges those puts, and restarts while it is cut off, so it can't learn them
+    // again. Its next put must still get a higher stamp.
+    private static async Task PutAfterMergeAndRestartAsync(EventualCluster cluster, Server server)
     {
         for (var put = 0; put < 3; put++)
             await cluster.PutAsync(cluster.Except(server)[0], "key", $"newer {put}");
         await cluster.AgreeOnKeysAsync();
-        var seen = server.Find("key")?.Stamp;
+        var stampBeforeCrash = server.Find("key")?.Stamp;
         cluster.ConnectOnly();
         server.Crash();
         server.Restart();
         var stamp = await cluster.PutAsync(server, "key", "newest");
-        if (stamp <= seen)
+        // The stamp is null if shrinking has left the put out of a failed trial. The comparison is then false.
+        if (stamp <= stampBeforeCrash)
             throw Rules.Stamps.Fail(
-                cluster.World, $"{server} gave a put the stamp {stamp}, although \"key\" had stamp {seen} before the server crashed");
+                cluster.World,
+                $"{server} gave a put the stamp {stamp}, although \"key\" had stamp {stampBeforeCrash} before the server crashed");
 
         cluster.EndFaults();
         await cluster.AgreeOnKeysAsync();

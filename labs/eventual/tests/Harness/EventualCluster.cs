@@ -2,21 +2,30 @@ using Labs.Checking.Replicas;
 
 namespace Labs.EventualLab.Tests;
 
-/// <summary>Servers that share a set, a total and a key/value store, with the faults that a scenario can inject and the conditions that it
-/// can wait for.</summary>
-/// <remarks>The cluster records every change that a scenario makes. If the server crashed before the change returned, it may have happened
-/// or not.</remarks>
+/// <summary>The test harness of parts A to C: runs the student's servers, applies a scenario's changes to their set, total and key/value
+/// store, and waits for the servers to converge on a correct state.</summary>
+/// <remarks>
+/// <para>Agreement alone is not enough, since all servers could have lost the same change. So the cluster records every change, and
+/// compares the servers with that record. A change is <i>confirmed</i> if its call has returned, and must then end up on every server. If
+/// the server was down, or crashed during the call, the change may or may not have happened, and both outcomes are accepted.</para>
+/// <para>A failed trial is <i>shrunk</i> by repeating it with faults and changes left out. So each method that makes a change must first
+/// ask <see cref="ShouldInclude"/>, and must record nothing if the change is left out.</para>
+/// </remarks>
 public sealed class EventualCluster : Cluster<Server>
 {
-    private readonly HashSet<string> _attempted = [];
-    private readonly HashSet<string> _confirmed = [];
-    private readonly List<long> _certain = [];
-    private readonly List<long> _uncertain = [];
-    private string? _problem;
-    private Func<string>? _expected;
-    private bool _isCounting;
+    private readonly HashSet<string> _attemptedElements = [];
+    private readonly HashSet<string> _confirmedElements = [];
+    private readonly List<long> _confirmedCounts = [];
+    private readonly List<long> _uncertainCounts = [];
 
-    // The first link that has had its time, and has not carried an element.
+    // For the message of a timeout: why the servers did not agree at the latest poll (null if they did), and a suffix that says what was
+    // expected instead.
+    private string? _problem;
+    private Func<string>? _describeExpected;
+
+    private bool _usesTotal;
+
+    // The first link that was open for the time that Rules.Link allows, but failed to carry an element across.
     private MissedLink? _missedLink;
 
     /// <summary>Starts the servers.</summary>
@@ -26,7 +35,8 @@ public sealed class EventualCluster : Cluster<Server>
         var nodes = World.AddGroup("server", trial.Servers, (node, _) => Subject.Create<IEventualServer>(node));
         Servers = [.. nodes.Select(node => new Server(node))];
         History = new StoreHistory(World);
-        World.ShowState(node => nodes.Contains(node) ? ShownState.Of(Servers[node.Id], History.Keys, _isCounting) : null);
+        // Tell failure reports how to display a server's data. Clients have no state to show.
+        World.ShowState(node => nodes.Contains(node) ? ShownState.Of(Servers[node.Id], History.Keys, _usesTotal) : null);
     }
 
     /// <summary>A network that loses one message in five, delivers some twice, and others seconds later.</summary>
@@ -36,6 +46,7 @@ public sealed class EventualCluster : Cluster<Server>
         ReplyLossPerMille = 200,
     };
 
+    /// <summary>The record of all gets and puts, which checks their stamps and the session guarantees.</summary>
     internal StoreHistory History { get; }
 
     /// <summary>Starts clients, each with its own session.</summary>
@@ -47,38 +58,40 @@ public sealed class EventualCluster : Cluster<Server>
 
     // ---- Changes -------------------------------------------------------------------------------------------------------------
 
-    /// <summary>Adds an element on a server. A shrunk run may leave that out unless it is needed.</summary>
+    /// <summary>Adds an element to the set on one server.</summary>
+    /// <remarks>Set <paramref name="isNeeded"/> if the scenario's own checks rely on this change. If shrinking leaves the change out, a
+    /// failure of those checks then doesn't count.</remarks>
     public async Task AddAsync(Server server, string element, bool isNeeded = false)
     {
         if (!ShouldInclude(server, $"adds \"{element}\"", isNeeded))
             return;
-        _attempted.Add(element);
+        _attemptedElements.Add(element);
         if (await TryAsync(server.Node.InvokeAsync<IEventualServer>(target => target.Add(element))))
-            _confirmed.Add(element);
+            _confirmedElements.Add(element);
     }
 
-    /// <summary>Adds a number to the total on a server. A shrunk run may leave that out unless it is needed.</summary>
+    /// <summary>Adds a number to the total on one server. For <paramref name="isNeeded"/>, see <see cref="AddAsync"/>.</summary>
     public async Task CountAsync(Server server, long change, bool isNeeded = false)
     {
         if (!ShouldInclude(server, $"counts {change}", isNeeded))
             return;
-        _isCounting = true;
+        _usesTotal = true;
         var isDone = await TryAsync(server.Node.InvokeAsync<IEventualServer>(target => target.Count(change)));
-        (isDone ? _certain : _uncertain).Add(change);
+        (isDone ? _confirmedCounts : _uncertainCounts).Add(change);
     }
 
-    /// <summary>Puts a key on a server.</summary>
-    /// <param name="server">The server.</param>
-    /// <param name="key">The key.</param>
-    /// <param name="value">The value; <see langword="null"/> deletes the key. If the server may crash, this key must never have had
-    /// it.</param>
-    /// <returns>The put's stamp; <see langword="null"/> if the server was down or crashed, or if a shrunk run leaves the put out.</returns>
+    /// <summary>Puts a key directly on one server, without a session.</summary>
+    /// <remarks>A <see langword="null"/> value deletes the key. If the server may crash, use a value that this key has never had: an
+    /// interrupted put has no known stamp, so the checks can recognize it only by its value.</remarks>
+    /// <returns>The put's stamp, which orders it among the puts of the key; <see langword="null"/> if the server was down or crashed, or if
+    /// shrinking leaves the put out.</returns>
     public async Task<long?> PutAsync(Server server, string key, string? value)
     {
         var what = DescribePut(key, value);
         if (!ShouldInclude(server, what))
             return null;
         var call = History.BeginPut(server, StoreHistory.SessionOf(server), key, value, $"{server} {what}");
+        // Read the key in the same call as the put, so that the history can check that the new stamp is higher than the old stamp.
         var put = server.Node.InvokeAsync((IEventualServer target) => new PutOnServer(target.Find(key), target.Put(key, value)));
         if (!await TryAsync(put))
         {
@@ -86,10 +99,10 @@ public sealed class EventualCluster : Cluster<Server>
             return null;
         }
 
-        var told = await put;
-        History.AddGet(call, told.Before.Value, told.Before.Stamp);
-        History.AddPut(call, value, told.Stamp);
-        return told.Stamp;
+        var result = await put;
+        History.AddGet(call, result.Before.Value, result.Before.Stamp);
+        History.AddPut(call, value, result.Stamp);
+        return result.Stamp;
     }
 
     /// <summary>Creates a fault injector that mixes faults of all kinds.</summary>
@@ -97,6 +110,7 @@ public sealed class EventualCluster : Cluster<Server>
     public FaultInjector Faults(bool hasDuplicates = true)
     {
         var faults = new ServerFaults<Server>(this);
+        // Every trial uses the two repairs in the first list, and a random selection of the faults in the second.
         return new FaultInjector(this, RandomFor(0), [faults.Heal, faults.RestartAll],
         [
             faults.CutOffSome, faults.CutOneWay, faults.PauseSome, faults.DriftClocks, faults.CrashSome, faults.CrashAtEffect,
@@ -109,59 +123,67 @@ public sealed class EventualCluster : Cluster<Server>
     /// <summary>Waits until all servers have the same set, with all confirmed elements and without any that were never added.</summary>
     public Task AgreeOnSetAsync(TimeSpan? within = null) => AgreeOnSetAsync(With(Rules.SameSet, within));
 
-    /// <summary>Waits until all servers show the same total, and the total is possible.</summary>
+    /// <summary>Waits until all servers show the same total, which must be the sum of all confirmed changes and any of the uncertain
+    /// changes.</summary>
     public Task AgreeOnTotalAsync(TimeSpan? within = null) => AgreeOnTotalAsync(With(Rules.SameTotal, within));
 
-    /// <summary>Waits until all servers show the same value of each key, and no confirmed put has a higher stamp.</summary>
+    /// <summary>Waits until all servers show the same put for each key, and no confirmed put has a higher stamp. Then checks the stamps of
+    /// all recorded gets and puts.</summary>
     public async Task AgreeOnKeysAsync(TimeSpan? within = null)
     {
         await AgreeAsync(With(Rules.SameValues, within), "all servers to show the same values", ProblemOfKeys);
         History.CheckKeys();
     }
 
-    public override string Describe() => _problem is null ? "" : $"{_problem}{_expected?.Invoke()}";
+    public override string Describe() => _problem is null ? "" : $"{_problem}{_describeExpected?.Invoke()}";
 
     internal static string DescribePut(string key, string? value) =>
         value is null ? $"deletes \"{key}\"" : $"puts \"{value}\" in \"{key}\"";
 
+    /// <summary>Returns the rule with <paramref name="within"/> as its time limit, or unchanged if that is null.</summary>
     internal static TimeRule With(TimeRule rule, TimeSpan? within) => within is { } time ? rule.Plus(time - rule.Limit) : rule;
 
-    /// <summary>Connects only two servers.</summary>
+    /// <summary>Connects two servers, and cuts all other links between servers. Pass the result to <see cref="NoteEnd"/> later.</summary>
     internal OpenLink Link(Server one, Server other)
     {
         ConnectOnly(one, other);
         return new OpenLink(one, other, World.Now, [.. one.Elements ?? [], .. other.Elements ?? []]);
     }
 
-    /// <summary>Notes that a link has had its time. If an element has not got across, a later failure says so.</summary>
+    /// <summary>Notes that a link has been open for long enough. This never fails the trial, but if an element has not got across, a later
+    /// timeout of <see cref="Rules.Link"/> names this link as the cause.</summary>
     internal void NoteEnd(OpenLink link)
     {
         foreach (var server in new[] { link.One, link.Other })
         {
+            // Elements is null while a server is down. Such a server is not blamed.
             if (link.Held.Except(server.Elements ?? link.Held).FirstOrDefault() is { } element)
                 _missedLink ??= new MissedLink(link, World.Now, server, element);
         }
     }
 
     internal Task AgreeOnSetAsync(TimeRule rule) =>
-        AgreeAsync(rule, "all servers to hold the same set", () => (ProblemOfSet(), "set"), findLate: LackingElements);
+        AgreeAsync(rule, "all servers to hold the same set", () => (ProblemOfSet(), "set"), findLate: ServersLackingElements);
 
     internal Task AgreeOnTotalAsync(TimeRule rule) =>
         AgreeAsync(rule, "all servers to show the same total", () => (ProblemOfTotal(), "total"), ExpectedTotal);
 
-    /// <summary>Waits until all servers have the same elements, total and values. It asks only for what the trial has used, because later
-    /// parts may not be written yet.</summary>
+    /// <summary>Waits until all servers have the same elements, total and values.</summary>
+    /// <remarks>It reads the total and the keys only if the trial has used them, because the student may not have written those methods
+    /// yet.</remarks>
     internal async Task AgreeOnAllAsync()
     {
         await AgreeOnSetAsync();
-        if (_isCounting)
+        if (_usesTotal)
             await AgreeOnTotalAsync();
         await AgreeOnKeysAsync();
     }
 
-    // It is enough if one link works after the other.
+    // These servers must converge even if no majority is ever connected, as when the links work one after the other. So the lack of a
+    // majority doesn't excuse a timeout.
     protected override bool NeedsMajority => false;
 
+    // If NoteEnd has found a link that missed an element, report that link, which says more than the final disagreement.
     protected override Exception TimedOut(TimeRule rule, string what)
     {
         if (rule.Id != Rules.Link.Id || _missedLink is not var (link, end, server, element))
@@ -173,35 +195,42 @@ public sealed class EventualCluster : Cluster<Server>
             $"{link.One} and {link.Other} were connected {when}, but {server} did not get \"{element}\". At the end, {Describe()}");
     }
 
+    // Polls until findProblem returns a null problem, and fails the trial at the rule's time limit. StateName is the name under which
+    // ShownState displays the data in question. findLate lists the servers that lag behind, so that the report can start with them.
     private Task AgreeAsync(
         TimeRule rule,
         string what,
-        Func<(string? Problem, string State)> look,
-        Func<string>? expected = null,
+        Func<(string? Problem, string StateName)> findProblem,
+        Func<string>? describeExpected = null,
         Func<Server[]>? findLate = null)
     {
-        _expected = expected;
+        _describeExpected = describeExpected;
         return UntilAsync(rule, what, Name(Servers), () =>
         {
-            (_problem, string state) = look();
-            // Only a report needs to know which servers are late.
+            (_problem, string stateName) = findProblem();
+            // Finding the late servers is worth the cost only in the traced run from which a report is made.
             var late = _problem is not null && World.Tester.IsLogging ? findLate?.Invoke() : null;
-            return AllHave(Servers, server => _problem is null || (late is [_, ..] && !late.Contains(server)), state);
+            // The result is true exactly if there is no problem. The rest only tells the report which servers are late: those that findLate
+            // has named, or else all servers.
+            return AllHave(Servers, server => _problem is null || (late is [_, ..] && !late.Contains(server)), stateName);
         });
     }
 
-    private Server[] LackingElements()
+    private Server[] ServersLackingElements()
     {
         var sets = Servers.ToDictionary(server => server, server => (server.Elements ?? []).ToHashSet());
-        int all = Servers.SelectMany(server => sets[server]).Union(_confirmed).Count();
-        return [.. Servers.Where(server => sets[server].Count < all)];
+        int unionSize = Servers.SelectMany(server => sets[server]).Union(_confirmedElements).Count();
+        return [.. Servers.Where(server => sets[server].Count < unionSize)];
     }
 
+    // The ProblemOf... methods describe why the servers have not converged yet, and give null once they have. An invented element fails the
+    // trial at once, because waiting can't make it right.
     private string? ProblemOfSet()
     {
-        var invented = Servers.SelectMany(server => server.Elements ?? []).FirstOrDefault(element => !_attempted.Contains(element));
+        var invented = Servers.SelectMany(server => server.Elements ?? [])
+            .FirstOrDefault(element => !_attemptedElements.Contains(element));
         Rules.NothingInvented.Check(invented is null, $"a server has \"{invented}\", which no client added");
-        return Convergence.ProblemOfSet([.. Servers.Select(server => server.Elements ?? [])], _confirmed, _attempted);
+        return Convergence.ProblemOfSet([.. Servers.Select(server => server.Elements ?? [])], _confirmedElements, _attemptedElements);
     }
 
     private string? ProblemOfTotal()
@@ -212,7 +241,7 @@ public sealed class EventualCluster : Cluster<Server>
         return totals[0] is { } total && Possible().Contains(total) ? null : $"all show {totals[0]}";
     }
 
-    private PossibleTotals Possible() => new(_certain, _uncertain);
+    private PossibleTotals Possible() => new(_confirmedCounts, _uncertainCounts);
 
     private string ExpectedTotal() => $", but the changes add up to {Possible()}";
 
@@ -223,6 +252,7 @@ public sealed class EventualCluster : Cluster<Server>
     private bool ShouldInclude(Server server, string what, bool isNeeded = false) =>
         World.ShouldInclude(server.Node.Address, () => $"{server} {what}", isNeeded);
 
+    // Returns false if the server was down or crashed before the call returned.
     private static async Task<bool> TryAsync(Task change)
     {
         try
@@ -237,8 +267,8 @@ public sealed class EventualCluster : Cluster<Server>
     }
 }
 
-/// <summary>A link between two servers, with the elements that they held when it was connected.</summary>
+/// <summary>A link between two servers. <c>Held</c> has the elements that either server held when the link was connected.</summary>
 internal sealed record OpenLink(Server One, Server Other, TimeSpan Start, string[] Held);
 
-/// <summary>A link that has ended before one of its servers got an element.</summary>
+/// <summary>A link whose time ran out before the server <c>Lacking</c> had received <c>Element</c>.</summary>
 internal sealed record MissedLink(OpenLink Link, TimeSpan End, Server Lacking, string Element);

@@ -1,12 +1,17 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>The store as real processes. A client stays at one server as long as that server answers.</summary>
+/// <summary>Tells <c>labs run</c> how to run the student's servers and sessions as real processes, outside the simulator.</summary>
+/// <remarks>The service can be used in two ways: a load test calls the function from <see cref="StartClient"/>, and commands typed at the
+/// prompt go to a <see cref="PromptClient"/>. Both use the same session for a given client node. All client nodes run in one process, and
+/// share an instance of this class.</remarks>
 public sealed class EventualDeployment : Deployment
 {
+    // The delay before a client retries on the next server.
     private static readonly TimeSpan Pause = 10.Milliseconds();
 
-    private readonly SortedSet<string> _keys = new(StringComparer.Ordinal);
-    private readonly Dictionary<int, ISession> _sessions = [];
+    // The keys that any client has used at the prompt. A server can't list its keys, so the command "show" asks for these.
+    private readonly SortedSet<string> _usedKeys = new(StringComparer.Ordinal);
+    private readonly Dictionary<int, ISession> _sessionsByNode = [];
 
     public override IReadOnlyList<ServiceCommand> Commands => PromptClient.Commands;
 
@@ -14,6 +19,8 @@ public sealed class EventualDeployment : Deployment
 
     public override ServiceModel Model => ServiceModel.Sessions;
 
+    /// <summary>The faults that <c>labs run</c> may inject, each with the scenarios that simulate it, which are suggested to the student
+    /// for debugging.</summary>
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; } =
         new Dictionary<FaultKind, IReadOnlyList<string>>
         {
@@ -26,12 +33,16 @@ public sealed class EventualDeployment : Deployment
             [FaultKind.Cut] = [nameof(SessionScenarios.A_session_that_moves_sees_nothing_older)],
         };
 
+    /// <summary>Creates the student's server, and adds the handler through which the prompt calls its methods.</summary>
     public override Func<ServerStatus> StartServer(Subject subject, INode node)
     {
         PromptServer.Serve(node, subject.Create<IEventualServer>(node));
         return () => new ServerStatus("serves");
     }
 
+    /// <summary>Returns a function that performs a get or put through the client's session, retrying until a server accepts it.</summary>
+    /// <remarks>The clients start on different servers, round-robin. A client stays with its server until that server is behind or fails to
+    /// reply, and then moves on to the next.</remarks>
     public override Func<Operation, Task<Operation>> StartClient(Subject subject, INode node, IReadOnlyList<string> servers)
     {
         var server = node.Id % servers.Count;
@@ -46,6 +57,7 @@ public sealed class EventualDeployment : Deployment
                 if (answer.Status == AnswerStatus.Ok)
                     return operation with { Value = operation.IsRead ? answer.Value : operation.Value, Version = answer.Stamp };
                 server = (server + 1) % servers.Count;
+                // A put without a reply may have been executed. Retrying could execute it twice, so report its outcome as unknown.
                 if (answer.Status == AnswerStatus.NoAnswer && !operation.IsRead)
                     return operation with { Result = OperationResult.Maybe };
                 await node.Delay(Pause);
@@ -55,9 +67,9 @@ public sealed class EventualDeployment : Deployment
 
     public override Func<CommandCall, Task<CommandReply>> StartCommands(
         Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) =>
-        new PromptClient(node, servers, () => SessionOf(subject, node), _keys).DoAsync;
+        new PromptClient(node, servers, () => SessionOf(subject, node), _usedKeys).DoAsync;
 
-    // A session is created when it is first needed, so that parts A and B run without part C.
+    // Sessions are created on first use, so that a student can run parts A and B before writing the session of part C.
     private ISession SessionOf(Subject subject, INode node) =>
-        _sessions.GetValueOrDefault(node.Id) ?? (_sessions[node.Id] = subject.Create<ISession>(node));
+        _sessionsByNode.GetValueOrDefault(node.Id) ?? (_sessionsByNode[node.Id] = subject.Create<ISession>(node));
 }
