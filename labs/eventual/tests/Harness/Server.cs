@@ -2,24 +2,28 @@ using Labs.Checking.Replicas;
 
 namespace Labs.EventualLab.Tests;
 
-/// <summary>A server, as a scenario uses it. It never exposes the student's object.</summary>
+/// <summary>A scenario's handle on one server of parts A to C, which shows the server's set, total and keys without exposing the student's
+/// object.</summary>
+/// <remarks>These reads take no virtual time and add no event to the run, so a scenario can poll them while it waits. To change the data,
+/// use <see cref="EventualCluster"/>, which records each change for the later checks.</remarks>
 public sealed class Server(SimulatedNode node) : NodeHandle(node, $"server {node.Id}")
 {
-    /// <summary>The server's current elements; <see langword="null"/> while it is down. Reading them adds no event.</summary>
+    /// <summary>The current elements of the server's set; <see langword="null"/> while the server is down.</summary>
     public IReadOnlyList<string>? Elements => Node.Inspect<IEventualServer, List<string>>(server => [.. server.Elements()]);
 
-    /// <summary>The server's current total; <see langword="null"/> while it is down. Reading it adds no event.</summary>
+    /// <summary>The server's current total; <see langword="null"/> while the server is down.</summary>
     public long? Total => Node.Inspect<IEventualServer, long?>(server => server.Total());
 
-    /// <summary>Returns a key's current value and stamp on this server; <see langword="null"/> while it is down. This adds no
-    /// event.</summary>
+    /// <summary>Returns a key's current value and stamp on this server; <see langword="null"/> while the server is down.</summary>
     public StampedValue? Find(string key) => Node.Inspect<IEventualServer, StampedValue>(server => server.Find(key));
 
-    /// <summary>Checks that the server shows its own changes and nothing else.</summary>
+    /// <summary>Checks that a server that is cut off from the others shows exactly these elements and this total: its own
+    /// changes.</summary>
     public void ShowsOnly(IReadOnlyCollection<string> elements, long total)
     {
-        var told = elements.ToHashSet();
-        var problem = Convergence.ProblemOfSet([Elements ?? []], told, told)?.Replace("server 0", "it", StringComparison.Ordinal);
+        var expected = elements.ToHashSet();
+        // The convergence check numbers the replicas in its list, so it calls this server "server 0", whatever its real number is.
+        var problem = Convergence.ProblemOfSet([Elements ?? []], expected, expected)?.Replace("server 0", "it", StringComparison.Ordinal);
         Rules.Alone.Check(problem is null, $"{this} could reach no other server, but {problem}");
         Rules.Alone.Check(Total == total, $"{this} shows {Total} instead of {total} while it is partitioned from the other servers");
     }

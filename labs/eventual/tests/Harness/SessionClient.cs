@@ -1,13 +1,23 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>A client's session, as a scenario uses it. It does one operation at a time, and never exposes the student's object.</summary>
+/// <summary>A scenario's handle on a client of part C, which runs gets and puts through the student's <see cref="ISession"/> and checks the
+/// answers.</summary>
+/// <remarks>
+/// <para>A session may ask a different server each time, but must never go back to older data. A server that lacks something the session
+/// has seen answers <c>Behind</c> instead. Each put has a <i>stamp</i>, a number by which the puts of a key are ordered.</para>
+/// <para>This class checks what a single answer reveals, such as a late answer or an unjustified <c>Behind</c>. It also records the
+/// operations in <see cref="StoreHistory"/>, which checks the guarantees that span several operations. A session is promised one operation
+/// at a time, so overlapping calls are queued.</para>
+/// </remarks>
 public sealed class SessionClient : NodeHandle
 {
     private readonly EventualCluster _cluster;
 
-    // The server that has all that this session has seen; null if that is unknown.
-    private Server? _home;
-    private bool _isNew = true;
+    // The server that is known to have everything this session has seen, because it gave the last result; null if none is known.
+    private Server? _upToDateServer;
+
+    // True until the first answer other than Behind. Until then, no server can be behind this session.
+    private bool _hasSeenNothing = true;
 
     internal SessionClient(SimulatedNode node, EventualCluster cluster)
         : base(node, $"client {node.Id}")
@@ -15,19 +25,21 @@ public sealed class SessionClient : NodeHandle
         _cluster = cluster;
     }
 
-    // The sessions of servers have negative numbers.
+    // This session's number in the history. It can't collide with the sessions of servers, whose numbers are negative.
     private long Session => Id;
 
-    // A server that asks the others once a second may lose several exchanges in a row.
+    // The time that a server has to catch up with this session. On a lossy network, the lab allows six times as long, because a server that
+    // asks the others only once a second may lose several exchanges in a row.
     private TimeRule CatchUp => _cluster.Profile.RequestLossPerMille > 0 ? Rules.CatchUp.Plus(5 * Rules.CatchUp.Limit) : Rules.CatchUp;
 
     /// <summary>Gets a key from a server, with a single attempt.</summary>
     public Task<Answer> GetAsync(Server server, string key) => OneAtATimeAsync(() => GetNowAsync(server, key));
 
-    /// <summary>Puts a key on a server, with a single attempt.</summary>
+    /// <summary>Puts a key on a server, with a single attempt. A <see langword="null"/> value deletes the key.</summary>
     public Task<Answer> PutAsync(Server server, string key, string? value) => OneAtATimeAsync(() => PutNowAsync(server, key, value));
 
-    /// <summary>Asks a server repeatedly until it has everything that this session has seen.</summary>
+    /// <summary>Repeats a get until the server returns a result that <paramref name="isExpected"/> accepts (by default, any result). The
+    /// trial fails if the server doesn't catch up in time.</summary>
     public Task<Answer> GetsAsync(Server server, string key, Func<Answer, bool>? isExpected = null) => _cluster.UntilAsync(
         CatchUp,
         "a server to answer a session",
@@ -35,21 +47,22 @@ public sealed class SessionClient : NodeHandle
         answer => answer.Status == AnswerStatus.Ok && isExpected?.Invoke(answer) != false,
         answer => $"{this} gets \"{key}\" from {server}, and the last answer is {Describe(answer)}");
 
-    /// <summary>Puts a key on a server repeatedly until the server has accepted the put.</summary>
+    /// <summary>Repeats a put until the server accepts it. The trial fails if the server doesn't catch up in time.</summary>
+    /// <remarks>A put that got no answer may still be executed later, and the history can identify such a put only by its value. So each
+    /// attempt after a missing answer has a new value, such as <c>v, again 1</c>.</remarks>
     public async Task PutsAsync(Server server, string key, string value)
     {
-        // A put without an answer may still be executed later, so the next attempt has another value.
-        var lost = 0;
+        var unanswered = 0;
         await _cluster.UntilAsync(
             CatchUp,
             "a server to accept a put",
-            () => PutAsync(server, key, lost == 0 ? value : $"{value}, again {lost}"),
+            () => PutAsync(server, key, unanswered == 0 ? value : $"{value}, again {unanswered}"),
             answer => IsDone(answer.Status),
             answer => $"{this} puts \"{key}\" on {server}, and the last answer is {Describe(answer)}");
 
         bool IsDone(AnswerStatus status)
         {
-            lost += status == AnswerStatus.NoAnswer ? 1 : 0;
+            unanswered += status == AnswerStatus.NoAnswer ? 1 : 0;
             return status == AnswerStatus.Ok;
         }
     }
@@ -70,6 +83,7 @@ public sealed class SessionClient : NodeHandle
         var what = $"{this} {EventualCluster.DescribePut(key, value)} on {server}";
         var call = _cluster.History.BeginPut(this, Session, key, value, what);
         var answer = await AskAsync(server, key, what, session => session.PutAsync(server.Node.Address, key, value));
+        // Behind means that the put did not happen. Without an answer, it may have happened, which a null stamp records.
         if (answer.Status == AnswerStatus.Behind)
             _cluster.History.Refuse(call);
         else
@@ -78,33 +92,40 @@ public sealed class SessionClient : NodeHandle
         return answer;
     }
 
+    // Fails the trial if a server answers Behind although it must be up to date, and keeps track of which server that is.
     private void CheckBehind(Server server, AnswerStatus status)
     {
         if (status == AnswerStatus.Behind)
         {
-            Rules.Behind.Check(!_isNew && _home != server, $"{server} answered Behind, although it has everything that {this} has seen");
+            Rules.Behind.Check(
+                !_hasSeenNothing && _upToDateServer != server,
+                $"{server} answered Behind, although it has everything that {this} has seen");
             return;
         }
 
-        _isNew = false;
-        _home = status == AnswerStatus.Ok ? server : null;
+        _hasSeenNothing = false;
+        // An unanswered put may have happened on this server alone, so after NoAnswer no server is assumed to be up to date.
+        _upToDateServer = status == AnswerStatus.Ok ? server : null;
     }
 
     private static string Describe(Answer answer) =>
         $"{answer.Status}, with {(answer.Value is null ? "no value" : TraceText.Excerpt(answer.Value, 0))} and stamp {answer.Stamp}";
 
+    // Calls the student's session on the client's node, under the time limit for one operation.
     private async Task<Answer> AskAsync(Server server, string key, string what, Func<ISession, Task<Answer>> ask)
     {
-        var life = server.Node.Incarnation;
-        var coming = Node.InvokeAsync(ask);
-        await _cluster.WithinAsync(EventualCluster.With(Rules.Answer, Limits.Answer), "an operation to return", what, coming);
-        var answer = await coming
+        var incarnationAtCall = server.Node.Incarnation;
+        var pendingAnswer = Node.InvokeAsync(ask);
+        await _cluster.WithinAsync(EventualCluster.With(Rules.Answer, Limits.Answer), "an operation to return", what, pendingAnswer);
+        var answer = await pendingAnswer
             ?? throw Rules.Stamps.WithHints("no-answer").Fail(_cluster.World, $"{what} and is told null instead of an answer");
 
-        // A session that always used the same server would keep its guarantees without any work.
-        var isFromThisLife = answer.Status == AnswerStatus.Ok && server.Node.Incarnation == life;
-        if (isFromThisLife && server.Find(key) is { } own && own.Stamp < answer.Stamp)
-            throw Rules.Alone.Fail(_cluster.World, $"{what} and is told stamp {answer.Stamp}, but that server has only stamp {own.Stamp}");
+        // A session could keep its guarantees trivially by always using the same server, whichever one the scenario names. So check that
+        // the named server really has the stamp that was returned, or a higher one, unless that server has crashed meanwhile.
+        var isOkWithoutRestart = answer.Status == AnswerStatus.Ok && server.Node.Incarnation == incarnationAtCall;
+        if (isOkWithoutRestart && server.Find(key) is { } onServer && onServer.Stamp < answer.Stamp)
+            throw Rules.Alone.Fail(
+                _cluster.World, $"{what} and is told stamp {answer.Stamp}, but that server has only stamp {onServer.Stamp}");
         return answer;
     }
 }

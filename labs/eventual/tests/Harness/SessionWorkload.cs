@@ -1,16 +1,21 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>A workload whose clients put and get until it is stopped, mostly on another server each time.</summary>
+/// <summary>Background traffic for testing the session guarantees: each client gets and puts a few shared keys until it is
+/// stopped.</summary>
+/// <remarks>Each operation goes to a random server, so the sessions keep moving. The clients record their results in the cluster's history,
+/// which the scenario checks afterwards.</remarks>
 internal sealed class SessionWorkload(EventualCluster cluster) : Workload<SessionClient>(cluster)
 {
-    private int _values;
+    private int _lastValueNumber;
 
     protected override async Task StepAsync(SessionClient client, Random random)
     {
         var server = cluster.Servers[random.Next(cluster.Servers.Count)];
         var (key, isGet) = ($"key {random.Next(4)}", random.Next(3) > 0);
-        var value = random.Next(6) switch { 0 => null, 1 => "", _ => $"{client.Id}.{++_values}" };
+        // Most puts have a unique value. The others delete the key (null), or put the empty string, which must not count as a deletion.
+        var value = random.Next(6) switch { 0 => null, 1 => "", _ => $"{client.Id}.{++_lastValueNumber}" };
         var what = isGet ? $"gets \"{key}\" from {server}" : $"{EventualCluster.DescribePut(key, value)} on {server}";
+        // Shrinking a failed trial may skip the operation. The history is told, because scenarios demand a minimum number of gets.
         if (ShouldInclude(client, what, isNeeded: false))
             await (isGet ? client.GetAsync(server, key) : client.PutAsync(server, key, value));
         else

@@ -1,28 +1,34 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>The state of a server in the picture of a run.</summary>
+/// <summary>Formats a server's set, total and keys as short texts, for the trace and the failure report.</summary>
+/// <remarks>An empty text means that there is no value to show. Long data is abridged, so <c>Elements</c> and <c>Whole</c> carry the full
+/// data, with which a report compares the servers.</remarks>
 internal static class ShownState
 {
-    private const int KeysMax = 12;
-    private const int ExamplesMax = 2;
-    private const int CharsMax = 12;
+    private const int ShownKeysMax = 12;
+    private const int ShownElementsMax = 2;
+    private const int ShownCharsMax = 12;
 
     /// <summary>Returns the parts of a server's state that the student has already implemented.</summary>
+    /// <param name="server">The server.</param>
+    /// <param name="keys">The keys that have been put, oldest first. Only the last few are shown.</param>
+    /// <param name="isCounting">Whether the scenario has changed the total. Until then, a total of 0 is not worth showing.</param>
     public static IEnumerable<StateValue> Of(Server server, IReadOnlyList<string> keys, bool isCounting)
     {
-        if (Try(() => server.Elements) is { } elements)
+        if (NullIfUnimplemented(() => server.Elements) is { } elements)
             yield return new("set", elements.Count == 0 ? "" : Describe(elements)) { Elements = elements };
-        if (Try(() => server.Total) is { } total)
+        if (NullIfUnimplemented(() => server.Total) is { } total)
             yield return new("total", total == 0 && !isCounting ? "" : $"{total}");
-        foreach (var key in keys.TakeLast(KeysMax))
-            yield return Of(NameOf(key), Try(() => server.Find(key)));
+        foreach (var key in keys.TakeLast(ShownKeysMax))
+            yield return Of(NameOf(key), NullIfUnimplemented(() => server.Find(key)));
     }
 
-    /// <summary>Returns the name of a key's state.</summary>
+    /// <summary>Returns the name under which a key appears in the state.</summary>
     public static string NameOf(string key) => $"\"{Shorten(key)}\"";
 
     private static StateValue Of(string name, StampedValue? found) => found switch
     {
+        // The key was never put (stamp 0), the server is down, or Find is not implemented.
         not { Stamp: > 0 } => new(name, ""),
         { Value: { } value } => new(name, $"\"{Shorten(value)}\", stamp {found.Stamp}") { Whole = $"{value}, stamp {found.Stamp}" },
         _ => new(name, $"deleted, stamp {found.Stamp}"),
@@ -30,17 +36,17 @@ internal static class ShownState
 
     private static string Describe(IReadOnlyList<string> elements)
     {
-        string last = string.Join(", ", elements.TakeLast(ExamplesMax).Select(element => $"\"{Shorten(element)}\""));
-        return elements.Count > ExamplesMax ? $"of {elements.Count} elements, such as {last}" : $"{{{last}}}";
+        string last = string.Join(", ", elements.TakeLast(ShownElementsMax).Select(element => $"\"{Shorten(element)}\""));
+        return elements.Count > ShownElementsMax ? $"of {elements.Count} elements, such as {last}" : $"{{{last}}}";
     }
 
-    private static string Shorten(string text) => text.Length <= CharsMax + "...".Length ? text : $"{text[..CharsMax]}...";
+    private static string Shorten(string text) => text.Length <= ShownCharsMax + "...".Length ? text : $"{text[..ShownCharsMax]}...";
 
-    private static T? Try<T>(Func<T?> look)
+    private static T? NullIfUnimplemented<T>(Func<T?> read)
     {
         try
         {
-            return look();
+            return read();
         }
         catch (NotImplementedException)
         {

@@ -1,12 +1,20 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>Servers that keep the values of concurrent writes side by side. The cluster records every write, and knows which values must be
-/// left.</summary>
+/// <summary>Runs the servers of part D for a scenario, and checks that they keep the values of concurrent writes side by side, as
+/// <i>siblings</i>.</summary>
+/// <remarks>
+/// <para>A write replaces only the values that its client has read. For example, if two clients write "book" and "lamp" without reading
+/// first, the key has both values. A client that then reads both and writes "book, lamp" replaces them.</para>
+/// <para>The cluster records the writes of each key in a <see cref="SiblingHistory"/>, which knows the values that must remain. So all
+/// writes must go through this class: any other value counts as invented by the server.</para>
+/// </remarks>
 public sealed class SiblingCluster : Cluster<SiblingServer>
 {
     private static readonly Rule NothingInvented = Rules.NothingInvented.WithHints("different-siblings");
 
-    private readonly Dictionary<string, SiblingHistory> _keys = [];
+    private readonly Dictionary<string, SiblingHistory> _histories = [];
+
+    // What the last poll of AgreeAsync found wrong, for the message of a timeout; null if nothing.
     private string? _problem;
 
     /// <summary>Starts the servers.</summary>
@@ -15,16 +23,16 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
     {
         var nodes = World.AddGroup("server", trial.Servers, (node, _) => Subject.Create<ISiblingStore>(node));
         Servers = [.. nodes.Select(node => new SiblingServer(node))];
-        World.ShowState(node => _keys.Keys.Select(key =>
+        World.ShowState(node => _histories.Keys.Select(key =>
             new StateValue($"\"{key}\"", string.Join(", ", Servers[node.Id].ValuesOf(key).Order(StringComparer.Ordinal)))));
     }
 
-    /// <summary>Reads a key on a server.</summary>
-    /// <returns>What the client has seen now; <see langword="null"/> if the server went down.</returns>
+    /// <summary>Reads a key on a server, and checks that each of its values was written by some client.</summary>
+    /// <returns>What the client has seen, to pass to its next write; <see langword="null"/> if the server is down or crashed.</returns>
     public async Task<SeenValues?> ReadAsync(SiblingServer server, string key)
     {
         var what = $"{server} is asked for \"{key}\"";
-        var found = await TryAsync(server, key, what, store => store.Read(key), read => string.Join(", ", read?.Values ?? []));
+        var found = await TryCallAsync(server, key, what, store => store.Read(key), read => string.Join(", ", read?.Values ?? []));
         if (found is null)
             return null;
         var history = HistoryOf(key);
@@ -33,25 +41,25 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
         return history.Seen(server.Id, found.Values, found.Context);
     }
 
-    /// <summary>Writes a key on a server. A shrunk run may leave that out.</summary>
-    /// <param name="server">The server.</param>
-    /// <param name="key">The key.</param>
-    /// <param name="value">The value.</param>
-    /// <param name="seen">What the client has seen of this key.</param>
+    /// <summary>Writes a key on a server, and checks that this server shows the value immediately.</summary>
+    /// <remarks>The write replaces the values in <paramref name="seen"/>, which is the client's last read of this key, or
+    /// <see cref="SeenValues.None"/>. If the server crashes, the write may or may not have happened. Shrinking a failed trial may skip the
+    /// write.</remarks>
     public async Task WriteAsync(SiblingServer server, string key, string value, SeenValues seen)
     {
         var what = $"{server} writes \"{value}\" in \"{key}\"";
         if (!World.ShouldInclude(server.Node.Address, () => what, isNeeded: false))
             return;
-        var returned = HistoryOf(key).Begin(server.Id, value, seen);
-        var written = await TryAsync(server, key, what, store => Write(store, key, value, seen.Context), _ => "done");
-        if (written is null)
+        var recordReturn = HistoryOf(key).Begin(server.Id, value, seen);
+        var readBack = await TryCallAsync(server, key, what, store => Write(store, key, value, seen.Context), _ => "done");
+        if (readBack is null)
             return;
-        returned();
-        Rules.Alone.Check(written.Values.Contains(value), $"{what}, but a read on that server doesn't show the value");
+        recordReturn();
+        Rules.Alone.Check(readBack.Values.Contains(value), $"{what}, but a read on that server doesn't show the value");
     }
 
-    /// <summary>Reads a key on one server, and replaces what was found on another one.</summary>
+    /// <summary>Reads a key on <paramref name="from"/>, and replaces the values that were read by a write on
+    /// <paramref name="to"/>.</summary>
     public async Task ReplaceAsync(SiblingServer from, SiblingServer to, string key, string value)
     {
         if (await ReadAsync(from, key) is { } seen)
@@ -59,6 +67,7 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
     }
 
     /// <summary>Waits until all servers have exactly the values that no write has replaced.</summary>
+    /// <param name="within">The time limit; by default, that of the lab's rule.</param>
     public Task AgreeAsync(TimeSpan? within = null) => UntilAsync(
         EventualCluster.With(Rules.SameSiblings, within),
         "all servers to have the values that no write has replaced",
@@ -67,12 +76,15 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
 
     public override string Describe() => _problem ?? "";
 
+    // Each server answers from its own data, so progress doesn't depend on a connected majority.
     protected override bool NeedsMajority => false;
 
+    // Describes the first server that lacks a value or has one too many; null if all are right. An invented value fails the trial at once.
     private string? Problem()
     {
-        foreach (var (key, history) in _keys)
+        foreach (var (key, history) in _histories)
         {
+            // A value on any server proves that its write happened. Record this for all servers before judging any of them.
             var found = Servers.Select(server => (Server: server, Values: server.ValuesOf(key))).ToList();
             foreach (var (server, values) in found)
             {
@@ -81,6 +93,7 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
             }
 
             var problems = found.ToDictionary(one => one.Server, one => history.ProblemOf(one.Values));
+            // AllHave also notes which servers are late, for the failure report.
             if (!AllHave(Servers, server => problems[server] is null, $"\"{key}\""))
                 return Servers.Where(server => problems[server] is not null).Select(one => $"\"{key}\": {one} {problems[one]}").First();
         }
@@ -90,8 +103,8 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
 
     private SiblingHistory HistoryOf(string key)
     {
-        if (!_keys.TryGetValue(key, out var history))
-            _keys.Add(key, history = new SiblingHistory());
+        if (!_histories.TryGetValue(key, out var history))
+            _histories.Add(key, history = new SiblingHistory());
         return history;
     }
 
@@ -101,24 +114,25 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
         NothingInvented.Check(invented is null, $"{server} has \"{invented}\", which no client wrote");
     }
 
+    // Reads the key back within the same call, so that no change from another server can come in between.
     private static Siblings Write(ISiblingStore store, string key, string value, string context)
     {
         store.Write(key, value, context);
         return store.Read(key);
     }
 
-    // Returns null if the server went down before it answered.
-    private async Task<Siblings?> TryAsync(
+    // Calls the student's store, and adds the call and its return to the trace. Returns null if the server is down or crashes first.
+    private async Task<Siblings?> TryCallAsync(
         SiblingServer server, string key, string what, Func<ISiblingStore, Siblings> call, Func<Siblings, string> describe)
     {
-        var begun = World.Tester.IsLogging ? World.NoteOperation(server.Node, "invoke", what, key) : 0;
+        var invokeEvent = World.Tester.IsLogging ? World.NoteOperation(server.Node, "invoke", what, key) : 0;
         try
         {
             var answer = await server.Node.InvokeAsync(call);
             if (answer is not { Values: not null, Context: not null })
                 throw NothingInvented.Fail(World, $"{what}, and the answer is null or contains null");
             if (World.Tester.IsLogging)
-                World.NoteOperation(server.Node, "return", describe(answer), key, begun);
+                World.NoteOperation(server.Node, "return", describe(answer), key, invokeEvent);
             return answer;
         }
         catch (NodeDownException)

@@ -1,14 +1,21 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>The writes of a key, each with the writes that it replaced.</summary>
-/// <remarks>If several writes have the same text, a read doesn't show which of them its client has seen. It has seen those that the same
-/// server accepted. So a write certainly replaces some writes, and perhaps others.</remarks>
+/// <summary>Records the writes of one key in part D, to work out which values the servers must hold once they have converged.</summary>
+/// <remarks>
+/// <para>A write replaces the writes that its client has read, and those that they had replaced. All other values must remain side by side,
+/// as <i>siblings</i>.</para>
+/// <para>Two things can be unknown. A write whose server crashed before it returned may or may not have happened. And a read shows only
+/// values, so if two writes both have the value "x", it may be unclear which of them the client has seen. So each write has a set of writes
+/// that it certainly replaces, and a larger set that it possibly replaces.</para>
+/// <para>Any doubt must favor the submission: a value may be missing if it was possibly replaced, and may be present unless it was
+/// certainly replaced.</para>
+/// </remarks>
 internal sealed class SiblingHistory
 {
     private readonly List<Write> _writes = [];
 
-    /// <summary>Records that a client is about to write a value.</summary>
-    /// <returns>The action that records that the write has returned.</returns>
+    /// <summary>Records that a client is about to write a value on a server, after having read <paramref name="seen"/>.</summary>
+    /// <returns>The action to call when the write returns. Until then, it is unknown whether the write has happened.</returns>
     public Action Begin(int server, string value, SeenValues seen)
     {
         var write = new Write(_writes.Count, server, value, seen);
@@ -16,21 +23,26 @@ internal sealed class SiblingHistory
         return () => write.HasHappened = true;
     }
 
-    /// <summary>Records that the writes of these values certainly happened, because a server has them.</summary>
+    /// <summary>Records that a server shows these values, which proves that their writes happened, even if they never returned.</summary>
+    /// <remarks>A value that several writes share proves nothing about any one of them, and is ignored.</remarks>
     public void Happened(IEnumerable<string> values)
     {
-        foreach (var write in Identified(values))
+        foreach (var write in UnambiguousWrites(values))
             write.HasHappened = true;
     }
 
-    /// <summary>Returns the first value that no client wrote.</summary>
+    /// <summary>Returns the first value that no client wrote; <see langword="null"/> if there is none.</summary>
     public string? InventedIn(IEnumerable<string> values) => values.FirstOrDefault(value => !Of(value).Any());
 
-    /// <summary>Returns what a client has seen by reading a server's values: their writes, and all that these replaced.</summary>
+    /// <summary>Returns what a client has seen by reading these values on a server: their writes, and all writes that those
+    /// replaced.</summary>
     public SeenValues Seen(int server, IReadOnlyList<string> values, string context)
     {
-        var accepted = values.SelectMany(Of).Where(write => write.Server == server && write.HasHappened);
-        var certain = Identified(values).Union(accepted).SelectMany(write => write.Seen.Certain.Append(write.Number)).ToHashSet();
+        // A value that only one write has identifies that write. Of several writes with the same value, the client has certainly seen those
+        // that this server accepted itself, because a server knows its own writes.
+        var acceptedHere = values.SelectMany(Of).Where(write => write.Server == server && write.HasHappened);
+        var certain = UnambiguousWrites(values).Union(acceptedHere)
+            .SelectMany(write => write.Seen.Certain.Append(write.Number)).ToHashSet();
         return new SeenValues(certain.Select(number => _writes[number].Value).ToHashSet(), context)
         {
             Certain = certain,
@@ -38,9 +50,12 @@ internal sealed class SiblingHistory
         };
     }
 
-    /// <summary>Describes the first difference between a server's values and those that no write has replaced.</summary>
+    /// <summary>Compares a server's values with those that no write has replaced. Servers may differ until they have had time to
+    /// converge.</summary>
+    /// <returns>The first difference, worded to follow the server's name; <see langword="null"/> if there is none.</returns>
     public string? ProblemOf(IReadOnlyList<string> values)
     {
+        // Siblings may be equal, but a value can't appear more often than it was written.
         if (values.CountBy(value => value).Any(shown => shown.Value > Of(shown.Key).Count()))
             return "has a value twice";
         foreach (var write in _writes.Where(write => write.HasHappened))
@@ -48,24 +63,32 @@ internal sealed class SiblingHistory
             if (!values.Contains(write.Value)
                 && !_writes.Exists(other => MayHaveHappened(other) && other.Seen.Possible.Contains(write.Number)))
                 return $"lacks \"{write.Value}\", which no write has replaced";
-            if (values.Contains(write.Value) && Of(write.Value).All(equal => Replacement(equal) is not null))
-                return $"has \"{write.Value}\", which was replaced by \"{Replacement(write)!.Value}\"";
+            // A value must be gone only if every write of that value was certainly replaced.
+            if (values.Contains(write.Value) && Of(write.Value).All(sameValue => CertainReplacementOf(sameValue) is not null))
+                return $"has \"{write.Value}\", which was replaced by \"{CertainReplacementOf(write)!.Value}\"";
         }
 
         return null;
     }
 
+    // All writes that have this value.
     private IEnumerable<Write> Of(string value) => _writes.Where(write => write.Value == value);
 
-    private IEnumerable<Write> Identified(IEnumerable<string> values) =>
-        values.Select(Of).Where(equal => equal.Count() == 1).SelectMany(one => one);
+    // The writes of those values that were written exactly once.
+    private IEnumerable<Write> UnambiguousWrites(IEnumerable<string> values) =>
+        values.Select(Of).Where(sameValue => sameValue.Count() == 1).SelectMany(single => single);
 
+    // A write with a unique value is marked as soon as a server shows it, so an unmarked one has left no trace. A write that shares its
+    // value is never marked in this way, and gets the benefit of the doubt.
     private bool MayHaveHappened(Write write) => write.HasHappened || Of(write.Value).Count() > 1;
 
-    private Write? Replacement(Write write) => _writes.Find(other => other.HasHappened && other.Seen.Certain.Contains(write.Number));
+    private Write? CertainReplacementOf(Write write) =>
+        _writes.Find(other => other.HasHappened && other.Seen.Certain.Contains(write.Number));
 
+    // Number is the index in _writes, Server is the id of the server that was asked, and Seen is what the client had read.
     private sealed record Write(int Number, int Server, string Value, SeenValues Seen)
     {
+        // False means "unknown", and not that the write has failed.
         public bool HasHappened { get; set; }
     }
 }

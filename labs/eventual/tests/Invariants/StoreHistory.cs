@@ -2,54 +2,67 @@ using Labs.Checking.Replicas;
 
 namespace Labs.EventualLab.Tests;
 
-/// <summary>All gets and puts of a trial, with the results that the clients got.</summary>
-/// <remarks>Each server also has a session for the scenario's direct calls, and a new one after each restart.</remarks>
+/// <summary>Records the gets and puts of a trial, to check their stamps and the session guarantees, such as read your writes.</summary>
+/// <remarks>
+/// <para>A <i>stamp</i> is the number that a server gives a put. Among the puts of a key, the highest stamp wins. A <i>session</i> is the
+/// sequence of one client's operations. <see cref="SessionChecker"/> judges the history, and this class turns an anomaly into a failure of
+/// the lab's matching rule.</para>
+/// <para>In part B there are no clients, and the scenario calls the servers directly. To use the same checker, those calls count as a
+/// session of the server, which gets a new session after each restart.</para>
+/// <para>The history is also checked whenever the trial ends, even in the middle of an operation. So a put must be recorded before it is
+/// sent: another client may see its value before the put returns.</para>
+/// </remarks>
 internal sealed class StoreHistory
 {
     private readonly World _world;
     private readonly List<Operation> _operations = [];
     private readonly List<(StoreCall Call, Operation Put)> _pendingPuts = [];
-    private readonly Dictionary<long, string> _names = [];
-    private readonly Dictionary<Operation, (StoreCall Call, int Ended)> _shown = new(ReferenceEqualityComparer.Instance);
-    private int _leftOut;
-    private bool _hasSessions;
+    private readonly Dictionary<long, string> _sessionNames = [];
+
+    // The trace events of each finished operation, so that an anomaly can be marked in the trace. Empty in an untraced run.
+    private readonly Dictionary<Operation, (StoreCall Call, int ReturnEvent)> _tracedOperations =
+        new(ReferenceEqualityComparer.Instance);
+
+    private int _skippedOperations;
+    private bool _hasClientSessions;
 
     public StoreHistory(World world)
     {
         _world = world;
         _world.AtAnyEnd(() =>
         {
-            if (_hasSessions)
+            if (_hasClientSessions)
                 Check(least: 0);
             else
                 CheckKeys();
         });
     }
 
-    /// <summary>All keys that were put.</summary>
+    /// <summary>The keys of all finished puts, including those without an answer, in the order of their first puts.</summary>
     public IReadOnlyList<string> Keys => [.. Puts.Select(put => put.Key).Distinct()];
 
     private IEnumerable<Operation> Puts => _operations.Where(operation => !operation.IsRead);
 
-    // Another client may see a put before it returns.
+    // The checker needs the unfinished puts too. It would otherwise take a get that shows one of them for an invented value.
     private IEnumerable<Operation> WithPendingPuts => _operations.Concat(_pendingPuts.Select(pending => pending.Put));
 
-    /// <summary>Returns the number of a server's session.</summary>
-    /// <remarks>The number is negative, unlike those of clients. It has 32 bits each for the server and for its incarnation, which counts
-    /// from 1, so no two sessions have the same number.</remarks>
+    /// <summary>Returns the number of the session that stands for the scenario's direct calls of a server, since its last
+    /// restart.</summary>
+    /// <remarks>The number is negative, unlike those of clients. It has 32 bits each for the server's id and for its incarnation, which
+    /// counts the server's starts from 1, so no two sessions have the same number.</remarks>
     public static long SessionOf(Server server) => -(((long)server.Node.Incarnation << 32) + server.Id);
 
-    /// <summary>Records that a client is about to call an operation.</summary>
-    /// <param name="client">The client.</param>
+    /// <summary>Records that a client is about to call an operation. For a put, use <see cref="BeginPut"/>.</summary>
+    /// <param name="client">The client, or the server that the scenario calls directly.</param>
     /// <param name="session">The session's number.</param>
     /// <param name="key">The key.</param>
-    /// <param name="what">A description for the picture of the run.</param>
+    /// <param name="what">A description of the call for the trace.</param>
     public StoreCall Begin(NodeHandle client, long session, string key, string what)
     {
-        _names[session] = $"{client}";
-        _hasSessions |= client is SessionClient;
-        var noted = _world.Tester.IsLogging ? _world.NoteOperation(client.Node, "invoke", what, key) : 0;
-        return new StoreCall(client, session, key, _world.NextMoment(), noted);
+        _sessionNames[session] = $"{client}";
+        _hasClientSessions |= client is SessionClient;
+        var invokeEvent = _world.Tester.IsLogging ? _world.NoteOperation(client.Node, "invoke", what, key) : 0;
+        return new StoreCall(client, session, key, _world.NextMoment(), invokeEvent);
     }
 
     /// <summary>Records that a client is about to put a value. <see cref="AddPut"/> or <see cref="Refuse"/> ends the put.</summary>
@@ -60,10 +73,10 @@ internal sealed class StoreHistory
         return call;
     }
 
-    /// <summary>Records that a put certainly doesn't happen.</summary>
+    /// <summary>Forgets a put that the server has refused, and that therefore must never take effect.</summary>
     public void Refuse(StoreCall call) => _pendingPuts.RemoveAll(pending => pending.Call == call);
 
-    /// <summary>Records a get that was answered.</summary>
+    /// <summary>Records the result of a get. A get without a result needs no record.</summary>
     public void AddGet(StoreCall call, string? value, long stamp) =>
         Add(call, new(call.Session, OperationKind.Get, call.Key, call.At.Ticks, _world.NextMoment().Ticks)
         {
@@ -71,9 +84,9 @@ internal sealed class StoreHistory
             Version = stamp,
         });
 
-    /// <summary>Records a put.</summary>
-    /// <param name="call">The call.</param>
-    /// <param name="value">The value.</param>
+    /// <summary>Records that a put has ended, with or without an answer.</summary>
+    /// <param name="call">The result of <see cref="BeginPut"/>.</param>
+    /// <param name="value">The value; <see langword="null"/> for a deletion.</param>
     /// <param name="stamp">The put's stamp; <see langword="null"/> if it is unknown whether the put happened.</param>
     public void AddPut(StoreCall call, string? value, long? stamp) =>
         Add(call, new(call.Session, OperationKind.Put, call.Key, call.At.Ticks, stamp is null ? null : _world.NextMoment().Ticks)
@@ -82,18 +95,23 @@ internal sealed class StoreHistory
             Version = stamp ?? 0,
         });
 
-    /// <summary>Describes a problem with a key on servers that had time to agree; <see langword="null"/> if there is none.</summary>
+    /// <summary>Checks that the servers have converged on a key: all show the same put, and no confirmed put has a higher stamp.</summary>
+    /// <returns>The first problem; <see langword="null"/> if there is none.</returns>
     public string? ProblemOf(string key, IReadOnlyList<Server> servers)
     {
+        // A server that is down counts as not having the key, which is stamp 0.
         var found = servers.Select(server => server.Find(key) ?? new StampedValue(null, 0)).Select(shown => (shown.Value, shown.Stamp));
         return Convergence.ProblemOfKey([.. found], [.. Puts.Where(put => put.Key == key)]) is { } problem ? $"\"{key}\": {problem}" : null;
     }
 
-    /// <summary>Counts an operation that a shrunk run leaves out like a get that could have shown a violation.</summary>
-    public void LeaveOut() => _leftOut++;
+    /// <summary>Records that shrinking has skipped an operation of a failed trial.</summary>
+    /// <remarks>The operation counts toward the minimum of <c>Check</c>. Otherwise, skipping operations would itself fail the
+    /// trial.</remarks>
+    public void LeaveOut() => _skippedOperations++;
 
     /// <summary>Checks that all sessions have kept their guarantees.</summary>
-    /// <param name="least">The minimum number of gets that could have shown a violation.</param>
+    /// <param name="least">The minimum number of gets that could have shown a violation, because their session had already seen a put of
+    /// the key. It keeps a submission from passing by hardly ever returning a result.</param>
     public void Check(int least)
     {
         var gets = CheckAndCountGets();
@@ -105,9 +123,10 @@ internal sealed class StoreHistory
 
     /// <summary>Checks that all sessions have kept their guarantees, and returns the number of gets that could have shown a
     /// violation.</summary>
-    public int CheckAndCountGets() => Check([.. WithPendingPuts]) + _leftOut;
+    public int CheckAndCountGets() => Check([.. WithPendingPuts]) + _skippedOperations;
 
-    /// <summary>Checks the values and stamps of each key separately, because only part C demands an order between keys.</summary>
+    /// <summary>Checks the values and stamps of each key separately, because only the sessions of part C promise an order between
+    /// keys.</summary>
     public void CheckKeys()
     {
         var byKey = WithPendingPuts.ToLookup(operation => operation.Key);
@@ -115,6 +134,7 @@ internal sealed class StoreHistory
             Check([.. byKey[key]]);
     }
 
+    // Fails the trial at the first anomaly. Otherwise returns the number of gets that could have shown a violation.
     private int Check(IReadOnlyList<Operation> operations)
     {
         var result = SessionChecker.Check(operations);
@@ -122,8 +142,8 @@ internal sealed class StoreHistory
         {
             foreach (var operation in anomaly.Operations)
             {
-                if (_shown.TryGetValue(operation, out var shown))
-                    Note(shown.Call, "conflict", anomaly.Summary, shown.Ended);
+                if (_tracedOperations.TryGetValue(operation, out var traced))
+                    Note(traced.Call, "conflict", anomaly.Summary, traced.ReturnEvent);
             }
 
             throw RuleOf(anomaly.Guarantee).Fail(_world, anomaly.InOneSentence(Time, NameOf));
@@ -133,7 +153,7 @@ internal sealed class StoreHistory
 
         static string Time(long ticks) => TraceText.Time(TimeSpan.FromTicks(ticks));
 
-        string NameOf(long session) => _names[session];
+        string NameOf(long session) => _sessionNames[session];
     }
 
     private void Add(StoreCall call, Operation operation)
@@ -142,11 +162,12 @@ internal sealed class StoreHistory
         _pendingPuts.RemoveAll(pending => pending.Call == call);
         if (!_world.Tester.IsLogging)
             return;
-        var told = operation.IsUncertain
+        var resultText = operation.IsUncertain
             ? "no answer" : $"{(operation.Value is { } value ? $"\"{value}\"" : "nothing")}, stamp {operation.Version}";
-        _shown.Add(operation, (call, Note(call, "return", told)));
+        _tracedOperations.Add(operation, (call, Note(call, "return", resultText)));
     }
 
+    // Adds an event about a call to the trace, and returns the event's number.
     private int Note(StoreCall call, string kind, string text, int cause = 0) =>
         _world.NoteOperation(call.Client.Node, kind, text, call.Key, call.Event, cause);
 
@@ -154,6 +175,7 @@ internal sealed class StoreHistory
     {
         SessionGuarantee.ReadYourWrites or SessionGuarantee.MonotonicReads => Rules.OlderValues,
         SessionGuarantee.HonestStamps => Rules.Stamps,
+        // Monotonic writes, and writes follow reads.
         _ => Rules.SomethingIsMissing,
     };
 }

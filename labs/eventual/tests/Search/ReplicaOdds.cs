@@ -1,41 +1,50 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>The probabilities of one trial of a search, in percent.</summary>
-/// <param name="Equal">That a value is empty, or equal to an earlier one. Some merges take equal values for one change.</param>
-/// <param name="Wait">That time passes after an operation, so that the servers exchange their changes.</param>
-/// <param name="Fault">That a fault follows an operation.</param>
+/// <summary>The probabilities, in percent, and the sizes that tune the random plans of <see cref="ReplicaSearch"/>.</summary>
+/// <remarks>The constants hold for all trials. The three parameters are chosen anew for each trial (swarm testing), so that some trials are
+/// calm and others are full of faults. A <i>split</i> is a phase in which one server is cut off from the others, while all of them keep
+/// accepting changes.</remarks>
+/// <param name="Equal">The chance that a value comes from a small pool, which includes the empty string, instead of being unique. A faulty
+/// merge may mistake two changes with equal values for one.</param>
+/// <param name="Wait">The chance that time passes after an operation, so that the servers exchange their changes.</param>
+/// <param name="Fault">The chance that a fault follows an operation.</param>
 internal sealed record ReplicaOdds(int Equal, int Wait, int Fault)
 {
-    /// <summary>That a trial is large. Nothing may be forgotten or refused because it is old or long.</summary>
+    /// <summary>The chance that a trial is a stress test, with much data, many losses or a long duration. A server must not forget or
+    /// refuse anything because it is old or long.</summary>
     public const int LargePercent = 6;
 
-    /// <summary>That the keys are texts which are easily confused.</summary>
+    /// <summary>The chance that the keys are edge-case strings that are easily confused with each other.</summary>
     public const int UnusualKeysPercent = 20;
 
-    /// <summary>That one server is apart for a part of the plan.</summary>
+    /// <summary>The chance that a plan contains a split.</summary>
     public const int SplitPercent = 35;
 
-    /// <summary>That the split cuts an exchange in two: some changes have got through, and others haven't.</summary>
+    /// <summary>The chance that a split begins halfway through an exchange of changes, which have then spread in only one
+    /// direction.</summary>
     public const int SplitInExchangePercent = 50;
 
-    /// <summary>That the requests of the server are lost in this exchange, and not the requests to it.</summary>
+    /// <summary>In such an exchange, the chance that the requests from the server that will be cut off are lost, and not those to
+    /// it.</summary>
     public const int OwnRequestsAreLostPercent = 50;
 
-    /// <summary>That all nodes sleep during the split, after which a server may forget old changes.</summary>
+    /// <summary>The chance that all nodes are paused for a long time during a split, which tempts a server to forget old changes.</summary>
     public const int SleepInSplitPercent = 60;
 
-    /// <summary>That a server misses very many changes during the split. Additions to the set cost least.</summary>
+    /// <summary>The chance that very many changes (a <i>crowd</i>) pile up during a split. It is higher in the search of the set, because
+    /// additions to the set are the cheapest changes.</summary>
     public const int CrowdPercent = 3, CrowdOfElementsPercent = 30;
 
-    /// <summary>That a fault is an old message which arrives again.</summary>
+    /// <summary>The chance that a fault is an old message that arrives again.</summary>
     public const int OldMessagePercent = 20;
 
-    /// <summary>That a fault is a crash for a moment, which loses what was not saved.</summary>
+    /// <summary>The chance that any other fault is a crash with an immediate restart, which loses what was not saved.</summary>
     public const int RestartPercent = 25;
 
+    // The fewest operations in a plan, the longest one-way exchange, the longest pause in a split, and the largest crowd.
     public const int OperationsMin = 4, ExchangeMillisecondsMax = 300, SleepSecondsMax = 7200, CrowdMax = 300;
 
-    // One value is drawn from each list.
+    // One entry is picked at random from each of these lists, so a repeated entry is more likely.
     public static readonly int[] OperationsMax = [8, 30, 30];
     public static readonly int[] OperationsInSplit = [0, 0, 4, 8];
     public static readonly int[] WaitMillisecondsMax = [60, 150, 150, 500];

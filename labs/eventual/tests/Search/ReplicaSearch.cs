@@ -1,13 +1,24 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>The base of this lab's searches: servers can meet every fault, and each plan mixes operations, pauses and faults.</summary>
+/// <summary>The base of this lab's randomized tests: generates a random mix of operations, waits and faults, to find changes that the
+/// servers lose or merge wrongly.</summary>
+/// <remarks>
+/// <para>To <i>draw</i> a step is to choose it at random and run it at once. The steps of a trial are its <i>plan</i>. A subclass supplies
+/// the operations and the final checks, and <see cref="ReplicaOdds"/> has the probabilities. Servers may suffer every kind of fault. Some
+/// plans also contain a <i>split</i>, in which one server is cut off while all servers keep accepting changes.</para>
+/// <para>A failed plan is replayed and shrunk without running the <c>Draw</c> methods. So they may change the simulated world only by
+/// calling steps, and no check may depend on the fields that they set.</para>
+/// </remarks>
 internal abstract class ReplicaSearch : PlanSearch
 {
     private readonly IReadOnlyList<SimulatedNode> _servers;
     private IReadOnlyList<string> _keys = [];
     private ReplicaOdds _odds = new(0, 0, 0);
-    private (SimulatedNode Server, bool LosesOwnRequests)? _oneWay;
-    private int _values;
+
+    // While this is set, all requests from this server (LosesOwnRequests), or else all requests to it, are lost.
+    private (SimulatedNode Server, bool LosesOwnRequests)? _oneWayLoss;
+
+    private int _lastValueNumber;
 
     protected ReplicaSearch(Cluster cluster, IEnumerable<NodeHandle> servers)
         : base(cluster)
@@ -15,15 +26,16 @@ internal abstract class ReplicaSearch : PlanSearch
         _servers = [.. servers.Select(server => server.Node)];
         Faults.Allow(Harm.All, _servers);
         RandomFaults.Timeout = 600.Milliseconds();
-        // Saved plans can have this step. Large trials let time pass in its place.
+        // Only for saved plans. The search itself lets a long time pass through Scale.
         Steps.Define("all machines sleep for {} minutes", StepWord.Number(1, 120), Sleep);
+        // Coverage goals: situations that some trials should reach.
         Sometimes("a server crashes while a message to it is held", _ => Messages.Held.Any(message => !message.To.IsUp));
         Sometimes("two servers hear of each other only through a third", _ => _servers.Any(one => _servers.Any(other =>
             !World.Network.IsConnected(one, other)
             && _servers.Any(third => World.Network.IsConnected(one, third) && World.Network.IsConnected(third, other)))));
     }
 
-    /// <summary>The share of the splits in which a server misses more changes than fit into a small message.</summary>
+    /// <summary>The percentage of splits in which more changes pile up than fit into a small message.</summary>
     protected virtual int CrowdPercent => ReplicaOdds.CrowdPercent;
 
     protected sealed override void Draw()
@@ -32,13 +44,15 @@ internal abstract class ReplicaSearch : PlanSearch
         _odds = ReplicaOdds.Draw(Dice);
         RandomFaults.DrawStyle();
         DrawStyle();
-        // In a short plan, no later operation covers the damage.
-        int length = Dice.Between(ReplicaOdds.OperationsMin, Dice.Pick(ReplicaOdds.OperationsMax));
+        // Many plans are short, because later operations can hide the damage that a bug has done.
+        int operationCount = Dice.Between(ReplicaOdds.OperationsMin, Dice.Pick(ReplicaOdds.OperationsMax));
+        // A trial that was chosen to have many repetitions or a long duration always gets a split, which is a good place for both.
         bool hasSplit = Scale.Drawn is Dimensions.Repetitions or Dimensions.Durations || Dice.Chance(ReplicaOdds.SplitPercent);
-        int split = hasSplit ? Dice.Between(1, length) : 0;
-        for (int left = length; left > 0; left--)
+        // Without a split, the countdown starts at 0, and so is negative whenever it is tested.
+        int operationsUntilSplit = hasSplit ? Dice.Between(1, operationCount) : 0;
+        for (int left = operationCount; left > 0; left--)
         {
-            if (--split == 0)
+            if (--operationsUntilSplit == 0)
                 DrawSplit(Dice.Pick(_servers));
             DrawOperation();
             if (Dice.Chance(_odds.Fault))
@@ -48,15 +62,16 @@ internal abstract class ReplicaSearch : PlanSearch
         }
     }
 
+    // Called within a step, just before a message arrives or just after a node has done something, such as a send or a save.
     protected override void DrawAt(SearchPoint point)
     {
-        if (_oneWay is var (server, losesOwn) && point.Message is { IsReply: false } sent && (losesOwn ? sent.From : sent.To) == server)
+        if (_oneWayLoss is var (server, losesOwn) && point.Message is { IsReply: false } sent && (losesOwn ? sent.From : sent.To) == server)
             Messages.Lose();
         else
             base.DrawAt(point);
     }
 
-    /// <summary>Draws how the clients of this trial behave.</summary>
+    /// <summary>Chooses how the clients behave throughout this trial. It is called once, before the first operation.</summary>
     protected virtual void DrawStyle()
     {
     }
@@ -64,17 +79,20 @@ internal abstract class ReplicaSearch : PlanSearch
     /// <summary>Draws a client's operation.</summary>
     protected abstract void DrawOperation();
 
-    /// <summary>Draws a single step that adds an element or a key on a server.</summary>
+    /// <summary>Draws exactly one step, which writes an element or a key on the given server, so that repeating it creates much
+    /// data.</summary>
     protected virtual void DrawWrite(SimulatedNode server) => DrawGrowth(server);
 
-    /// <summary>Draws an operation that makes the data of a server grow. By default, it draws any operation.</summary>
+    /// <summary>Draws an operation that should give a server new data. By default, this is any operation on any server.</summary>
     protected virtual void DrawGrowth(SimulatedNode server) => DrawOperation();
 
     protected string DrawKey() => Dice.Pick(_keys);
 
-    protected string DrawValue() => Dice.Chance(_odds.Equal) ? Dice.OneOf("x", "x", "X", "") : $"v{++_values}";
+    // Usually unique, but in some trials often equal to another value, different from it only in case, or empty.
+    protected string DrawValue() => Dice.Chance(_odds.Equal) ? Dice.OneOf("x", "x", "X", "") : $"v{++_lastValueNumber}";
 
-    // Nothing may be forgotten because it is old. While all nodes are paused, time costs nothing.
+    // Lets a long time pass, to catch servers that forget old data. All nodes are paused meanwhile, so there are no events to simulate. The
+    // step is skipped if an operation is under way, or a node is down or already paused.
     private void Sleep(int minutes)
     {
         if (!Operations.IsCompleted || World.Nodes.Any(node => !node.IsUp || node.IsPaused))
@@ -87,42 +105,45 @@ internal abstract class ReplicaSearch : PlanSearch
         Time.Settle();
     }
 
-    // One server is apart, and all work on. Much time or many changes may tempt a server to forget some, or to refuse them.
-    private void DrawSplit(SimulatedNode apart)
+    // Cuts one server off, lets operations continue on all servers, and reconnects it. A long time or many changes in between may tempt a
+    // server to forget some changes, or to refuse them.
+    private void DrawSplit(SimulatedNode isolated)
     {
         if (Dice.Chance(ReplicaOdds.SplitInExchangePercent))
         {
-            // Changes travel in only one direction, and the server's own change is the oldest of them.
-            _oneWay = (apart, Dice.Chance(ReplicaOdds.OwnRequestsAreLostPercent));
-            DrawGrowth(apart);
-            foreach (var other in _servers.Concat(_servers).Where(server => server != apart))
+            // First leave an exchange half done, by losing the requests in one direction. The server that will be cut off is given the
+            // oldest change, and each other server two newer ones.
+            _oneWayLoss = (isolated, Dice.Chance(ReplicaOdds.OwnRequestsAreLostPercent));
+            DrawGrowth(isolated);
+            foreach (var other in _servers.Concat(_servers).Where(server => server != isolated))
                 DrawGrowth(other);
             Time.Wait(Dice.Between(1, ReplicaOdds.ExchangeMillisecondsMax).Milliseconds());
-            _oneWay = null;
+            _oneWayLoss = null;
         }
 
-        Faults.Separate([apart], _servers, SearchFaults.Forever);
+        Faults.Separate([isolated], _servers, SearchFaults.Forever);
         DrawOperations(Dice.Pick(ReplicaOdds.OperationsInSplit));
         if (Dice.Chance(ReplicaOdds.SleepInSplitPercent))
             Scale.DrawSleep(World.Nodes, ReplicaOdds.SleepSecondsMax.Seconds());
         var writer = Dice.Pick(_servers);
         DrawGrowth(writer);
-        bool isFilled = Dice.Chance(CrowdPercent);
-        if (isFilled)
+        bool hasBacklog = Dice.Chance(CrowdPercent);
+        if (hasBacklog)
         {
-            // A fill repeats the last step, and a read or a refused put would fill nothing.
+            // DrawFill repeats the last step, so that step must be a write. Repeating a read or a refused put would create no data.
             DrawWrite(writer);
             Scale.DrawFill(ReplicaOdds.CrowdMax);
         }
         else
         {
+            // If this trial was chosen for many repetitions or a long duration, add them here, while the server is cut off.
             Scale.DrawNow();
         }
 
         DrawOperations(Dice.Pick(ReplicaOdds.OperationsInSplit));
-        Faults.Recover(apart);
-        // The exchange of these changes meets faults only if it begins before the plan ends.
-        if (isFilled)
+        Faults.Recover(isolated);
+        // Faults end with the plan, so wait for the transfer of the backlog to begin while they can still hit it.
+        if (hasBacklog)
             Time.Wait(RandomFaults.Timeout);
     }
 

@@ -1,80 +1,91 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>The search of part D: clients read on one server, and write on another.</summary>
+/// <summary>The randomized test of part D: clients read a key on one server and write it on another during faults, to check that each write
+/// replaces exactly what its client has read.</summary>
+/// <remarks>The values of concurrent writes must remain side by side, as <i>siblings</i>. <see cref="ReplicaSearch"/> mixes the operations
+/// with faults. This class defines the operations as steps, and chooses (<i>draws</i>) among them. A client is not a node here, but only a
+/// number under which its last read of each key is remembered.</remarks>
 internal sealed class SiblingSearch : ReplicaSearch
 {
     private const int Clients = 3;
     private const int WritePercent = 80;
 
-    // Crossing writes of equal texts find merges that take two values for one.
+    // The chance of DrawCrossing, and the chance that each of its first two writes uses their common value.
     private const int CrossingPercent = 5;
     private const int EqualCrossingPercent = 80;
 
     private readonly SiblingCluster _cluster;
-    private readonly Action<int, string, SiblingServer> _read;
-    private readonly Action<int, string, string, SiblingServer> _write;
-    private readonly Dictionary<(int Client, string Key), SeenValues> _seen = [];
-    private int _readPercent;
+    private readonly Action<int, string, SiblingServer> _readStep;
+    private readonly Action<int, string, string, SiblingServer> _writeStep;
+    private readonly Dictionary<(int Client, string Key), SeenValues> _lastReads = [];
+    private int _readFirstPercent;
 
     public SiblingSearch(SiblingCluster cluster)
         : base(cluster, cluster.Servers)
     {
         _cluster = cluster;
         var (clients, servers, text) = (StepWord.Number(0, Clients - 1), StepWord.OneOf(cluster.Servers), StepWord.Text);
-        _read = Steps.Define("client {} reads {} on {}", clients, text, servers, (client, key, server) => Operate(server, async () =>
-            _seen[(client, key)] = await cluster.ReadAsync(server, key) ?? Seen(client, key)));
-        _write = Steps.Define("client {} writes {} in {} on {}", clients, text, text, servers, (client, value, key, server) =>
+        // A read fails if the server is down. The client then keeps its previous read.
+        _readStep = Steps.Define("client {} reads {} on {}", clients, text, servers, (client, key, server) =>
+            Operate(server, async () => _lastReads[(client, key)] = await cluster.ReadAsync(server, key) ?? Seen(client, key)));
+        _writeStep = Steps.Define("client {} writes {} in {} on {}", clients, text, text, servers, (client, value, key, server) =>
             Operate(server, () => cluster.WriteAsync(server, key, value, Seen(client, key))));
+        // A coverage goal: a situation that some trials should reach.
         Sometimes("a server has three siblings", _ => cluster.Servers.Any(server => server.ValuesOf("k").Count >= 3));
+        // Some trials first demand agreement without the last writes of FinishAsync, which could get a stuck exchange going again.
         Endings.Quiet(percent: 30, async () =>
         {
             await Operations;
             await cluster.AgreeAsync();
         });
-        // The check of siblings takes cubic time in the number of equal writes, so steps are not repeated.
+        // Some trials are stress tests, but none repeats steps: the check of siblings takes cubic time in the number of equal writes.
         Scale.Allow(Dimensions.All & ~Dimensions.Repetitions, ReplicaOdds.LargePercent);
     }
 
-    // Some clients read before they write, and others keep what they have read after their last write.
-    protected override void DrawStyle() => _readPercent = Dice.OneOf(0, 10, 55, 80);
+    // In some trials, clients mostly read just before they write. In others, they mostly read after a write, so that their next write is
+    // based on an old read.
+    protected override void DrawStyle() => _readFirstPercent = Dice.OneOf(0, 10, 55, 80);
 
-    protected override void DrawWrite(SimulatedNode server) => _write(0, DrawValue(), DrawKey(), _cluster.Servers[server.Id]);
+    protected override void DrawWrite(SimulatedNode server) => _writeStep(0, DrawValue(), DrawKey(), _cluster.Servers[server.Id]);
 
     protected override void DrawOperation()
     {
         var (client, key, server) = (Dice.Between(0, Clients - 1), DrawKey(), Dice.Pick(_cluster.Servers));
         if (Dice.Chance(CrossingPercent))
             DrawCrossing(key, [server, Dice.Pick(_cluster.Servers)]);
-        if (Dice.Chance(_readPercent))
-            _read(client, key, Dice.Pick(_cluster.Servers));
+        if (Dice.Chance(_readFirstPercent))
+            _readStep(client, key, Dice.Pick(_cluster.Servers));
         if (Dice.Chance(WritePercent))
-            _write(client, DrawValue(), key, server);
-        if (Dice.Chance(WritePercent - _readPercent))
-            _read(client, key, server);
+            _writeStep(client, DrawValue(), key, server);
+        // The rarer the read before a write is in this trial, the more frequent is the read after it.
+        if (Dice.Chance(WritePercent - _readFirstPercent))
+            _readStep(client, key, server);
     }
 
     protected override async Task FinishAsync()
     {
         Repair();
         await Operations;
+        // These writes replace nothing, so each of them must reach all servers as a new sibling.
         foreach (var server in _cluster.Servers)
             await _cluster.WriteAsync(server, "k", $"last on {server}", SeenValues.None);
         await _cluster.AgreeAsync();
     }
 
-    // Two clients write and read on their own servers, often the same text. Then each writes on the other's server.
+    // Each of two clients writes and reads on its own server, often with the same value. Then each writes on the other's server, which
+    // replaces both first writes. This catches a merge that mistakes two writes with equal values for one.
     private void DrawCrossing(string key, SiblingServer[] servers)
     {
         string value = DrawValue();
         for (int client = 0; client < 2; client++)
         {
-            _write(client, Dice.Chance(EqualCrossingPercent) ? value : DrawValue(), key, servers[client]);
-            _read(client, key, servers[client]);
+            _writeStep(client, Dice.Chance(EqualCrossingPercent) ? value : DrawValue(), key, servers[client]);
+            _readStep(client, key, servers[client]);
         }
 
         for (int client = 0; client < 2; client++)
-            _write(client, DrawValue(), key, servers[1 - client]);
+            _writeStep(client, DrawValue(), key, servers[1 - client]);
     }
 
-    private SeenValues Seen(int client, string key) => _seen.GetValueOrDefault((client, key), SeenValues.None);
+    private SeenValues Seen(int client, string key) => _lastReads.GetValueOrDefault((client, key), SeenValues.None);
 }

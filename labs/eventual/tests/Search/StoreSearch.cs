@@ -1,32 +1,44 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>The search of parts B and C: puts and deletions, directly on servers or by sessions that move.</summary>
+/// <summary>The randomized test of parts B and C: puts and deletes keys during faults, to check that the servers converge on the put with
+/// the highest stamp, and that sessions keep their guarantees.</summary>
+/// <remarks>
+/// <para>With no clients (part B), the operations are made directly on the servers. With clients (part C), they go through the clients'
+/// sessions, which move between the servers.</para>
+/// <para><see cref="ReplicaSearch"/> mixes the operations with faults. This class defines the operations as steps, chooses (<i>draws</i>)
+/// among them, and has the final checks. Saved plans refer to steps by their text, so don't reword a step.</para>
+/// </remarks>
 internal sealed class StoreSearch : ReplicaSearch
 {
-    private const int AddPercent = 10;
-    private const int DeletePercent = 25;
+    private const int DirectAddPercent = 10;
+    private const int DirectDeletePercent = 25;
     private const int SessionGetPercent = 55;
     private const int SessionDeletePercent = 30;
 
-    // A server that restarts between two operations of a session may have forgotten what it has shown.
+    // The chance that a server restarts between two operations of a session, which shows whether it saved what it has returned.
     private const int CrashBetweenPercent = 15;
-    private const int StayPercent = 50;
+
+    // The chance that the next operation in a session's burst goes to the same server, instead of a random one.
+    private const int SameServerPercent = 50;
 
     private readonly EventualCluster _cluster;
     private readonly IReadOnlyList<SessionClient> _clients;
+
+    // The steps. Calling one records it in the trial's plan and runs it.
     private readonly Action<Server, string, string> _put;
     private readonly Action<Server, string> _delete;
     private readonly Action<Server, string> _add;
     private readonly Action<SessionClient, string, Server> _sessionGets;
     private readonly Action<SessionClient, string, string, Server> _sessionPuts;
     private readonly Action<SessionClient, string, Server> _sessionDeletes;
-    private bool _wasBehind;
+
+    private bool _hasSeenBehind;
 
     public StoreSearch(EventualCluster cluster, int clients)
         : base(cluster, cluster.Servers)
     {
         (_cluster, _clients) = (cluster, cluster.StartClients(clients));
-        // The network never duplicates the messages of a session.
+        // Clients suffer only network faults, and no duplicates: the lab promises that a session's messages are never duplicated.
         Faults.Allow(Harm.Lose | Harm.Hold | Harm.Cut, _clients);
         var (servers, sessions, text) = (StepWord.OneOf(cluster.Servers), StepWord.OneOf(_clients), StepWord.Text);
         _put = Steps.Define(
@@ -39,10 +51,11 @@ internal sealed class StoreSearch : ReplicaSearch
             Ask(client, () => client.PutAsync(server, key, value)));
         _sessionDeletes = Steps.Define("{} deletes {} on {}", sessions, text, servers, (client, key, server) =>
             Ask(client, () => client.PutAsync(server, key, null)));
+        // Coverage goals: situations that some trials should reach.
         Sometimes("two servers show different puts of a key", _ => cluster.History.Keys.Any(key =>
             cluster.Servers.Select(server => server.Find(key)?.Stamp).Where(stamp => stamp > 0).Distinct().Count() > 1));
         if (clients > 0)
-            Sometimes("a session meets a server that is behind", _ => _wasBehind);
+            Sometimes("a session meets a server that is behind", _ => _hasSeenBehind);
         new StoreEndings(cluster, () => Operations, hasPuts: true).Define(Endings);
         Scale.Allow(Dimensions.All, ReplicaOdds.LargePercent);
     }
@@ -54,10 +67,10 @@ internal sealed class StoreSearch : ReplicaSearch
         var (server, key) = (Dice.Pick(_cluster.Servers), DrawKey());
         if (_clients.Count == 0)
         {
-            // The set and the store must not mix, even if an element is also a key.
-            if (Dice.Chance(AddPercent))
+            // Sometimes add the key to the set of part A. The set and the store must stay separate, even if an element equals a key.
+            if (Dice.Chance(DirectAddPercent))
                 _add(server, key);
-            else if (Dice.Chance(DeletePercent))
+            else if (Dice.Chance(DirectDeletePercent))
                 _delete(server, key);
             else
                 _put(server, DrawValue(), key);
@@ -65,10 +78,11 @@ internal sealed class StoreSearch : ReplicaSearch
         }
 
         var client = Dice.Pick(_clients);
-        // A slow session would otherwise be busy for most of the plan, and begin hardly any operation during the faults.
+        // Wait for the client's previous operation. A slow session would otherwise be busy for most of the plan, and begin hardly any
+        // operation during the faults.
         if (!IsReady(client))
             Time.Wait(Rules.Answer.Limit);
-        // Several operations in a row make one put depend on another.
+        // A burst of operations in one session makes a put depend on earlier gets and puts, which the guarantees are about.
         for (int left = Dice.OneOf(1, 2, 2, 3); left > 0 && IsReady(client); left--)
         {
             if (Dice.Chance(SessionGetPercent))
@@ -79,7 +93,7 @@ internal sealed class StoreSearch : ReplicaSearch
                 _sessionPuts(client, DrawValue(), key, server);
             if (left > 1 && Dice.Chance(CrashBetweenPercent))
                 Faults.Crash(server.Node, TimeSpan.Zero);
-            (server, key) = (Dice.Chance(StayPercent) ? server : Dice.Pick(_cluster.Servers), DrawKey());
+            (server, key) = (Dice.Chance(SameServerPercent) ? server : Dice.Pick(_cluster.Servers), DrawKey());
         }
     }
 
@@ -87,20 +101,23 @@ internal sealed class StoreSearch : ReplicaSearch
     {
         Repair();
         await Operations;
-        // A last put on each server shows whether it has reused a stamp.
+        // One last put on each server exposes a server that reuses a stamp after a crash.
         foreach (var server in _cluster.Servers)
             await _cluster.PutAsync(server, $"last of {server}", "done");
         await _cluster.AgreeOnKeysAsync();
         await _cluster.AgreeOnSetAsync();
+        // The servers agree, so every session must be able to get a result again. Any key will do.
         foreach (var client in _clients)
             await client.GetsAsync(_cluster.Servers[client.Id % _cluster.Servers.Count], _cluster.History.Keys[0]);
+        // Check the session guarantees. A random plan may contain no useful get, so demand no minimum number of them.
         if (_clients.Count > 0)
             _cluster.History.Check(least: 0);
     }
 
-    private void Ask(SessionClient client, Func<Task<Answer>> ask) => Operate(client, async () =>
+    // Begins an operation of a session, and notes an answer of Behind for the coverage goal.
+    private void Ask(SessionClient client, Func<Task<Answer>> operation) => Operate(client, async () =>
     {
-        var status = (await ask()).Status;
-        _wasBehind |= status == AnswerStatus.Behind;
+        var status = (await operation()).Status;
+        _hasSeenBehind |= status == AnswerStatus.Behind;
     });
 }
