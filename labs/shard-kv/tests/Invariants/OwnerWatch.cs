@@ -1,11 +1,15 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Explains wrong answers by the state that probes show: no two groups serve the same shard.</summary>
+/// <summary>Helps to explain a failed trial, by noticing when two groups of servers serve the same shard.</summary>
+/// <remarks>It reads the student's optional <see cref="IShardProbe"/>. The check is registered as an explanation, so it never fails a trial
+/// by itself. If another check fails, as after a wrong answer, the report begins with what was found here.</remarks>
 internal sealed class OwnerWatch(IReadOnlyList<Group> groups)
 {
-    // For each group, what the server that has executed most of the log serves. The others are behind.
+    // For each group, the shards served by the server that has applied most of the group's log, and that server's log index. Lagging
+    // servers are ignored, because they may still list a shard that their group has given away.
     private readonly Dictionary<Group, (int Index, IReadOnlyList<int> Shards)> _served = [];
 
+    /// <summary>Updates the record of a node's group after the node's code has run, and compares it with the other groups.</summary>
     public void Check(SimulatedNode node)
     {
         var group = groups.FirstOrDefault(group => group.Servers.Any(server => server.Node == node));

@@ -2,14 +2,16 @@ using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Fails the run at its end if a query or a get has returned null, or an incomplete result.</summary>
-/// <remarks>A scenario can't go on with such a result, and the report must blame the result instead of the scenario. The check runs at the
-/// end, because a method that waited for each call to check it would add an event to the trial.</remarks>
+/// <summary>Fails a trial at its end if the submission has returned null, or an incomplete result, from a get or from a query for the
+/// configuration.</summary>
+/// <remarks>A scenario can't go on with such a result, and the report must then blame the submission and not the scenario. Awaiting each
+/// call to check it at once would add an event to the trial, and so change the run. This class therefore only keeps the calls' tasks, and
+/// examines them when the trial is over.</remarks>
 internal sealed class ResultWatch
 {
     private readonly List<(Controller Controller, Task<Configuration> Query)> _queries = [];
 
-    // A scenario uses the result of a get at once or never, so only the last one can have stopped it.
+    // A scenario uses the result of a get at once or never, so only a client's last get can have made the scenario fail.
     private readonly Dictionary<Client, (string Key, Task<GetReply> Get)> _lastGets = [];
 
     /// <summary>Records that a controller is asked for the configuration.</summary>
@@ -21,7 +23,8 @@ internal sealed class ResultWatch
     /// <summary>Checks the results of the calls that have returned.</summary>
     public void Check()
     {
-        // The checks don't have to wait for these calls, and they report a failure to the world.
+        // The tasks are complete, so these checks finish synchronously. Discarding their tasks is safe, because they report a failure
+        // directly to the world and not by throwing.
         foreach (var (controller, query) in _queries.Where(one => one.Query.IsCompletedSuccessfully))
             _ = CheckQueryAsync(controller, query);
         foreach (var (client, (key, get)) in _lastGets.Where(last => last.Value.Get.IsCompletedSuccessfully))

@@ -4,19 +4,32 @@ using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>The operations of clients on lists, with one or more keys at a time. Each key contains a list of numbers, as text.</summary>
-/// <remarks>No number is appended twice, so a list shows the order of its appends. <see cref="Check"/> compares the orders of all
-/// lists.</remarks>
+/// <summary>Runs and records the clients' reads, appends and transactions in a scenario, and checks that they are strictly
+/// serializable.</summary>
+/// <remarks>
+/// <para>This is the list-append workload of Jepsen's Elle. Each key holds a list of numbers as text, such as "1 4 5". A client appends by
+/// reading the list, and putting a longer list with the version that it has read. No number is appended twice, so each read reveals the
+/// order of the appends to its key. <see cref="Check"/> looks for contradictions between these orders and the times of the calls.</para>
+/// <para>The check also runs if the trial ends early, so the history must be valid at every moment. A write is therefore recorded as
+/// <i>unconfirmed</i> before it is sent, and that entry is replaced or removed once the outcome is certain.</para>
+/// </remarks>
 internal sealed class TransactionLog
 {
     private readonly ShardCluster _cluster;
-    private readonly List<Transaction> _transactions = [];
-    private readonly Dictionary<Client, (int Began, int Ended)> _lastOf = [];
-    private readonly Dictionary<Transaction, (Client Client, int Began, int Ended)> _shown = new(ReferenceEqualityComparer.Instance);
 
-    // For each appended number, the whole list as it was put.
-    private readonly Dictionary<long, string> _texts = [];
-    private long _values;
+    // The history to check. A single read or append counts as a transaction with one step.
+    private readonly List<Transaction> _transactions = [];
+
+    // Only a traced run fills the next three tables, which let the report point at the operations that conflict. Began and Ended are the
+    // numbers of the trace events for a call and its return. Ended is 0 for an unconfirmed write.
+    private readonly Dictionary<Client, (int Began, int Ended)> _lastEventsOfClient = [];
+    private readonly Dictionary<Transaction, (Client Client, int Began, int Ended)> _eventsOfTransaction =
+        new(ReferenceEqualityComparer.Instance);
+
+    // For each appended number, the text of the whole list that was put with it.
+    private readonly Dictionary<long, string> _listTexts = [];
+
+    private long _lastNumber;
 
     public TransactionLog(ShardCluster cluster)
     {
@@ -24,7 +37,7 @@ internal sealed class TransactionLog
         _cluster.World.AtAnyEnd(Check);
     }
 
-    /// <summary>The number of successful transactions.</summary>
+    /// <summary>The number of calls of <c>TransactAsync</c> that have succeeded.</summary>
     public int Committed { get; private set; }
 
     /// <summary>Reads a single list.</summary>
@@ -50,16 +63,18 @@ internal sealed class TransactionLog
     public async Task AppendAsync(Client client, ListRead read)
     {
         var (key, list, version) = read;
-        var (called, value) = (_cluster.World.NextMoment(), ++_values);
+        var (called, value) = (_cluster.World.NextMoment(), ++_lastNumber);
         ListStep[] steps = [ListStep.Append(key, value)];
-        string text = TextWith(list, value);
-        var unknown = AddUnknown(client, steps, called);
+        string text = TextAfterAppend(list, value);
+        var unconfirmed = AddUnconfirmed(client, steps, called);
         var result = await RunAsync(
-            client, $"appends {value} to \"{key}\"", key, () => client.PutUnrecordedAsync(key, text, version), unknown);
-        // The version is one that the key has had, or 0, which creates it.
+            client, $"appends {value} to \"{key}\"", key, () => client.PutUnrecordedAsync(key, text, version), unconfirmed);
+        // NoKey can't be right: either the key has had this version and so exists, or the version is 0, which creates the key.
         Rules.RightAnswer.Check(result != PutResult.NoKey, $"{client} puts \"{key}\" with version {version}, which was read, and is told NoKey");
+        // The put stays unconfirmed after Maybe. It also does after a refusal if the network duplicates requests, because another copy of
+        // the request may have been executed.
         if (result == PutResult.Ok || (result != PutResult.Maybe && !_cluster.HasDuplicates))
-            _transactions.Remove(unknown);
+            _transactions.Remove(unconfirmed);
         if (result == PutResult.Ok)
             Add(client, steps, called);
         if (result == PutResult.VersionMismatch)
@@ -72,6 +87,7 @@ internal sealed class TransactionLog
         await TransactAsync(client, await ReadAsync(client, keys), isAppended);
 
     /// <summary>Appends a number to some lists in one transaction, if no list has changed since it was read.</summary>
+    /// <remarks>For a key that <paramref name="isAppended"/> rejects, the transaction only checks the version.</remarks>
     /// <returns>Whether the appends were done.</returns>
     public async Task<bool> TransactAsync(Client client, IReadOnlyList<ListRead> reads, Func<string, bool> isAppended)
     {
@@ -79,19 +95,20 @@ internal sealed class TransactionLog
         foreach (var (key, list, version) in reads)
         {
             if (isAppended(key))
-                appends.Add(ListStep.Append(key, ++_values));
-            puts.Add(new Put(key, isAppended(key) ? TextWith(list, _values) : null, version));
+                appends.Add(ListStep.Append(key, ++_lastNumber));
+            puts.Add(new Put(key, isAppended(key) ? TextAfterAppend(list, _lastNumber) : null, version));
         }
 
         var called = _cluster.World.NextMoment();
         string text = $"puts at one instant {string.Join(", ", puts)}";
-        var unknown = AddUnknown(client, appends, called);
-        bool isDone = await RunAsync(client, text, reads[0].Key, () => client.PutAllAsync(puts), unknown);
-        _transactions.Remove(unknown);
+        var unconfirmed = AddUnconfirmed(client, appends, called);
+        bool isDone = await RunAsync(client, text, reads[0].Key, () => client.PutAllAsync(puts), unconfirmed);
+        _transactions.Remove(unconfirmed);
         if (!isDone)
             return false;
 
         Committed++;
+        // The transaction has checked all versions, so the lists that were read earlier count as read at the instant of its commit.
         Add(client, [.. reads.Select(read => ListStep.Read(read.Key, read.List)), .. appends], called);
         return true;
     }
@@ -102,67 +119,72 @@ internal sealed class TransactionLog
         if (FirstAnomaly.In(_transactions) is not { Anomaly: var anomaly } first)
             return;
         var (reader, key) = first.FindConflict();
-        // A report is about the operation that is marked last.
+        // The report focuses on the operation that is marked last, so mark the transaction with the offending read after all others.
         foreach (var transaction in anomaly.Transactions.OrderBy(transaction => transaction == reader))
             Mark(transaction, key, anomaly.Summary);
 
-        // No fault excuses this failure, so it is valid even in a shrunk run.
-        var told = anomaly.Tell(time: TimeOf).Append($"Only the reads up to {TimeOf(first.Time)} count here.");
-        throw Rules.Serializable.Fail(_cluster.World, anomaly.Summary, string.Join('\n', told));
+        // No fault excuses this failure. So use Fail, which, unlike Check, also counts in a shrunk run whose faults were removed.
+        var details = anomaly.Tell(time: TimeOf).Append($"Only the reads up to {TimeOf(first.Time)} count here.");
+        throw Rules.Serializable.Fail(_cluster.World, anomaly.Summary, string.Join('\n', details));
 
         static string TimeOf(long ticks) => TraceText.Time(TimeSpan.FromTicks(ticks));
     }
 
+    // Adds a trace event that tells the report that this transaction is involved in the anomaly, and what it wrote to the key.
     private void Mark(Transaction transaction, string key, string summary)
     {
-        if (!_shown.TryGetValue(transaction, out var shown))
+        if (!_eventsOfTransaction.TryGetValue(transaction, out var events))
             return;
         long? appended = transaction.Steps.LastOrDefault(step => step.Key == key)?.Appended;
-        _cluster.World.NoteOperation(new TraceEvent(_cluster.World.Now, shown.Client.Node.Address, "conflict", summary)
+        _cluster.World.NoteOperation(new TraceEvent(_cluster.World.Now, events.Client.Node.Address, "conflict", summary)
         {
             Type = key,
-            Call = shown.Began,
-            Cause = shown.Ended,
-            Operation = appended is { } value ? new OperationDetail { Value = _texts[value] } : null,
+            Call = events.Began,
+            Cause = events.Ended,
+            Operation = appended is { } value ? new OperationDetail { Value = _listTexts[value] } : null,
         });
     }
 
-    private string TextWith(IReadOnlyList<long> list, long value)
+    private string TextAfterAppend(IReadOnlyList<long> list, long value)
     {
         string text = string.Join(' ', [.. list, value]);
         if (_cluster.World.Tester.IsLogging)
-            _texts[value] = text;
+            _listTexts[value] = text;
         return text;
     }
 
-    // Versions only rise.
+    // Checks a VersionMismatch by reading the key again. The key had the put's version before the put, and versions only rise. So if it
+    // still has that version, it had it all along, and the refusal was wrong.
     private async Task CheckRefusalAsync(Client client, string key, long version)
     {
-        var put = _lastOf.GetValueOrDefault(client);
-        var (_, _, found) = await ReadAsync(client, key);
+        var putEvents = _lastEventsOfClient.GetValueOrDefault(client);
+        var (_, _, current) = await ReadAsync(client, key);
         string seen = $"{client} puts \"{key}\" with version {version} and is told {PutResult.VersionMismatch}, but then it gets this version";
-        if (found == version && _cluster.World.Tester.IsLogging)
-            _cluster.World.NoteOperation(client.Node, "conflict", seen, key, put.Began, put.Ended);
-        Rules.RightAnswer.Check(found != version, seen);
+        if (current == version && _cluster.World.Tester.IsLogging)
+            _cluster.World.NoteOperation(client.Node, "conflict", seen, key, putEvents.Began, putEvents.Ended);
+        Rules.RightAnswer.Check(current != version, seen);
     }
 
-    private async Task<T> RunAsync<T>(Client client, string text, string key, Func<Task<T>> call, Transaction? unknown = null)
+    // Makes a call of a client, and traces its start and its return. If the scenario has set a time limit for operations (Patience), the
+    // call must return within it. For a write, "unconfirmed" is its entry in the history.
+    private async Task<T> RunAsync<T>(Client client, string text, string key, Func<Task<T>> call, Transaction? unconfirmed = null)
     {
         var world = _cluster.World;
         int began = world.Tester.IsLogging ? world.NoteOperation(client.Node, "invoke", $"{client} {text}", key) : 0;
-        if (unknown is not null && world.Tester.IsLogging)
-            _shown.Add(unknown, (client, began, Ended: 0));
-        var coming = call();
+        if (unconfirmed is not null && world.Tester.IsLogging)
+            _eventsOfTransaction.Add(unconfirmed, (client, began, Ended: 0));
+        var pending = call();
         if (_cluster.Patience is { } patience)
         {
             var rule = _cluster.PatienceRule ?? Rules.Operation.Plus(patience - Rules.Operation.Limit);
-            await _cluster.WithinAsync(rule, "an operation to return", $"{client} {text}", coming);
+            await _cluster.WithinAsync(rule, "an operation to return", $"{client} {text}", pending);
         }
 
-        var told = await coming;
+        var result = await pending;
         if (world.Tester.IsLogging)
-            _lastOf[client] = (began, world.NoteOperation(client.Node, "return", $"{client} {text}, and is told {told}", key, began));
-        return told;
+            _lastEventsOfClient[client] =
+                (began, world.NoteOperation(client.Node, "return", $"{client} {text}, and is told {result}", key, began));
+        return result;
     }
 
     private List<long> Parse(Client client, string key, string text)
@@ -178,15 +200,17 @@ internal sealed class TransactionLog
         return list;
     }
 
+    // Records an operation that has just returned successfully.
     private void Add(Client client, IReadOnlyList<ListStep> steps, TimeSpan called)
     {
         _transactions.Add(new Transaction(client.Id, steps, called.Ticks, _cluster.World.NextMoment().Ticks));
-        if (_lastOf.TryGetValue(client, out var last))
-            _shown.Add(_transactions[^1], (client, last.Began, last.Ended));
+        if (_lastEventsOfClient.TryGetValue(client, out var last))
+            _eventsOfTransaction.Add(_transactions[^1], (client, last.Began, last.Ended));
     }
 
-    // A write may take effect from its call on. It stays unknown if its client crashes, or if the trial ends before it returns.
-    private Transaction AddUnknown(Client client, IReadOnlyList<ListStep> steps, TimeSpan called)
+    // Records a write without a return time, which means that it may take effect at any time after its call, or never. The entry stays if
+    // the client crashes, or if the trial ends before the call returns.
+    private Transaction AddUnconfirmed(Client client, IReadOnlyList<ListStep> steps, TimeSpan called)
     {
         _transactions.Add(new Transaction(client.Id, steps, called.Ticks, Return: null));
         return _transactions[^1];

@@ -1,24 +1,33 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Makes the changes of a search as a careful operator would, and checks each configuration that a controller returns.</summary>
-/// <remarks>A configuration must follow from the last known one by changes that were under way since. A change may count more than once,
-/// because its controller repeats it if another one has undone it.</remarks>
+/// <summary>Lets the student's controllers change the configuration (the assignment of shards to groups of servers), and checks each
+/// configuration that they return.</summary>
+/// <remarks>
+/// <para>Changes can overlap and controllers can crash, so there is no single expected configuration. Instead, this class records each call
+/// for a change as an <see cref="Attempt"/>. The result of a query is right if some sequence of the changes that were under way leads to it
+/// from the last known configuration. A change may occur in that sequence more than once, because its controller repeats it if another
+/// controller has undone it.</para>
+/// <para>The class also acts as a careful operator, who asks only for what the lab's README allows. For example, it silently skips a change
+/// that contradicts one under way, or that might remove the last group.</para>
+/// </remarks>
 /// <param name="start">The configuration before the first of these changes; by default, the empty one.</param>
 internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start = null)
 {
-    // No run has this many changes between two queries.
+    // Bounds the search in CanReach if a controller returns an absurd number. No run has this many changes between two queries.
     private const int ChangesMax = 1000;
+
+    // The end time of an attempt that is still under way. It compares as later than any value of the clock.
     private const int Never = int.MaxValue;
 
     private readonly List<Attempt> _attempts = [];
 
-    // The changes whose controllers first complete the change of a crashed one.
+    // The changes that are not attempts yet, because their controllers must first complete the change of a crashed controller.
     private readonly List<Change> _waitingForRecovery = [];
 
-    // The newest result of a query, and the clock when that query began. It includes all attempts that had ended by then.
+    // The newest result of a query, and the value of _clock when that query began. The result reflects all attempts that had ended by then.
     private (Configuration Configuration, int AskedAt) _known = (start ?? Configuration.Empty, 0);
 
-    // A logical clock. It ticks when a query begins or an attempt ends, so that these are ordered even at one instant.
+    // A logical clock that ticks when a query begins or an attempt ends. It orders them even if they happen at the same virtual time.
     private int _clock;
 
     /// <summary>The newest configuration that a controller has returned.</summary>
@@ -30,24 +39,26 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
     /// <summary>Whether a controller has crashed during a change, and no recovery has returned since.</summary>
     public bool NeedsRecovery => _attempts.Exists(attempt => attempt is { HasCrashed: true, EndedAt: Never });
 
-    /// <summary>Whether the operator ends a controller as soon as its change has returned, and starts a new one.</summary>
+    /// <summary>Whether a controller is crashed and restarted as soon as its change has returned, as an operator may do.</summary>
     public bool ReplacesControllers { get; set; }
 
-    /// <summary>Whether a group is in the configuration, whatever has become of the changes under way.</summary>
+    /// <summary>Whether a group is certainly in the configuration, whatever has become of the changes under way.</summary>
     public bool IsMember(Group group) =>
         Has(group) && !UnderWaySince(_known.AskedAt).Any(attempt => attempt.Change == new Change.Leave(group));
 
-    /// <summary>Whether a group is not in the configuration, whatever has become of the changes under way.</summary>
+    /// <summary>Whether a group is certainly not in the configuration. While its join or leave is under way, a group may be neither outside
+    /// nor a member.</summary>
     public bool IsOutside(Group group) =>
         !Has(group) && !UnderWaySince(_known.AskedAt).Any(attempt => attempt.Change == new Change.Join(group));
 
     /// <summary>Whether a group may be shut down: it has never joined, or its leave has returned, and it is not about to join.</summary>
-    /// <remarks>While any change is under way, it is not enough that the group is outside. The group's last finished change must then be a
-    /// leave, or it must have none.</remarks>
+    /// <remarks>A query can show that a group is outside before its leave has returned. So while any change is under way, the group's last
+    /// finished change must also be a leave, or it must have none.</remarks>
     public bool HasLeft(Group group) => IsOutside(group) && !_waitingForRecovery.Contains(new Change.Join(group)) && (UnderWay == 0
         || _attempts.FindLast(attempt => attempt.EndedAt != Never && attempt.Change.Group == group) is null or { Change: Change.Leave });
 
-    /// <summary>Makes a change if the contract allows it now. If a controller has crashed, a recovery comes first.</summary>
+    /// <summary>Makes a change, and then queries and checks the configuration. Skips the change if it is not allowed now.</summary>
+    /// <remarks>If a controller has crashed during an earlier change, a recovery comes first.</remarks>
     public async Task MakeAsync(Controller controller, Change change)
     {
         _waitingForRecovery.Add(change);
@@ -85,27 +96,34 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         await QueryAsync(controller, before, change);
     }
 
+    /// <summary>Lets a controller complete the changes of the controllers that have crashed so far, and checks the configuration.</summary>
     public async Task RecoverAsync(Controller controller)
     {
         var crashed = _attempts.FindAll(attempt => attempt is { HasCrashed: true, EndedAt: Never });
-        // Saved plans rely on this pause.
+        // Keep this pause: saved plans (the recorded steps of a search) rely on its timing.
         await cluster.PassAsync(1.Milliseconds());
         await controller.RecoverAsync();
+        // A concurrent recovery may have ended an attempt already. The earlier end then stands.
         crashed.ForEach(attempt => attempt.EndedAt = Math.Min(attempt.EndedAt, ++_clock));
         await QueryAsync(controller);
     }
 
+    /// <summary>Asks a controller for the configuration, checks it, and updates <see cref="Known"/>.</summary>
     public Task QueryAsync(Controller controller) => QueryAsync(controller, _known, null);
 
+    // Counts how often the code of a group's servers has run. While this number stays the same, the group can't have handled a request.
     private static long TurnsOf(Group group) => group.Servers.Sum(server => server.Node.Turns);
 
-    private static string Shape(Configuration configuration) =>
+    // A text by which configurations can be compared, ignoring their numbers.
+    private static string LayoutOf(Configuration configuration) =>
         $"{string.Join(' ', configuration.Owners)}/{string.Join(' ', configuration.Groups.Select(group => group.Id))}";
 
-    /// <summary>Whether some attempts lead from one configuration to another. It tries them breadth first, one number at a time.</summary>
-    /// <param name="required">A change that must be in effect in some configuration on the way; null for none.</param>
-    /// <param name="isPossible">Gets an attempt, and the configurations before and after it. Returns whether that can have
-    /// happened.</param>
+    /// <summary>Whether some sequence of the attempts' changes, with repetitions, leads from one configuration to another.</summary>
+    /// <remarks>This is a breadth-first search. Each effective change adds 1 to the configuration's number, so each round of the loop
+    /// computes all possible configurations with the next number.</remarks>
+    /// <param name="required">A change that must be in effect in at least one configuration on the way, although a later change may undo
+    /// it; null for none.</param>
+    /// <param name="isPossible">Filters the transitions. It gets an attempt, and the configurations before and after its change.</param>
     private static bool CanReach(
         Configuration from,
         Configuration to,
@@ -113,24 +131,28 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
         Change? required,
         Func<Attempt, Configuration, Configuration, bool> isPossible)
     {
-        List<(Configuration Configuration, bool IsMade)> reached = [(from, Satisfies(from))];
+        List<(Configuration Configuration, bool WasSatisfied)> reached = [(from, Satisfies(from))];
         for (int number = from.Number; number < Math.Min(to.Number, from.Number + ChangesMax); number++)
         {
             reached = [.. reached
                 .SelectMany(_ => attempts, (state, next) => (State: state, Attempt: next, Next: next.Change.After(state.Configuration)))
                 .Where(step => step.Next.Number > number && isPossible(step.Attempt, step.State.Configuration, step.Next))
-                .Select(step => (step.Next, IsMade: step.State.IsMade || Satisfies(step.Next)))
-                .DistinctBy(state => (Shape(state.Next), state.IsMade))];
+                .Select(step => (step.Next, WasSatisfied: step.State.WasSatisfied || Satisfies(step.Next)))
+                .DistinctBy(state => (LayoutOf(state.Next), state.WasSatisfied))];
         }
 
-        return reached.Exists(state => state.IsMade && state.Configuration.Number == to.Number && Shape(state.Configuration) == Shape(to));
+        return reached.Exists(state =>
+            state.WasSatisfied && state.Configuration.Number == to.Number && LayoutOf(state.Configuration) == LayoutOf(to));
 
+        // A change is in effect if making it again would change nothing.
         bool Satisfies(Configuration configuration) => required is null || required.After(configuration).Number == configuration.Number;
     }
 
+    // Queries the configuration, and fails the trial unless it can follow from "before". If the query checks a change that has just
+    // returned, "required" is that change, and "before" is what was known when the change began.
     private async Task QueryAsync(Controller controller, (Configuration Configuration, int AskedAt) before, Change? required)
     {
-        int asked = ++_clock;
+        int askedAt = ++_clock;
         var found = await controller.QueryAsync();
         if (found is not { Owners: not null, Groups: not null })
             throw Rules.RightConfiguration.Fail(cluster.World, $"{controller} returns null instead of a configuration");
@@ -141,15 +163,16 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
                 $"the configuration has gone back: {controller} returns number {found.Number}, but number {before.Configuration.Number} was already complete");
         }
 
-        // The first attempt of a change explains whatever a later one does.
+        // Of several attempts at the same change, keep the first. It began earliest, so it can explain whatever a later attempt can.
         var attempts = UnderWaySince(before.AskedAt).DistinctBy(attempt => attempt.Change).ToList();
-        if (!CanReach(before.Configuration, found, attempts, required, (attempt, from, to) => UnaskedGroup(attempt, from, to) is null))
+        if (!CanReach(before.Configuration, found, attempts, required, (attempt, from, to) => FindUnaskedGroup(attempt, from, to) is null))
         {
-            // To choose the message, search again, but let groups change without being asked. The first such group is noted on the way.
+            // The result is wrong, and it remains to choose the message. Search again, but let shards move without their groups being
+            // asked. If that explains the result, the controller has skipped a group. Blame the first such group that the search meets.
             Group? unasked = null;
-            bool isEarly = CanReach(before.Configuration, found, attempts, required, (attempt, from, to) =>
+            bool skipsAGroup = CanReach(before.Configuration, found, attempts, required, (attempt, from, to) =>
             {
-                unasked ??= UnaskedGroup(attempt, from, to);
+                unasked ??= FindUnaskedGroup(attempt, from, to);
                 return true;
             });
             var others = attempts.Select(attempt => attempt.Change).Where(change => change != required).Distinct().ToList();
@@ -158,24 +181,28 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
                 ? $" instead of {ShardCluster.Text(required?.After(before.Configuration) ?? before.Configuration)}"
                 : $", which can't follow from {ShardCluster.Text(before.Configuration)}, "
                     + $"even with {string.Join(" and ", others)} under way";
-            throw isEarly
+            throw skipsAGroup
                 ? Rules.OneOwner.Fail(
                     cluster.World, $"{told}, but {unasked} must give or take a shard, and has executed no command since the change began")
                 : Rules.RightConfiguration.Fail(cluster.World, $"{told}{instead}");
         }
 
-        if ((found.Number, asked).CompareTo((Known.Number, _known.AskedAt)) > 0)
-            _known = (found, asked);
+        // Concurrent queries can return out of order. Keep the highest number, and for equal numbers the query that began last.
+        if ((found.Number, askedAt).CompareTo((Known.Number, _known.AskedAt)) > 0)
+            _known = (found, askedAt);
     }
 
-    /// <summary>Returns a group that must give or take a shard, but whose servers have run no code since the change began.</summary>
-    private Group? UnaskedGroup(Attempt attempt, Configuration from, Configuration to) => cluster.Groups.FirstOrDefault(group =>
+    /// <summary>Returns a group that must give or take a shard in this transition, but whose servers have run no code since the attempt
+    /// began; null if there is none.</summary>
+    private Group? FindUnaskedGroup(Attempt attempt, Configuration from, Configuration to) => cluster.Groups.FirstOrDefault(group =>
         TurnsOf(group) == attempt.Turns[group.Id - 1]
         && GivesOrTakes(group, from, to));
 
     private static bool GivesOrTakes(Group group, Configuration from, Configuration to) => from.Owners.Zip(to.Owners)
         .Any(owners => owners.First != owners.Second && (owners.First == group.Id || owners.Second == group.Id));
 
+    // The README promises that concurrent changes never contradict each other, that the last group never leaves, and that shards move only
+    // to members.
     private bool Allows(Change change) => change switch
     {
         _ when _attempts.Exists(other => other.EndedAt == Never && other.Change.Contradicts(change)) => false,
@@ -188,13 +215,13 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
 
     private IEnumerable<Attempt> UnderWaySince(int clock) => _attempts.Where(attempt => attempt.EndedAt > clock);
 
-    /// <summary>A call of a controller.</summary>
-    /// <param name="Turns">For each group, how often the code of its servers had run before the call.</param>
+    /// <summary>One call of a controller for a change.</summary>
+    /// <param name="Turns">The value of <see cref="TurnsOf"/> before the call, for each group. Group 1 has index 0.</param>
     private sealed record Attempt(Change Change, long[] Turns)
     {
         public bool HasCrashed { get; set; }
 
-        /// <summary>The clock when it returned, or a later recovery did.</summary>
+        /// <summary>The logical clock when the call returned or, if its controller crashed, when a later recovery returned.</summary>
         public int EndedAt { get; set; } = Never;
     }
 }

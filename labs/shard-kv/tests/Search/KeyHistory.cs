@@ -3,20 +3,29 @@ using Claim = Labs.ShardKvLab.Tests.KeyOperation.Claim;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Does the gets, puts and transactions of a search, and checks that one order explains their results.</summary>
+/// <summary>Runs and records the gets, puts and transactions of a search (a scenario with random steps), and checks that they are strictly
+/// serializable: some sequential order of them explains all results.</summary>
+/// <remarks>
+/// <para>Each result is translated into a <see cref="Claim"/> about the versions of the operation's keys, and <see cref="KeyOrder"/> looks
+/// for an order in which all claims hold. The check also runs if the trial ends early. So an operation is recorded before it is sent, with
+/// a claim that is safe if it never returns: a write may or may not have happened, and a get claims nothing.</para>
+/// <para>The cluster has a history of its own, which checks each result at once but can't represent transactions. Without transactions,
+/// both histories are used, and the cluster's history writes the trace events. With transactions, this class bypasses the cluster's history
+/// (<c>LookAsync</c>, <c>PutUnrecordedAsync</c>), and writes the trace events itself.</para>
+/// </remarks>
 internal sealed class KeyHistory
 {
     private readonly ShardCluster _cluster;
     private readonly World _world;
     private readonly bool _hasTransactions;
     private readonly List<KeyOperation> _operations = [];
-    private readonly Dictionary<string, long> _versions = [];
+
+    // The highest version of each key that any client has seen or written. A PlannedPut gives its version relative to this one.
+    private readonly Dictionary<string, long> _knownVersions = [];
+
+    // Whether no operation has returned since the last search for an order, so that Check can skip that search.
     private bool _isChecked;
 
-    /// <summary>Creates an empty history.</summary>
-    /// <param name="cluster">The cluster.</param>
-    /// <param name="hasTransactions">Whether there can be transactions. If not, the cluster's history also checks each result at
-    /// once.</param>
     public KeyHistory(ShardCluster cluster, bool hasTransactions)
     {
         (_cluster, _world, _hasTransactions) = (cluster, cluster.World, hasTransactions);
@@ -37,37 +46,40 @@ internal sealed class KeyHistory
             throw Rules.RightAnswer.Fail(_world, $"{get.Text} and is told {reply?.ToString() ?? "null"}, which no key can have");
         get.Puts = [new(key, reply.Value, reply.Version)];
         End(get, Claim.Found, Describe(get.Puts[0]));
-        Learn(key, reply.Version);
+        LearnVersion(key, reply.Version);
     }
 
     public async Task<PutResult> PutAsync(Client client, PlannedPut planned)
     {
-        var asked = Resolve(planned) with { Value = planned.Value ?? "" };
-        var (key, value, version) = asked;
-        var put = Begin(client, [asked], $"puts {Write(asked)}", Claim.Either);
+        var request = Resolve(planned) with { Value = planned.Value ?? "" };
+        var (key, value, version) = request;
+        var put = Begin(client, [request], $"puts {Write(request)}", Claim.Either);
         var result = await (_hasTransactions
             ? client.PutUnrecordedAsync(key, value!, version)
             : client.PutAsync(key, value!, version));
-        // The reply to a copy of a request can report the version that the request itself has made.
+        // If the request was duplicated, VersionMismatch proves nothing: one copy may have been executed, and so caused the refusal of the
+        // other.
         bool isUnsure = result == PutResult.Maybe || (result == PutResult.VersionMismatch && client.WasDuplicated);
         End(put, result == PutResult.Ok ? Claim.Executed : isUnsure ? Claim.Either : Claim.Refused, $"{result}");
         return result;
     }
 
-    /// <summary>Does a transaction. If nothing was in its way, it may fail only because of a wrong version.</summary>
-    /// <param name="client">The client.</param>
-    /// <param name="planned">The puts.</param>
-    /// <param name="wasHindered">Returns whether a fault may have kept the client from a group, so that the clerk may give up.</param>
+    /// <summary>Runs a transaction, and returns whether it has committed.</summary>
+    /// <remarks>The student's client library may return false after a conflict or a fault, and such a result claims nothing. If nothing was
+    /// in the transaction's way, false claims that a version was wrong.</remarks>
+    /// <param name="wasHindered">Called after the transaction. It returns whether a fault may have kept the client from reaching a
+    /// group.</param>
     public async Task<bool> PutAllAsync(Client client, IEnumerable<PlannedPut> planned, Func<bool> wasHindered)
     {
         List<Put> puts = [.. planned.Select(Resolve)];
         string text = $"puts at one instant {string.Join(", ", puts.Select(Write))}";
         var transaction = Begin(client, puts, text, Claim.Either, isTransaction: true);
         bool isDone = await client.PutAllAsync(puts);
-        // Any earlier transaction may have left a lock, because a late copy of its request can lock a key again.
-        bool isAlone = !wasHindered() && !_operations.Exists(other => other != transaction
+        // Another operation on one of the keys is an obstacle if it overlaps in time. A transaction is one even if it returned long ago,
+        // because a late copy of its request can lock a key again.
+        bool hadNoObstacle = !wasHindered() && !_operations.Exists(other => other != transaction
             && (other.IsTransaction || other.Returned > transaction.Called) && puts.Exists(put => other.Uses(put.Key)));
-        End(transaction, isDone ? Claim.Executed : isAlone ? Claim.Refused : null, isDone ? "true" : "false");
+        End(transaction, isDone ? Claim.Executed : hadNoObstacle ? Claim.Refused : null, isDone ? "true" : "false");
         return isDone;
     }
 
@@ -82,10 +94,10 @@ internal sealed class KeyHistory
         if (KeyOrder.Of(_operations) is not { Blocked: { } blocked } order)
             return;
         var keys = blocked.Puts.Select(put => $"{Quote(put.Key)} has {Describe(order.Keys.GetValueOrDefault(put.Key))}");
-        bool isGivenUp = blocked is { IsTransaction: true, Claims: Claim.Refused };
+        bool gaveUpWithoutReason = blocked is { IsTransaction: true, Claims: Claim.Refused };
         string reason = $"no order of the operations explains that {blocked}: in the longest order that works, {string.Join(", ", keys)}"
-            + $"{(isGivenUp ? ", and no other client conflicted with it" : "")}";
-        var rule = isGivenUp ? Rules.AllOrNothing : _hasTransactions ? Rules.Serializable : Rules.OneCopy;
+            + $"{(gaveUpWithoutReason ? ", and no other client conflicted with it" : "")}";
+        var rule = gaveUpWithoutReason ? Rules.AllOrNothing : _hasTransactions ? Rules.Serializable : Rules.OneCopy;
         if (_hasTransactions)
             MarkConflict(order, blocked, reason);
         var violation = rule.Describe(reason) with { Topic = ViolationTopic.Order };
@@ -93,13 +105,16 @@ internal sealed class KeyHistory
         throw rule.Broken(reason);
     }
 
-    // Marks the blocked operation with a key whose version doesn't fit, and before it the transaction whose write it has missed.
+    // Adds trace events that point the report at the operation that fits no order, and at a key whose version doesn't match. If the key is
+    // newer than the operation assumes, the transaction whose write it has missed is marked first.
     private void MarkConflict(KeyOrder order, KeyOperation blocked, string reason)
     {
-        var odd = blocked.Puts.FirstOrDefault(put => put.Version != (order.Keys.GetValueOrDefault(put.Key)?.Version ?? 0), blocked.Puts[0]);
-        if (order.Keys.GetValueOrDefault(odd.Key) is { } held && held.Version > odd.Version)
+        var mismatch = blocked.Puts.FirstOrDefault(
+            put => put.Version != (order.Keys.GetValueOrDefault(put.Key)?.Version ?? 0), blocked.Puts[0]);
+        if (order.Keys.GetValueOrDefault(mismatch.Key) is { } stored && stored.Version > mismatch.Version)
         {
-            var write = held with { Version = held.Version - 1 };
+            // A put names the version that it replaces, which is one less than the version that it leaves.
+            var write = stored with { Version = stored.Version - 1 };
             if (order.Longest.LastOrDefault(other => other.IsTransaction && other.Puts.Contains(write)) is { } writer)
                 Mark(writer, new OperationDetail { Value = write.Value });
         }
@@ -109,7 +124,7 @@ internal sealed class KeyHistory
         void Mark(KeyOperation operation, OperationDetail? written) =>
             _world.NoteOperation(new TraceEvent(_world.Now, operation.Client.Node.Address, "conflict", reason)
             {
-                Type = odd.Key,
+                Type = mismatch.Key,
                 Call = operation.Events.Began,
                 Cause = operation.Events.Ended,
                 Operation = written,
@@ -121,12 +136,13 @@ internal sealed class KeyHistory
     private static string Write(Put put) =>
         $"{(put.Value is null ? "nothing" : Quote(put.Value))} in {Quote(put.Key)} with version {put.Version}";
 
-    private static string Describe(Put? held) =>
-        held is null or { Value: "", Version: 0 } ? "no value" : $"{Quote(held.Value!)}, version {held.Version}";
+    private static string Describe(Put? stored) =>
+        stored is null or { Value: "", Version: 0 } ? "no value" : $"{Quote(stored.Value!)}, version {stored.Version}";
 
-    private Put Resolve(PlannedPut put) => new(put.Key, put.Value, Math.Max(0, _versions.GetValueOrDefault(put.Key) + put.Offset));
+    // Turns the relative version of a planned put into an absolute one.
+    private Put Resolve(PlannedPut put) => new(put.Key, put.Value, Math.Max(0, _knownVersions.GetValueOrDefault(put.Key) + put.Offset));
 
-    private void Learn(string key, long version) => _versions[key] = Math.Max(version, _versions.GetValueOrDefault(key));
+    private void LearnVersion(string key, long version) => _knownVersions[key] = Math.Max(version, _knownVersions.GetValueOrDefault(key));
 
     private KeyOperation Begin(Client client, List<Put> puts, string text, Claim? claims, bool isTransaction = false)
     {
@@ -148,7 +164,7 @@ internal sealed class KeyHistory
         _isChecked = false;
         (operation.Returned, operation.Claims, operation.Text) = (_world.NextMoment(), claims, $"{operation.Text}, and is told {result}");
         foreach (var put in operation.Puts.Where(put => claims == Claim.Executed && put.Value is not null))
-            Learn(put.Key, put.Version + 1);
+            LearnVersion(put.Key, put.Version + 1);
         int began = operation.Events.Began;
         if (_hasTransactions && _world.Tester.IsLogging)
             operation.Events = (began, _world.NoteOperation(operation.Client.Node, "return", operation.Text, operation.Puts[0].Key, began));

@@ -1,30 +1,35 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>A get, put or transaction of a search, with what its client was told.</summary>
-/// <param name="client">The client.</param>
-/// <param name="puts">The keys, each with the version that the operation names and the value that it writes, if any. For a get, the
-/// version and value that it has found.</param>
-/// <param name="called">The time of the call.</param>
+/// <summary>A recorded get, put or transaction, in the form that <see cref="KeyOrder"/> needs to check that all results fit one sequential
+/// order.</summary>
+/// <remarks>Each key has a version, which is 0 while the key is missing, and rises by 1 with each write. A write succeeds only if it names
+/// the current version of each of its keys. So every result is a <see cref="Claim"/> about the versions at the instant when the operation
+/// took effect, and <see cref="Apply"/> tests that claim against a state.</remarks>
+/// <param name="called">The virtual time of the call.</param>
 internal sealed class KeyOperation(Client client, IReadOnlyList<Put> puts, TimeSpan called)
 {
-    /// <summary>The meaning of a result for the versions at the instant of the operation.</summary>
+    /// <summary>What a result says about the keys at the instant when the operation took effect.</summary>
     public enum Claim
     {
-        /// <summary>The puts were executed if their versions were right.</summary>
+        /// <summary>The outcome is unknown, as after <c>Maybe</c> or without a result. The puts were executed if their versions
+        /// matched.</summary>
         Either,
 
-        /// <summary>The versions were right, and the puts were executed.</summary>
+        /// <summary>All versions matched, and the puts were executed.</summary>
         Executed,
 
-        /// <summary>A version was wrong.</summary>
+        /// <summary>Some version did not match, and nothing was written.</summary>
         Refused,
 
-        /// <summary>The key had this version and this value.</summary>
+        /// <summary>The operation is a get, and the key had the version and the value that it returned.</summary>
         Found,
     }
 
     public Client Client => client;
 
+    /// <summary>The operation's keys, each with the version that it names and the value to write; a null value only checks the
+    /// version.</summary>
+    /// <remarks>A get has a single entry, which is replaced by the value and version that it returns.</remarks>
     public IReadOnlyList<Put> Puts { get; set; } = puts;
 
     public TimeSpan Called => called;
@@ -34,7 +39,8 @@ internal sealed class KeyOperation(Client client, IReadOnlyList<Put> puts, TimeS
 
     public bool IsAnswered => Returned != TimeSpan.MaxValue;
 
-    /// <summary>The meaning of its result; <see langword="null"/> for none, as when a transaction was hindered.</summary>
+    /// <summary>What the result says; <see langword="null"/> if the check should ignore the operation, such as a get that has not returned,
+    /// or a transaction that gave up after a conflict or a fault.</summary>
     public Claim? Claims { get; set; }
 
     public bool IsTransaction { get; init; }
@@ -42,16 +48,20 @@ internal sealed class KeyOperation(Client client, IReadOnlyList<Put> puts, TimeS
     /// <summary>The operation in words, with its result if there is one.</summary>
     public required string Text { get; set; }
 
-    /// <summary>The events of its call and its return in the trace.</summary>
+    /// <summary>The numbers of the trace events for the call and the return; 0 if there is no such event.</summary>
     public (int Began, int Ended) Events { get; set; }
 
     public bool Uses(string key) => Puts.Any(put => put.Key == key);
 
-    /// <summary>Returns the keys after the operation; <see langword="null"/> if it can't have its result in this state.</summary>
+    /// <summary>Runs the operation on a state, and returns the next state; <see langword="null"/> if its claim is false in this
+    /// state.</summary>
+    /// <remarks>If nothing is written, the result is the same dictionary object. The search for an order relies on that to recognize
+    /// writes.</remarks>
+    /// <param name="keys">The current value and version of each key that exists. It is not modified.</param>
     public IReadOnlyDictionary<string, Put>? Apply(IReadOnlyDictionary<string, Put> keys)
     {
-        bool isRight = Puts.All(put => put.Version == (keys.GetValueOrDefault(put.Key)?.Version ?? 0));
-        return (Claims, isRight) switch
+        bool versionsMatch = Puts.All(put => put.Version == (keys.GetValueOrDefault(put.Key)?.Version ?? 0));
+        return (Claims, versionsMatch) switch
         {
             (Claim.Found, true) => Puts[0].Value == (keys.GetValueOrDefault(Puts[0].Key)?.Value ?? "") ? keys : null,
             (Claim.Either or Claim.Executed, true) => Execute(keys),

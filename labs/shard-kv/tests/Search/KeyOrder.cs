@@ -2,32 +2,41 @@ using System.Numerics;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Looks for one order of gets, puts and transactions that explains all results, and agrees with the times of the calls.</summary>
-/// <remarks>It tries all orders, which is cheap for the few clients of a search. Unlike the check of lists, it needs no
-/// unique values.</remarks>
+/// <summary>Checks that gets, puts and transactions are strictly serializable, by searching for a sequential order that explains all
+/// results and respects real time.</summary>
+/// <remarks>
+/// <para>This is a depth-first search with memoization, as in Wing and Gong's check for linearizability, but over all keys at once. Among
+/// the operations not yet placed in the order, the one that returned first is <i>due</i>. Only an operation that was called before that
+/// return may be placed next.</para>
+/// <para>The cost can be exponential, but is small for the few clients of a randomized scenario. Unlike the list-append check of
+/// <see cref="TransactionLog"/>, this one doesn't need the written values to be unique.</para>
+/// </remarks>
 internal sealed class KeyOrder
 {
     private const int StatesMax = 100_000;
 
     private readonly IReadOnlyList<KeyOperation> _operations;
 
-    // A key's last write is the one with the highest version, so the operations that have written determine the state.
-    private readonly HashSet<(BigInteger Done, BigInteger Written)> _tried = [];
+    // The search states seen so far, as two bit sets over _operations: those that are placed, and those among them that have written. The
+    // order of the writes need not be stored, because each key holds the write with the highest version.
+    private readonly HashSet<(BigInteger Placed, BigInteger Written)> _visited = [];
+
     private readonly List<KeyOperation> _order = [];
-    private readonly bool[] _isDone;
+    private readonly bool[] _isPlaced;
 
-    private KeyOrder(IReadOnlyList<KeyOperation> operations) => (_operations, _isDone) = (operations, new bool[operations.Count]);
+    private KeyOrder(IReadOnlyList<KeyOperation> operations) => (_operations, _isPlaced) = (operations, new bool[operations.Count]);
 
-    /// <summary>The order that explains the results for the longest time.</summary>
+    /// <summary>The partial order that got furthest: the one whose due operation returned latest, and among those the longest.</summary>
     public IReadOnlyList<KeyOperation> Longest { get; private set; } = [];
 
-    /// <summary>The operation that has to come next in that order, but can't; <see langword="null"/> if an order explains all.</summary>
+    /// <summary>The operation that is due after <see cref="Longest"/>, but can't be placed; <see langword="null"/> if the check has
+    /// passed.</summary>
     public KeyOperation? Blocked { get; private set; }
 
     /// <summary>The values and versions of the keys after <see cref="Longest"/>.</summary>
     public IReadOnlyDictionary<string, Put> Keys { get; private set; } = new Dictionary<string, Put>();
 
-    /// <summary>Orders operations, which are listed by the times of their calls.</summary>
+    /// <summary>Searches for an order of the operations, which must be sorted by the times of their calls.</summary>
     /// <exception cref="InconclusiveException">There are too many orders to try.</exception>
     public static KeyOrder Of(IEnumerable<KeyOperation> operations)
     {
@@ -37,18 +46,20 @@ internal sealed class KeyOrder
         return order;
     }
 
-    private bool Extend(BigInteger done, BigInteger written, IReadOnlyDictionary<string, Put> keys)
+    // Returns whether _order can be completed. "keys" is the state after _order, and the two bit sets are those of _visited.
+    private bool Extend(BigInteger placed, BigInteger written, IReadOnlyDictionary<string, Put> keys)
     {
-        if (!_tried.Add((done, written)))
+        if (!_visited.Add((placed, written)))
             return false;
-        if (_tried.Count > StatesMax)
+        if (_visited.Count > StatesMax)
         {
             string reason = $"the check for one order of all operations is undecided: it has tried {StatesMax:N0} states";
             throw new InconclusiveException(reason) { IsAtLimit = true };
         }
 
         var (candidates, due) = Candidates();
-        // The operations of crashed clients need no place.
+        // Only operations without a result are left, such as those of crashed clients. They may never have taken effect, so they need no
+        // place.
         if (due is not { IsAnswered: true })
             return true;
         if (Blocked is null || (due.Returned, _order.Count).CompareTo((Blocked.Returned, Longest.Count)) > 0)
@@ -56,21 +67,24 @@ internal sealed class KeyOrder
         foreach (int i in WorthTrying([.. candidates.TakeWhile(i => _operations[i].Called < due.Returned)]))
         {
             var (operation, bit) = (_operations[i], BigInteger.One << i);
+            // Skip an operation whose result doesn't fit here. Also skip one without a result that would write nothing, since it explains
+            // nothing.
             if (operation.Apply(keys) is not { } next || (next == keys && !operation.IsAnswered))
                 continue;
             _order.Add(operation);
-            _isDone[i] = true;
-            if (Extend(done | bit, next == keys ? written : written | bit, next))
+            _isPlaced[i] = true;
+            if (Extend(placed | bit, next == keys ? written : written | bit, next))
                 return true;
-            _isDone[i] = false;
+            _isPlaced[i] = false;
             _order.RemoveAt(_order.Count - 1);
         }
 
         return false;
     }
 
-    // An operation without an answer can wait until one with an answer depends on its keys, perhaps through others that have none.
-    // Even then it is tried last. Otherwise each subset of many such operations would be tried.
+    // Prunes and sorts the candidates, because otherwise every subset of the operations without a result would be tried. Such an operation
+    // can wait until it shares a key with a candidate that has a result, directly or through a chain of other candidates. Even then it is
+    // tried last.
     private IEnumerable<int> WorthTrying(List<int> candidates)
     {
         HashSet<int> chosen = [.. candidates.Where(i => _operations[i].IsAnswered)];
@@ -84,13 +98,14 @@ internal sealed class KeyOrder
         return candidates.Where(chosen.Contains).OrderBy(i => !_operations[i].IsAnswered);
     }
 
-    // Finds the operation without a place that returns first, and those that may come before it.
+    // Finds the due operation, and the indexes of the operations that may be placed next, including the due one. Due is null if all
+    // operations are placed.
     private (List<int> Candidates, KeyOperation? Due) Candidates()
     {
         (List<int> candidates, KeyOperation? due) = ([], null);
         for (int i = 0; i < _operations.Count && (due is null || _operations[i].Called < due.Returned); i++)
         {
-            if (_isDone[i])
+            if (_isPlaced[i])
                 continue;
             candidates.Add(i);
             due = due is null || _operations[i].Returned < due.Returned ? _operations[i] : due;

@@ -1,135 +1,182 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>The probabilities and ranges of the search. A single number is a percentage, unless its name says otherwise. From a list, one
-/// value is drawn.</summary>
-/// <param name="hasRecovery">Whether controllers crash.</param>
-/// <param name="hasRivals">Whether several controllers work at once.</param>
-/// <param name="hasTransactions">Whether clients do transactions.</param>
+/// <summary>The tuning of <see cref="ShardSearch"/>, which generates random tests: how often it does what, and which bugs that is meant to
+/// find.</summary>
+/// <remarks>
+/// <para>A single number is a percentage, unless it is named or described as a count, a weight or a time. From an array, the search picks
+/// one entry at random, so a repeated entry is more likely. Changing a value changes the test that a seed generates.</para>
+/// <para>A test, or <i>plan</i>, has a few <i>rounds</i> of random <i>actions</i>, such as a write or a change of the configuration. The
+/// search often <i>interrupts</i> an operation at one of its messages, and runs other actions <i>meanwhile</i>. Note that "move" in a name
+/// means an action, except where the comment speaks of moving a shard.</para>
+/// </remarks>
+/// <param name="hasRecovery">Whether controllers crash (parts B and C).</param>
+/// <param name="hasRivals">Whether several controllers work at once (part C).</param>
+/// <param name="hasTransactions">Whether clients do transactions (part D).</param>
 internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransactions)
 {
     // ---- The whole plan ------------------------------------------------------------------------------------------------------
 
-    // A controller that remembers something, or that still works after its change has returned.
+    // Replace the controller after each change. This finds a controller that relies on its memory, or that is still working after its
+    // change has returned.
     public const int NewControllers = 30;
+
+    // An ending is an extra check of progress after the plan. In this one, pending operations must finish without any controller.
     public const int QuietEnding = 20;
 
-    // The first ending needs groups of three. These find waits for one server, short timeouts, and pauses that are too long or missing.
+    // These endings find code that waits for one particular server, timeouts that are too short, and pauses that are too long or missing.
+    // The first needs groups of three servers.
     public const int MinorityStaysAway = 35;
     public const int LinkStaysBad = 4;
     public const int HealthyAgain = 5;
 
-    // Only a group of three can lose its leader in this ending, and few trials have such groups.
+    // Replaces HealthyAgain for groups of three. Only they can lose their leader in that ending, and few trials have such groups.
     public const int HealthyAgainInLargeGroups = 20;
 
-    // Large trials find configurations and decisions that are forgotten. The check of their order limits their length.
+    // Large trials (stress tests) find configurations and commit decisions that are forgotten. The cost of checking the order of their
+    // operations limits the number of repetitions.
     public const int LargeTrial = 5;
     public const int RepetitionsMax = 200;
 
-    // Repetitions happen during an interruption, and are transactions or moves.
+    // A large trial can repeat an operation many times during an interruption: a transaction with this chance, or else a shard's move.
     public const int RepeatedTransaction = 75;
 
+    // The number of rounds in a plan, and of actions in a round.
     public const int Rounds = 2;
     public const int MovesMin = 10;
     public const int MovesMax = 20;
 
-    // What happens during an interruption may exceed the moves of its round by this number.
+    // Actions during an interruption may exceed their round's number of actions by this many.
     public const int ExtraMovesMax = 4;
 
-    // Most moves begin without faults, so that their operations get far.
+    // The chance that faults end after an action, and how many at most. So most actions begin without faults, and their operations get far.
     public const int FaultsEnd = 85;
     public const int FaultsEndedMax = 4;
 
-    // A restart finds state that the snapshot lacks. Old requests that arrive after it find missing numbers of orders.
+    // Restart the groups at the end of the plan, to find state that snapshots omit. Old requests that arrive afterwards find a group that
+    // has lost the configuration numbers by which it rejects stale commands.
     public const int RestartAtEnd = 30;
 
     // ---- Operations ----------------------------------------------------------------------------------------------------------
 
+    // The chance that a get may be interrupted at all, and the chance that an interruption hits a reply instead of a request.
     public const int InterruptedGet = 10;
     public const int InterruptAtReply = 30;
 
-    // The number of requests among which an operation is interrupted: about as many as the reference sends.
+    // An operation is interrupted at one of its first so many requests, which is about as many as the reference solution sends. The first
+    // number is for the move of a shard.
     public const int RequestsOfMove = 7;
     public const int RequestsOfRecovery = 6;
     public const int RequestsOfLeave = 4;
+
+    // After an interruption has cut off a server from its group, the same operation can be interrupted again within this many messages.
     public const int RequestsAfterCutMax = 2;
 
-    // Each other kind of interruption has the weight 1.
+    // The weights of two kinds of interruption: lose the message and stop its caller, or cut off the called server from its group. Each
+    // other kind has the weight 1.
     public const int LoseAndStopWeight = 4;
     public const int IsolateWeight = 3;
 
-    // A transaction that only checks keys finds checks that take no lock.
+    // Given that a transaction checks some keys without writing them, the chance that it writes none. This finds checks that take no lock.
     public const int OnlyChecks = 15;
 
-    // A change that changes nothing finds a shard that is moved to its own owner.
+    // Ask for a change that changes nothing. This finds bugs in moving a shard to the group that already owns it.
     public const int NeedlessChange = 5;
 
-    // A caller polls while it is blocked, which costs much and shows little. So it is mostly paused after a short time.
+    // A blocked caller keeps polling, which is expensive to simulate and reveals little. So it is usually paused after a short time.
     public const int PauseWhileBlocked = 85;
 
     // ---- During an interruption ----------------------------------------------------------------------------------------------
 
+    // Begin the interruption with the action that the round has chosen for this purpose.
     public const int UsualFirstMove = 80;
+
+    // Resume the interrupted operation right after the other actions. Otherwise, its faults stay in force for now.
     public const int ResumeInterrupted = 70;
 
-    // A rival writes the keys that the interrupted transaction checks, and checks those that it writes. Only one of them may commit.
+    // Run a transaction that writes the keys which the interrupted one only checks, and checks those which it writes. If both commit, that
+    // is write skew.
     public const int MirroredRival = 60;
 
-    // Reads find a transaction or a move that is only half done.
+    // Read all keys, to expose a transaction or a shard's move that is only half done.
     public const int ReadMeanwhile = 60;
 
-    // A frozen shard, a lock or a decision that expires.
+    // Pause all nodes for a long time, to find a frozen shard, a lock or a commit decision that wrongly expires.
     public const int SleepMeanwhile = 2;
     public static readonly TimeSpan SleepMax = 3600.Seconds();
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------
 
-    // A leader that is cut off finds answers that its group has not agreed to.
+    // A fault of a server usually hits the leader, and usually cuts it off from its group. This finds a leader that answers without its
+    // group's agreement.
     public const int HarmLeader = 70;
     public const int CrashInsteadOfCut = 20;
+
+    // The chance that the further interruption of RequestsAfterCutMax hits a reply instead of a request.
     public const int ReplyAfterCut = 50;
+
+    // The chance that a round has an action that harms servers, for groups of three and for groups of one.
     public const int ServerFaultsInLargeGroups = 70;
     public const int ServerFaultsOfSingleServers = 30;
 
-    // Old requests of the interrupted operation find orders and locks that are obeyed twice. The older they are, the more has happened.
+    // Old requests are delivered again to find commands and locks that are obeyed twice. They usually come from the interrupted operation,
+    // and rarely from one as short as a put. Its earlier requests are preferred, because more has happened since.
     public const int OldRequestsOfInterrupted = 75;
     public const int OldRequestsOfShortOperation = 10;
     public const int OnlyOlderRequests = 60;
 
-    // An outage finds callers that give up.
+    // An outage takes a whole group down for a long time, to find callers that give up. These are the chances that a round's outage comes
+    // as the next action, and that a change of the configuration begins during it.
     public const int OutageNow = 15;
     public const int ChangeInOutage = 70;
 
+    // The chance that a group leaves after it has given away all of its shards.
     public const int LeaveWithoutShards = 80;
+
+    // In an interleaving, several operations take turns at sending a few requests. This is the largest number of turns.
     public const int TurnsMax = 10;
 
+    // The number of groups that a plan uses.
     public static readonly int[] Groups = [2, 2, 3];
+
+    // How many batches of old requests are delivered at the end of the plan, and the most requests in any batch.
     public static readonly int[] OldRequestsAtEnd = [0, 2, 5];
     public static readonly int[] OldRequests = [1, 2, 4, 20];
+
+    // A round's untargeted faults: their chance at each message, save and so on, in thousandths, and their largest number.
     public static readonly int[] FaultsPerMille = [0, 0, 0, 10, 40];
     public static readonly int[] Faults = [1, 2, 4];
+
     public static readonly int[] OutageSeconds = [12, 25];
+
+    // The number of further actions during an interruption.
     public static readonly int[] MovesMeanwhile = [0, 0, 0, 1, 1, 2, 3];
+
+    // The number of operations in an interleaving, and of requests in a turn.
     public static readonly int[] Rivals = [2, 2, 3];
     public static readonly int[] RequestsInTurn = [1, 2, 3, 4, 6];
 
-    // Each round draws one percentage of each of these lists.
+    // Each round picks one percentage from each of these lists. In order, they are the chances that an operation is interrupted, that
+    // another operation begins just before a message arrives, that a put writes a value which is not unique, that a transaction only checks
+    // some of its keys, and that old requests arrive during an interruption.
     public static readonly int[] Interruptions = [40, 70, 90];
     public static readonly int[] Races = [0, 0, 0, 0, 2, 6];
     public static readonly int[] EqualValues = [0, 0, 50];
     public static readonly int[] CheckedKeys = [20, 70, 90, 100];
     public static readonly int[] OldRequestsMeanwhile = [0, 40, 90];
 
-    // The transactions that pass while a client is paused find decisions that are forgotten.
+    // The number of transactions that run while a client is interrupted, to find groups that forget commit decisions.
     public static readonly int[] TransactionsMeanwhile = [3, 3, 5, 5, 8, 20];
 
+    // The number of keys in a transaction, normally and during an interruption.
     public static readonly int[] KeysOfTransaction = [1, 2, 2, 2, 2, 2, 3, 3, 4];
     public static readonly int[] KeysOfTransactionMeanwhile = [1, 1, 2, 3];
 
-    // These operations have several lengths.
+    // Like RequestsOfMove, for operations whose length varies. RequestsOfJoin also serves for most leaves.
     public static readonly int[] RequestsOfPut = [1, 1, 2];
     public static readonly int[] RequestsOfJoin = [4, 22];
 
-    // The waits are long enough for a usual resend, and for a clerk that waits for a few seconds before it releases an old lock.
+    // Timeout is when a typical solution resends a request, and ShortWait is just long enough for that. LongWait is long enough for a
+    // client that waits a few seconds before it releases another client's old lock.
     public static readonly TimeSpan Timeout = 400.Milliseconds();
     public static readonly TimeSpan Instant = 25.Milliseconds();
     public static readonly TimeSpan ShortWait = 450.Milliseconds();
@@ -138,38 +185,47 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // ---- By part -------------------------------------------------------------------------------------------------------------
 
-    // A plan that begins without any group finds rivals for the first configuration.
+    // The chance that a plan begins by letting groups join, and how many. Without these joins, controllers can race to create the first
+    // configuration.
     public int FirstJoins => hasRivals ? 75 : 93;
 
     public int[] JoinedGroups => [1, 2, 2, 2, 2, 3, hasRivals ? 3 : 2];
 
-    // Operations meet only if there are few keys.
+    // The number of keys that a plan uses. Operations conflict only if there are few.
     public int[] Keys => hasTransactions ? [1, 2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 3, 3, 3, 4] : [1, 1, 2, 2, 3];
 
-    // A shard that moves in chunks, of which one is lost, late or repeated. Moves belong to part A, and part D has many trials.
+    // Fill a shard with many keys, to find solutions that move it in chunks and mishandle a lost, late or repeated chunk. This is rarer in
+    // later parts, because moving shards is the subject of part A, and part D has many trials.
     public int FullShard => (hasTransactions, hasRecovery) switch { (true, _) => 1, (_, true) => 3, _ => 9 };
 
+    // The chance that a round has interleavings among its actions.
     public int Interleaving => hasRivals ? 50 : 15;
 
-    // A group without shards finds a leave that is skipped because nothing has to move.
+    // Let a round's actions include emptying a group, to find a leave that is skipped because no shard has to move.
     public int GroupWithoutShards => hasTransactions || hasRecovery ? 1 : 10;
 
+    // The chance that a round may have an outage.
     public int Outage => hasTransactions ? 1 : 4;
 
+    // The chance that a round uses TransactionsMeanwhile.
     public int ManyTransactions => hasTransactions ? 12 : 0;
 
     public int WrongVersion => hasTransactions ? 4 : 15;
 
+    // The chance that a change of the configuration moves one shard, instead of letting a group join or leave.
     public int MoveInsteadOfJoin => hasTransactions ? 92 : 75;
 
+    // The chance of waiting ShortWait, and not just an Instant, for a caller that may be blocked.
     public int ShortWaitWhileBlocked => hasTransactions ? 50 : 20;
 
-    // A single controller that only pauses leaves nothing to recover.
+    // How an interruption stops a caller that may crash. Part B mostly crashes it, because its single controller leaves nothing to recover
+    // if it only pauses.
     public int CrashInsteadOfPause => hasRecovery && !hasRivals ? 80 : 22;
 
-    // A plain put finds a lock that only transactions respect, so it is more likely while one is interrupted.
+    // The chance that a write in part D is a plain put. A put finds locks that only transactions respect, so it is more likely during an
+    // interruption.
     public static int PlainPut(bool isMeanwhile) => isMeanwhile ? 35 : 12;
 
-    // Further interruptions are rarer than the first one, so that operations also end.
+    // Lowers the chance of an interruption by the number of operations that are already interrupted, so that operations also finish.
     public static int InterruptBeside(int percent, int interrupted) => percent / ((2 * interrupted) + 1);
 }

@@ -1,26 +1,33 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>The checks with which some trials of the search end, besides the usual end.</summary>
-/// <param name="cluster">The cluster.</param>
-/// <param name="history">The operations of the clients.</param>
-/// <param name="changes">The changes of the configuration.</param>
-/// <param name="hasTransactions">Whether clients do transactions.</param>
-/// <param name="make">Lets the first controller make a change.</param>
+/// <summary>Extra checks of progress and cost (<i>endings</i>) that some trials of the randomized search run after their random
+/// steps.</summary>
+/// <remarks>The main one is <see cref="CheckHealthyAsync"/>. Faults can leave a service correct, but slow or wasteful. So once all faults
+/// are repaired, it stages a few fixed situations, and applies the README's limits for a run without faults. All gets and puts go through
+/// the history, so their results are checked too.</remarks>
+/// <param name="history">Runs and records the clients' operations.</param>
+/// <param name="changes">Knows the current configuration.</param>
+/// <param name="makeChange">Lets the first controller make a change of the configuration.</param>
 internal sealed class ShardEndings(
-    ShardCluster cluster, KeyHistory history, ChangeHistory changes, bool hasTransactions, Func<Change, Task> make)
+    ShardCluster cluster, KeyHistory history, ChangeHistory changes, bool hasTransactions, Func<Change, Task> makeChange)
 {
-    // A move can take only a few milliseconds, and a get should find its shard frozen.
-    private static readonly TimeSpan BetweenGets = TimeSpan.FromMicroseconds(300);
+    // The pause between the gets during a move starts at this value, and grows by it. It is tiny because a move can be over in a few
+    // milliseconds, and some get should arrive while the shard is frozen.
+    private static readonly TimeSpan GetPauseIncrement = TimeSpan.FromMicroseconds(300);
 
+    // The keys that the trial had used before CheckHealthyAsync began.
     private HashSet<string> _plannedKeys = [];
 
-    /// <summary>Checks that a client gets an answer although some faults stay. All changes must be complete.</summary>
+    /// <summary>Checks that a client's get returns within a rule's limit, although some faults remain. All changes of the configuration
+    /// must be complete.</summary>
     public Task GetAsync(TimeRule rule, string what, Client client) =>
         GetAsync(rule, what, client, history.Keys.FirstOrDefault() ?? ShardCluster.Keys[0]);
 
-    /// <summary>Checks the limits of a service without faults: a shard moves away and back, and a group loses its leader.</summary>
+    /// <summary>Checks the limits for a service without faults, while a shard moves away and back. Depending on the trial, it goes on to
+    /// old locks, the loss of a leader, or the cost of a move.</summary>
     public async Task CheckHealthyAsync()
     {
+        // Make sure that two groups are members and have leaders, and time a put.
         _plannedKeys = [.. history.Keys];
         string[] keys = NewKeys("last");
         var (client, key) = (cluster.Clients[0], keys[0]);
@@ -29,20 +36,22 @@ internal sealed class ShardEndings(
         var first = OwnerOf(key);
         var second = cluster.Groups.First(group => group != first);
         await cluster.PassUntilAsync(Rules.Election.Limit, () => first.Leader is not null && second.Leader is not null);
-        await FindAsync(client, key);
+        await WarmUpAsync(client, key);
         await cluster.WithinAsync(Rules.Operation, "a put while nothing is wrong", $"{client}", history.PutAsync(client, new(key, "last")));
 
+        // Move the key's shard to the second group, and keep reading the key. The watch starts a get's time limit when the move returns.
         var move = cluster.RunAsync(() => ChangeAsync(new Change.Move(Shards.Of(key), second)));
         using (var watch = new OperationWatch(cluster, Rules.Operation))
         {
             watch.AllowFor(move);
-            for (var pause = BetweenGets; !move.IsCompleted; pause += BetweenGets)
+            for (var pause = GetPauseIncrement; !move.IsCompleted; pause += GetPauseIncrement)
             {
                 await cluster.PassAsync(pause);
                 await GetAsync(Rules.Operation.Plus(Rules.Change.Limit), "a get of a shard that moves", client, key);
             }
         }
 
+        // Move the shard back while its first owner is down. Then run the checks that suit this trial.
         await MoveToDownGroupAsync(key, first, Array.Find(keys, other => other != key && OwnerOf(other) == second));
         if (hasTransactions)
             await CheckOldLockAsync(client, cluster.Clients[1]);
@@ -53,32 +62,35 @@ internal sealed class ShardEndings(
         history.Check();
     }
 
-    // Returns a key of each shard. The plan has not used them, so they have no old locks.
+    // Returns one key of each shard, and the same keys for the same name. The random steps have not used them, so they have no old locks.
     private string[] NewKeys(string name) =>
         [.. Enumerable.Range(0, 1000).Select(i => $"{name} {i}").Where(key => !_plannedKeys.Contains(key)).DistinctBy(Shards.Of)];
 
-    // Half of the shards move. Then the old owner has twelve long values, and twice as many have left it.
+    // Checks how many requests a move takes, and that the old owner frees the disk space of the shards that it gave away. First, "old"
+    // becomes the only group. Then "joining" takes six of the twelve shards, with 24 long values. The old owner ends up with 12 long
+    // values, so keeping the 24 would break its disk limit.
     private async Task CheckCostOfMoveAsync(Client client, Group old, Group joining)
     {
         foreach (var other in cluster.Groups.Where(group => group != old))
             await ChangeAsync(new Change.Leave(other));
         var (node, owners) = (old.Servers[0].Node, changes.Known.With(joining.Contract).Owners);
-        long earlier = node.PersistedSize + node.SnapshotSize;
+        long diskBefore = node.PersistedSize + node.SnapshotSize;
         await PutLongAsync(joining, "a", "b", "c", "d");
         var (calls, start) = (cluster.Network.Calls, cluster.World.Now);
         await ChangeAsync(new Change.Join(joining));
         Rules.CallsOfMoveIn(cluster.World.Now - start)
             .Check(cluster.World, cluster.Network.Calls - calls, "requests to move 6 shards between single servers");
 
-        // The old owner takes a snapshot without the keys that have moved.
+        // Write the 12 values twice, so that the old owner takes a snapshot without the keys that have moved.
         await PutLongAsync(old, "a", "b", "a", "b");
         await cluster.PassAsync(Rules.DiskSeconds.Seconds());
         Rules.DiskAfterMove.CheckDisk(
             node,
-            (state, snapshot) => Math.Max(0, state + snapshot - earlier),
+            (state, snapshot) => Math.Max(0, state + snapshot - diskBefore),
             "more bytes on the disk of a server that serves 12 more values of 1,000 bytes",
             $"look at the last save of {old.Servers[0]}");
 
+        // For each name, puts a value of 1,000 bytes in each shard that the group owns after the join.
         async Task PutLongAsync(Group owner, params string[] names)
         {
             foreach (string key in names.SelectMany(NewKeys).Where(key => owners[Shards.Of(key)] == owner.Id))
@@ -86,28 +98,30 @@ internal sealed class ShardEndings(
         }
     }
 
-    // One message can't reach two groups, so the transaction of the client that crashes has no decision.
-    private async Task CheckOldLockAsync(Client client, Client lost)
+    // Checks that a client soon gets past the locks of a crashed client, without flooding the groups. The crash comes right after the first
+    // message of a transaction with one key in each group. One message can't reach two groups, so the transaction can't have been decided.
+    // If one group owns all shards, only an uncontended transaction is checked.
+    private async Task CheckOldLockAsync(Client client, Client crashing)
     {
-        string[] alone = [.. NewKeys("alone").DistinctBy(OwnerOf)], locked = [.. NewKeys("locked").DistinctBy(OwnerOf)];
+        string[] uncontended = [.. NewKeys("alone").DistinctBy(OwnerOf)], locked = [.. NewKeys("locked").DistinctBy(OwnerOf)];
         foreach (string key in locked)
         {
-            await FindAsync(client, key);
-            await FindAsync(lost, key);
+            await WarmUpAsync(client, key);
+            await WarmUpAsync(crashing, key);
         }
 
-        await TransactAsync("an uncontended transaction", client, alone);
+        await TransactAsync("an uncontended transaction", client, uncontended);
         if (locked.Length == 1)
             return;
-        lost.CrashAt(EffectKind.Send, 1, Boundary.After);
-        await ControllerScenarios.UnlessItCrashesAsync(PutAllAsync(lost, locked, mayFail: true));
+        crashing.CrashAt(EffectKind.Send, 1, Boundary.After);
+        await ControllerScenarios.UnlessItCrashesAsync(PutAllAsync(crashing, locked, mayFail: true));
         var (calls, start) = (client.Node.Calls, cluster.World.Now);
         await TransactionScenarios.UseLockedAsync(cluster, client, UseAsync());
         Rules.CallsForLocks.Times(1 + (long)(cluster.World.Now - start).TotalSeconds)
             .Check(cluster.World, client.Node.Calls - calls, "requests from a client that waits for locked keys");
-        lost.Restart();
+        crashing.Restart();
 
-        // Gets and transactions must each release old locks.
+        // Gets and transactions must each be able to release old locks, so only half of the trials begin with gets.
         async Task UseAsync()
         {
             foreach (string key in cluster.RandomFor(1).Next(2) == 0 ? locked : [])
@@ -123,19 +137,22 @@ internal sealed class ShardEndings(
     private Task<bool> PutAllAsync(Client client, string[] keys, bool mayFail) =>
         history.PutAllAsync(client, keys.Select(key => new PlannedPut(key, "all")), () => mayFail);
 
+    // Moves a key's shard to a group that is down, so that the move is stuck. Other shards must still be served promptly, and a client that
+    // waits for the moving shard must not flood the network. "staying" is a key in another shard of the current owner; null if there is
+    // none.
     private async Task MoveToDownGroupAsync(string key, Group down, string? staying)
     {
         var (client, owner) = (cluster.Clients[0], OwnerOf(key));
-        await FindAsync(client, staying ?? key);
+        await WarmUpAsync(client, staying ?? key);
         down.CrashAll();
-        var move = cluster.RunAsync(() => make(new Change.Move(Shards.Of(key), down)));
+        var move = cluster.RunAsync(() => makeChange(new Change.Move(Shards.Of(key), down)));
         await cluster.PassAsync(100.Milliseconds());
         if (staying is not null)
             await GetAsync(Rules.UndisturbedOperation, "a get of a shard that is not moving", client, staying);
         if (staying is not null && hasTransactions)
             await TransactAsync("a transaction on a shard that is not moving", client, [staying]);
 
-        // The limit leaves out a third group.
+        // Count only the requests of the client and the current owner, because the limit doesn't allow for the traffic of a third group.
         long before = Calls();
         var get = cluster.RunAsync(() => history.GetAsync(client, key));
         await cluster.PassAsync(Limits.NoAnswer);
@@ -147,19 +164,20 @@ internal sealed class ShardEndings(
         long Calls() => client.Node.Calls + owner.Servers.Sum(server => server.Node.Calls);
     }
 
-    // Clients still reach the old leader, but it can't answer.
+    // Cuts off a leader from its group. Clients still reach it, but it can't commit anything, so the client must find the new leader.
     private async Task LoseLeaderAsync(Client client, string key)
     {
         var group = OwnerOf(key);
-        await FindAsync(client, key);
+        await WarmUpAsync(client, key);
         if (group.Leader is not { } leader)
             return;
         group.ConnectOnly(group.Except(leader));
         await GetAsync(Rules.Rerouted, "a get whose group has lost its leader", client, key);
     }
 
-    // A clerk may forget the leaders when it reads a new configuration, so it asks twice.
-    private async Task FindAsync(Client client, string key)
+    // Lets a client learn the key's group and that group's leader, so that later limits need not allow for finding them. It takes two gets,
+    // because a client may forget the leaders when it reads a new configuration.
+    private async Task WarmUpAsync(Client client, string key)
     {
         for (int round = 0; round < 2; round++)
             await GetAsync(Rules.AfterFaults, "a get that finds its group", client, key);
@@ -168,7 +186,7 @@ internal sealed class ShardEndings(
     private Task GetAsync(TimeRule rule, string what, Client client, string key) =>
         cluster.WithinAsync(rule, what, $"{client} gets {StepWord.Text.Write(key)}", history.GetAsync(client, key));
 
-    private Task ChangeAsync(Change change) => cluster.ChangedAsync($"{change}", make(change));
+    private Task ChangeAsync(Change change) => cluster.ChangedAsync($"{change}", makeChange(change));
 
     private Group OwnerOf(string key) => cluster.Groups[changes.Known.Owners[Shards.Of(key)] - 1];
 }

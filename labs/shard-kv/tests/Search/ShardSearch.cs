@@ -1,16 +1,21 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Draws plans. A change or a transaction is a chain of messages, so the plan often interrupts an operation at one of them.
-/// Meanwhile, others use and move the same few keys, and old requests arrive again. Then the operation goes on.</summary>
-/// <remarks><see cref="Begin"/> starts an operation, and may give it a countdown of messages, at whose end <see cref="DrawAt"/> interrupts
-/// it. <see cref="Continue"/> then draws other <i>actions</i>, which may be interrupted in turn; <c>_actionsLeft</c> bounds this recursion.
-/// In the lists of actions, a repeated entry has more weight, and <c>a + b</c> does both.</remarks>
+/// <summary>Generates random tests of the sharded service. To <i>draw</i> a step is to choose it at random and run it at once.</summary>
+/// <remarks>
+/// <para>Moving a shard or committing a transaction takes a chain of messages, and bugs hide between them. So this class often interrupts
+/// an operation at one of its messages, lets others use and move the same few keys, replays old requests, and then resumes it.</para>
+/// <para><see cref="Begin"/> starts an operation, perhaps with a countdown of messages, and <see cref="DrawAt"/> injects a fault when that
+/// reaches 0. <see cref="Continue"/> then runs other <i>actions</i>, such as a write, which may be interrupted too. <c>_actionsLeft</c>
+/// bounds this recursion. In the lists of actions and faults, a repeated entry is more likely, and <c>a + b</c> does both.</para>
+/// <para>A replay runs only the recorded steps, and not this class. So change the world only through steps: those of
+/// <see cref="ShardSteps"/>, <c>Faults</c>, <c>Messages</c> and so on. <see cref="Odds"/> explains the probabilities.</para>
+/// </remarks>
 internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(cluster, part)
 {
-    private static readonly string AllUnusual = string.Concat(UnusualTexts.All);
+    private static readonly string AllUnusualTexts = string.Concat(UnusualTexts.All);
 
     private readonly Odds _odds = new(hasRecovery: part is 'B' or 'C', hasRivals: part == 'C', hasTransactions: part == 'D');
-    private readonly List<DrawnOperation> _drawn = [];
+    private readonly List<DrawnOperation> _operations = [];
     private readonly Stack<DrawnOperation> _interrupted = [];
     private IReadOnlyList<string> _keys = [];
     private IReadOnlyList<Group> _used = [];
@@ -29,6 +34,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     protected override void Draw()
     {
         DrawKeys();
+        // The groups that this plan works with.
         _used = [.. Dice.Shuffled(Groups).Take(Dice.Pick(Odds.Groups))];
         if (Dice.Chance(Odds.NewControllers))
             ReplaceControllersStep();
@@ -47,7 +53,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             DrawStyle();
             for (_actionsLeft = Dice.Between(Odds.MovesMin, Odds.MovesMax); _actionsLeft-- > 0;)
             {
-                (_outagesLeft > 0 && Dice.Chance(Odds.OutageNow) ? Outage : Dice.Pick(_actions))();
+                (_outagesLeft > 0 && Dice.Chance(Odds.OutageNow) ? RunOutage : Dice.Pick(_actions))();
                 for (int left = Dice.Chance(Odds.FaultsEnd) ? Odds.FaultsEndedMax : 0; left > 0 && Faults.InForce.Any(); left--)
                     EndAnyFault();
             }
@@ -56,12 +62,13 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         if (Dice.Chance(Odds.RestartAtEnd))
             Restart(_used);
         for (int left = Dice.Pick(Odds.OldRequestsAtEnd); left > 0; left--)
-            DeliverOld();
+            DeliverOldRequests();
     }
 
+    // Called wherever a fault could be injected. The countdown counts the caller's messages with groups, and a controller's with the store.
     protected override void DrawAt(SearchPoint point)
     {
-        if (point is not { IsIdle: false, Message: { } message } || LastOf(message.Caller) is not { } operation)
+        if (point is not { IsIdle: false, Message: { } message } || LastOperationOf(message.Caller) is not { } operation)
         {
             base.DrawAt(point);
             return;
@@ -87,15 +94,15 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
 
     private void DrawKeys()
     {
-        // Two neighbours in this list belong to the same shard.
+        // This list has two adjacent keys for each shard, so the index "first ^ 1" gives the other key of the same shard.
         var all = ShardCluster.Keys;
         int first = Dice.Between(0, all.Count - 1);
-        string[] more = [all[first ^ 1], UnusualText(), .. Enumerable.Range(0, _odds.Keys.Max()).Select(_ => Dice.Pick(all))];
+        string[] others = [all[first ^ 1], UnusualText(), .. Enumerable.Range(0, _odds.Keys.Max()).Select(_ => Dice.Pick(all))];
         int count = Dice.Pick(_odds.Keys);
-        _keys = [.. Dice.Shuffled(more).Prepend(all[first]).Distinct().Take(count)];
+        _keys = [.. Dice.Shuffled(others).Prepend(all[first]).Distinct().Take(count)];
     }
 
-    // The usual actions then carry this shard around.
+    // Puts many new keys in the shard of the first key. The plan keeps only one or two keys, so that its moves often pick this shard.
     private void FillShard()
     {
         _keys = [.. _keys.Take(Has.Transactions ? 2 : 1)];
@@ -103,26 +110,22 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         Scale.DrawFill(Odds.RepetitionsMax);
     }
 
-    private string UnusualText() => Dice.OneOf("", AllUnusual, Dice.Pick(UnusualTexts.All));
+    private string UnusualText() => Dice.OneOf("", AllUnusualTexts, Dice.Pick(UnusualTexts.All));
 
-    // Draws what varies between rounds: the odds, the actions, and the kinds of interruption.
+    // Draws what varies between rounds (swarm testing): the odds, the usual actions, those during an interruption, and the faults.
     private void DrawStyle()
     {
         RandomFaults.Timeout = Odds.Timeout;
         RandomFaults.DrawStyle();
         (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
         _percent = (
-            Interrupt: Dice.Pick(Odds.Interruptions),
-            Race: Dice.Pick(Odds.Races),
-            EqualValue: Dice.Pick(Odds.EqualValues),
-            CheckedKeys: Dice.Pick(Odds.CheckedKeys),
-            OldRequests: Dice.Pick(Odds.OldRequestsMeanwhile));
+            Interrupt: Dice.Pick(Odds.Interruptions), Race: Dice.Pick(Odds.Races), EqualValue: Dice.Pick(Odds.EqualValues),
+            CheckedKeys: Dice.Pick(Odds.CheckedKeys), OldRequests: Dice.Pick(Odds.OldRequestsMeanwhile));
         Action get = () => Continue(BeginGet()), change = () => Continue(BeginChange()), restart = () => Restart([Dice.Pick(_used)]);
-        List<Action> actions = [Write, .. Dice.SomeOf(get, Write, DeliverOld, ReadAll)];
-        List<Action> meanwhile = [get, Write, EndAnyFault, .. Dice.SomeOf(get, Write, Write, DeliverOld, change, change, ReadAll)];
-        actions.AddRange(Has.Transactions
-            ? [Write, Write, .. Dice.SomeOf(change, Write)]
-            : [change, change, .. Dice.SomeOf(change, change, Write)]);
+        List<Action> actions = [Write, .. Dice.SomeOf(get, Write, DeliverOldRequests, ReadAll)];
+        List<Action> meanwhile = [get, Write, EndAnyFault, .. Dice.SomeOf(get, Write, Write, DeliverOldRequests, change, change, ReadAll)];
+        actions.AddRange(
+            Has.Transactions ? [Write, Write, .. Dice.SomeOf(change, Write)] : [change, change, .. Dice.SomeOf(change, change, Write)]);
         if (Has.Recovery)
             meanwhile.AddRange(Dice.SomeOf(QueryStep, change, () => Continue(Begin(Controllers, Odds.RequestsOfRecovery, RecoverStep))));
         if (Dice.Chance(_odds.Interleaving))
@@ -133,13 +136,11 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             actions.Add(GiveAwayAllShards);
         _outagesLeft = Dice.Chance(_odds.Outage) ? 1 : 0;
         _transactionsMeanwhile = Dice.Chance(_odds.ManyTransactions) ? Dice.Pick(Odds.TransactionsMeanwhile) : 0;
-        // A lock that a move has lost shows only if a rival follows the move.
+        // The usual first action of an interruption. If a move loses a lock, that shows only if a conflicting write follows the move.
         var first = Has.Transactions ? Dice.OneOf(Write, change + Write, null) : Dice.OneOf(Write, change, null);
         (_actions, _actionsMeanwhile, _firstActionMeanwhile) = (actions, meanwhile, first);
         _interruptions = DrawInterruptions();
     }
-
-    // ---- Operations ----------------------------------------------------------------------------------------------------------
 
     private DrawnOperation? BeginGet() =>
         Begin(Clients, Dice.Chance(Odds.InterruptedGet) ? 1 : 0, client => GetStep(client, Dice.Pick(_keys)));
@@ -148,12 +149,13 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     {
         if (!Has.Transactions || Dice.Chance(Odds.PlainPut(isMeanwhile: _interrupted.Count > 0)))
             return Begin(Clients, Dice.Pick(Odds.RequestsOfPut), client => PutStep(client, DrawPut(Dice.Pick(_keys), isCheck: false)));
-        // A mirrored rival writes the keys that an interrupted transaction only checks, and checks those that it writes.
+        // To provoke write skew, write the keys that an interrupted transaction only checks, and check those that it writes.
         var mirrored = _interrupted.FirstOrDefault(other => other.Puts.Any(put => put.Value is null));
         if (mirrored is not null && Dice.Chance(Odds.MirroredRival))
             return BeginTransaction(mirrored.Puts.Select(put => DrawPut(put.Key, isCheck: put.Value is not null)));
         int count = Dice.Pick(_interrupted.Count > 0 ? Odds.KeysOfTransactionMeanwhile : Odds.KeysOfTransaction);
         string[] keys = [.. Dice.Shuffled(_keys).Take(count)];
+        // The number of keys that are only checked and not written: none, all, or some but not all.
         int checks = !Dice.Chance(_percent.CheckedKeys) ? 0
             : Dice.Chance(Odds.OnlyChecks) ? keys.Length
             : Dice.Between(Math.Min(1, keys.Length - 1), keys.Length - 1);
@@ -163,6 +165,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
     private DrawnOperation? BeginTransaction(IEnumerable<PlannedPut> unordered)
     {
         var puts = Dice.Shuffled(unordered);
+        // A transaction sends about two requests for each key, to lock and release it, and one for its decision.
         var transaction = Begin(Clients, (2 * puts.Length) + 1, client => PutAllStep(client, puts));
         transaction?.Puts = puts;
         return transaction;
@@ -182,30 +185,32 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             return Begin(Controllers, Odds.RequestsOfMove, controller => MoveStep(controller, shard, Dice.Pick(targets)));
         var outside = _used.Where(one => !Changes.IsMember(one)).ToList();
         var group = Dice.Pick(targets.Count == 0 && outside.Count > 0 ? outside : _used);
-        // Usually an outside group joins, and a member leaves. A needless change does the opposite.
+        // Usually an outside group joins, and a member leaves. A needless change does the opposite, and so changes nothing.
         var step = outside.Contains(group) == Dice.Chance(Odds.NeedlessChange) ? LeaveStep : JoinStep;
         return Begin(Controllers, Dice.Pick(Odds.RequestsOfJoin), controller => step(controller, group));
     }
 
-    /// <summary>Begins an operation of any caller that is ready, and may plan to interrupt it. Returns null if none is ready.</summary>
-    /// <remarks>An interruption is at one of the first <paramref name="requests"/> or replies; in an interleaving, at the first.</remarks>
+    /// <summary>Begins an operation of a random ready caller, and may plan to interrupt it. Returns null if none is ready.</summary>
+    /// <param name="requests">Any interruption comes within this many messages; 0 for none. An interleaving ignores this.</param>
     private DrawnOperation? Begin<T>(IReadOnlyList<T> callers, int requests, Action<T> step)
         where T : NodeHandle
     {
         if (callers.Where(IsReady).ToList() is not { Count: > 0 } ready)
             return null;
         var caller = Dice.Pick(ready);
-        // An operation of the other kind is the more interesting one to meet half-way.
-        int waiting = _interrupted.Count(other => other.Caller is T);
-        bool willBeInterrupted = requests > 0 && Dice.Chance(Odds.InterruptBeside(_percent.Interrupt, waiting));
+        // Count only callers of the same kind, because it is more interesting to have a client and a controller both stopped half-way.
+        int interruptedOfKind = _interrupted.Count(other => other.Caller is T);
+        bool willBeInterrupted = requests > 0 && Dice.Chance(Odds.InterruptBeside(_percent.Interrupt, interruptedOfKind));
         int countdown = _isInterleaving ? 1 : willBeInterrupted ? Dice.Between(1, requests) : 0;
         var operation = new DrawnOperation(caller) { Countdown = countdown, CountsReplies = Dice.Chance(Odds.InterruptAtReply) };
-        _drawn.Add(operation);
+        _operations.Add(operation);
         step(caller);
         return operation;
     }
 
-    /// <summary>Lets an operation go on until it ends, is blocked, or is interrupted. If none could begin, ends a fault.</summary>
+    /// <summary>Lets an operation run until it ends or is blocked. If it was interrupted, runs other actions, and usually resumes
+    /// it.</summary>
+    /// <remarks>A null operation means that no caller was ready, so a fault is ended instead.</remarks>
     private void Continue(DrawnOperation? operation)
     {
         if (operation is not { Caller: var caller })
@@ -230,11 +235,11 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             EndFaultsAndContinue(caller.Node);
     }
 
-    // Acts while an operation is interrupted or a server is harmed. These actions may overdraw _actionsLeft by ExtraMovesMax.
+    // Runs actions while an operation is interrupted or a server is harmed. They may overdraw _actionsLeft by ExtraMovesMax.
     private void ActMeanwhile()
     {
         if (Dice.Chance(_percent.OldRequests))
-            DeliverOld();
+            DeliverOldRequests();
         if (Dice.Chance(Odds.UsualFirstMove) && _actionsLeft-- > -Odds.ExtraMovesMax)
             _firstActionMeanwhile?.Invoke();
         for (int left = Dice.Pick(Odds.MovesMeanwhile); left > 0 && _actionsLeft-- > -Odds.ExtraMovesMax; left--)
@@ -242,19 +247,19 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         if (_transactionsMeanwhile > 0 && _interrupted.TryPeek(out var waiting) && waiting is { Caller: Client, Requests.Count: > 1 })
             RunManyTransactions();
         if (!_hasEnlarged && _interrupted.TryPeek(out var first) && Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions)
-            Enlarge(Scale.Drawn == Dimensions.Durations ? first : BeginRepeated());
+            Enlarge(Scale.Drawn == Dimensions.Durations ? first : BeginOperationToRepeat());
         else if (_interrupted.Count > 0 && Dice.Chance(Odds.SleepMeanwhile))
             Scale.DrawSleep(World.Nodes, Odds.SleepMax);
         if (Dice.Chance(Odds.ReadMeanwhile))
             ReadAll();
     }
 
-    // While an operation is interrupted, many transactions or configurations pass.
-    private DrawnOperation? BeginRepeated() => Has.Transactions && Dice.Chance(Odds.RepeatedTransaction)
+    // Begins a transaction or a shard's move, which a large trial (a stress test) then repeats many times during an interruption.
+    private DrawnOperation? BeginOperationToRepeat() => Has.Transactions && Dice.Chance(Odds.RepeatedTransaction)
         ? Begin(Clients, 0, client => PutAllStep(client, [.. _keys.Select(key => new PlannedPut(key, $"v{++_lastValueNumber}"))]))
         : Begin(Controllers, 0, controller => MoveOnStep(controller, Shards.Of(Dice.Pick(_keys))));
 
-    // Repeats an operation that has just begun, or lets a long time pass.
+    // Makes the trial large: repeats the operation that has just begun, or lets a long time pass. Does nothing for a null operation.
     private void Enlarge(DrawnOperation? operation)
     {
         _hasEnlarged = operation is not null;
@@ -276,7 +281,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         }
     }
 
-    // So many transactions pass that a group may be tempted to forget the earlier ones.
+    // Runs so many transactions that a group may be tempted to forget the decision of the interrupted one. It happens once a round at most.
     private void RunManyTransactions()
     {
         int left = _transactionsMeanwhile;
@@ -307,8 +312,6 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             Continue(Begin(Controllers, Odds.RequestsOfLeave, controller => LeaveStep(controller, groups[0])));
     }
 
-    // ---- Faults --------------------------------------------------------------------------------------------------------------
-
     private static SimulatedNode Callee(SearchMessage message) => message.IsReply ? message.From : message.To;
 
     private IReadOnlyList<Action<SearchMessage>> DrawInterruptions()
@@ -316,17 +319,13 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         Action<SearchMessage> stop = Stop, lose = _ => Messages.Lose(), hold = _ => Messages.Hold(SearchFaults.Forever);
         List<Action<SearchMessage>> all =
         [
-            stop,
-            .. Enumerable.Repeat(lose + stop, Odds.LoseAndStopWeight),
-            hold + stop,
-            lose + KeepAway,
-            lose,
-            Duplicate,
+            stop, .. Enumerable.Repeat(lose + stop, Odds.LoseAndStopWeight), hold + stop,
+            lose + CutCallerOffCallee, lose, Duplicate,
             message => Messages.Hold(Dice.Pick(Odds.HoldTimes)),
             message => Faults.Crash(Callee(message), Dice.OneOf(TimeSpan.Zero, SearchFaults.Forever)),
         ];
         if (Servers.Count > Groups.Count)
-            all.AddRange(Enumerable.Repeat<Action<SearchMessage>>(Isolate, Odds.IsolateWeight));
+            all.AddRange(Enumerable.Repeat<Action<SearchMessage>>(IsolateCallee, Odds.IsolateWeight));
         return Dice.SomeOf(all);
     }
 
@@ -338,7 +337,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             Faults.Pause(message.Caller, SearchFaults.Forever);
     }
 
-    // The caller may get the reply to the copy.
+    // Duplicates a request. At a reply, it holds that reply and repeats the request, so that the caller first gets the reply to the copy.
     private void Duplicate(SearchMessage message)
     {
         if (message.IsReply)
@@ -347,28 +346,28 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             Messages.Duplicate(TimeSpan.Zero);
     }
 
-    // The caller still reaches all other groups.
-    private void KeepAway(SearchMessage message) => Faults.Separate(
+    // Cuts off the caller from the whole group that it is calling, or from the configuration store. It still reaches all other groups.
+    private void CutCallerOffCallee(SearchMessage message) => Faults.Separate(
         [message.Caller],
         GroupOf(Callee(message))?.Servers.Select(server => server.Node).ToList() ?? [Cluster.Store],
         SearchFaults.Forever);
 
-    // Whatever the server answers now, its group won't know. The next interruption may stop the caller with that answer.
-    private void Isolate(SearchMessage message)
+    // The server's group won't learn what it answers from now on. A new countdown may then stop the caller just as it acts on that answer.
+    private void IsolateCallee(SearchMessage message)
     {
-        Isolate(Callee(message));
-        var operation = LastOf(message.Caller)!;
+        CutOffFromPeers(Callee(message));
+        var operation = LastOperationOf(message.Caller)!;
         (operation.Countdown, operation.CountsReplies) = (Dice.Between(0, Odds.RequestsAfterCutMax), Dice.Chance(Odds.ReplyAfterCut));
     }
 
-    // Clients and controllers still reach the server.
-    private void Isolate(SimulatedNode node)
+    // Cuts off a server from the rest of its group. Clients and controllers still reach it.
+    private void CutOffFromPeers(SimulatedNode node)
     {
         if (GroupOf(node) is { } group)
             Faults.Separate([node], [.. group.Servers.Select(server => server.Node).Where(other => other != node)], SearchFaults.Forever);
     }
 
-    // Several operations begin together, and take turns of a few requests each. So any of them can overtake any other, at any request.
+    // Begins several operations, and lets them take turns of a few messages each, so that any can overtake any other at any message.
     private void Interleave()
     {
         _isInterleaving = true;
@@ -399,12 +398,12 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         if (group.Servers.Count == 1 || Dice.Chance(Odds.CrashInsteadOfCut))
             Faults.Crash(server.Node, SearchFaults.Forever);
         else
-            Isolate(server.Node);
+            CutOffFromPeers(server.Node);
         ActMeanwhile();
     }
 
-    // A group is down for so long that a caller may be tempted to give up.
-    private void Outage()
+    // Takes a group down for so long that a caller may be tempted to give up.
+    private void RunOutage()
     {
         _outagesLeft--;
         var servers = Dice.Pick(_used).Servers;
@@ -428,10 +427,10 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
         AwaitLeaders();
     }
 
-    // Some requests of an earlier operation arrive again, or for the first time.
-    private void DeliverOld()
+    // Delivers some requests of the interrupted operation or of an earlier one: again, or for the first time if they were lost or held.
+    private void DeliverOldRequests()
     {
-        var operations = _drawn.FindAll(
+        var operations = _operations.FindAll(
             operation => operation.Requests.Count > (Dice.Chance(Odds.OldRequestsOfShortOperation) ? 0 : Odds.RequestsOfPut.Max()));
         if (!(_interrupted.TryPeek(out var chosen) && Dice.Chance(Odds.OldRequestsOfInterrupted)) && operations.Count > 0)
             chosen = Dice.Pick(operations);
@@ -448,11 +447,12 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             EndFaultsAndContinue(Dice.Pick(faults).Node);
     }
 
+    // Ends a node's faults. Then lets a caller's last operation go on uninterrupted or, for a server, waits for the elections.
     private void EndFaultsAndContinue(SimulatedNode node)
     {
         if (Faults.InForce.Any(fault => fault.Node == node))
             Faults.Recover(node);
-        if (LastOf(node) is not { } operation)
+        if (LastOperationOf(node) is not { } operation)
         {
             AwaitLeaders();
             return;
@@ -468,7 +468,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             AwaitLeadersStep();
     }
 
-    // A client may need a shard that is moving, and anyone may need a group that has lost its majority.
+    // Whether waiting for a caller may be futile: it is harmed itself, a group lacks a majority, or a client's shard may have no owner now.
     private bool MayBeBlocked(NodeHandle caller)
     {
         var harmed = Faults.InForce.Where(fault => fault.Duration == SearchFaults.Forever && (fault.Harm & Harm.Messages) == Harm.None)
@@ -478,11 +478,11 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             || Groups.Any(group => group.Servers.Count(server => !harmed.Contains(server.Node)) < group.Majority);
     }
 
-    private DrawnOperation? LastOf(SimulatedNode node) => _drawn.FindLast(operation => operation.Caller.Node == node);
+    private DrawnOperation? LastOperationOf(SimulatedNode node) => _operations.FindLast(operation => operation.Caller.Node == node);
 
     private sealed record DrawnOperation(NodeHandle Caller)
     {
-        /// <summary>Its requests to groups, without repetitions.</summary>
+        /// <summary>The requests that it has sent to groups, without those that only repeat an earlier request.</summary>
         public List<SearchMessage> Requests { get; } = [];
 
         /// <summary>Its puts, if it is a transaction.</summary>

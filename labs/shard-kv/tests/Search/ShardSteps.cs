@@ -2,33 +2,50 @@ using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>The fault model and the steps of the search, with three groups, three clients, and the controllers of a part.</summary>
-/// <remarks>It sees only the results of operations, and who sends a message to whom. Progress is demanded only at the end, after all
-/// faults. <see cref="ShardSearch"/> draws the plans.</remarks>
+/// <summary>Defines what the randomized tests (<i>searches</i>) of the sharded service can do: their nodes, faults, steps and final checks.
+/// The subclass <see cref="ShardSearch"/> chooses the steps at random.</summary>
+/// <remarks>
+/// <para>Each property whose name ends in <c>Step</c> is a delegate that records a line of text in the trial's <i>plan</i>, and then runs
+/// the action. Plans are saved, replayed and shrunk. So a step's text and effect must stay stable, and a step must do nothing if it doesn't
+/// apply in the current state. A step only begins an operation, which then goes on during later steps.</para>
+/// <para>Clients get and put keys, and <i>controllers</i> move shards between the groups of servers. The search must work with any
+/// student's protocol, so it sees only the results of operations, and who sends a message to whom. It demands progress only at the end,
+/// after all faults.</para>
+/// </remarks>
 internal abstract class ShardSteps : PlanSearch
 {
-    private const int LastKeysMax = 6;
+    // In the final check of a large trial (a stress test), all clients but the first read only this many keys.
+    private const int KeysOfOtherClientsMax = 6;
 
-    // In a correct design, each lock may list all keys of its transaction. Hundreds of keys would use up the work of a large trial.
+    // The most keys in a transaction of the final check. In a correct design, each lock may list all keys of its transaction, so hundreds
+    // of keys would exhaust the work that a large trial is allowed.
     private const int TransactionKeysMax = 50;
 
-    // The reference waits 400 ms for a reply.
+    // The longest one-way delay on a link that stays bad. A round trip still fits into the 400 ms that the reference solution waits.
     private static readonly TimeSpan SlowMessageMax = 150.Milliseconds();
 
+    // An extra controller that only queries the configuration, and suffers no faults. It is null in parts A and D.
     private readonly Controller? _observer;
+
     private readonly KeyHistory _history;
     private readonly HashSet<Group> _shutDown = [];
+
+    // The clients whose current transaction may give up and return false, because it may have been unable to reach a group.
     private readonly HashSet<Client> _hindered = [];
+
     private readonly Dictionary<NodeHandle, Task> _lastOperations = [];
 
-    // It rises whenever a fault begins or ends, and with each change.
+    // Rises whenever a fault begins or ends, a change of the configuration begins, or a group is shut down. If it is the same before and
+    // after an operation, none of these happened in between.
     private int _disturbances;
-    private int _newKeys;
+
+    private int _lastKeyNumber;
 
     protected ShardSteps(ShardCluster cluster, char part)
         : base(cluster)
     {
         (Cluster, Has) = (cluster, (part is 'B' or 'C', part == 'C', part == 'D'));
+        // Operations have no time limit during the plan. The size at which servers take snapshots varies with the seed.
         (cluster.Patience, cluster.LogLimit) = (null, new Dice(cluster.RandomFor(0)).OneOf(500, 1500, 4000));
         World.Tell($"a snapshot is due at {cluster.LogLimit} bytes");
         Groups = [.. Enumerable.Range(0, 3).Select(_ => cluster.AddGroup(cluster.DrawnGroupSize))];
@@ -48,16 +65,16 @@ internal abstract class ShardSteps : PlanSearch
         LeaveStep = Steps.Define("{} lets {} leave", controller, group, (one, leaving) => Make(one, new Change.Leave(leaving)));
         MoveStep = Steps.Define(
             "{} moves shard {} to {}", controller, shard, group, (by, moved, to) => Make(by, new Change.Move(moved, to)));
-        // A large trial repeats these two, to get many keys in one shard, or many configurations.
+        // A large trial repeats these two steps, to get many keys in one shard, or many configurations.
         FillStep = Steps.Define("{} puts a new key in shard {}", client, shard, (one, filled) => PutStep(one, new(NewKey(filled), "new")));
-        MoveOnStep = Steps.Define("{} moves shard {} to the next group", controller, shard, MoveOn);
+        MoveOnStep = Steps.Define("{} moves shard {} to the next group", controller, shard, MoveToNextGroup);
         ReplaceControllersStep = Steps.Passive.Define(
             "from now on, the operator starts a new controller after each change", () => Changes.ReplacesControllers = true);
         RecoverStep = Steps.Define("{} completes the change under way", controller, Recover);
         QueryStep = Steps.Define("an operator reads the configuration", Query);
         RestartStep = Steps.Define("restart {}", group, RestartServers);
         ShutDownStep = Steps.Define("shut down {} if it has left", group, ShutDown);
-        // Only saved plans have this step.
+        // The search never chooses this step, but saved plans contain it.
         Steps.Define("shut down {}", group, ShutDownWithoutChanges);
         AwaitLeadersStep = Steps.Passive.Define("wait for the elections", () => Time.WaitUntil(Rules.Election.Limit, HaveElected));
         AwaitStep = Steps.Passive.Define(
@@ -72,6 +89,8 @@ internal abstract class ShardSteps : PlanSearch
 
     protected ShardCluster Cluster { get; }
 
+    /// <summary>What the lab's part includes: controllers that crash (B and C), several controllers at once (C), or transactions
+    /// (D).</summary>
     protected (bool Recovery, bool Rivals, bool Transactions) Has { get; }
 
     protected IReadOnlyList<Group> Groups { get; }
@@ -114,25 +133,27 @@ internal abstract class ShardSteps : PlanSearch
 
     protected Action<TimeSpan, NodeHandle> AwaitStep { get; }
 
+    /// <summary>Ends all faults, and demands that pending changes and operations finish, and that the keys can be read and
+    /// written.</summary>
     protected override async Task FinishAsync()
     {
         Repair();
-        // The wrong answers so far explain more than a missing one.
+        // Check the results before waiting for anything, because a wrong answer makes a more useful report than a timeout.
         _history.Check();
         await Cluster.UntilAsync(
             Has.Rivals ? Rules.SlowChange : Rules.AfterFaults.WithHints("no-change"),
             $"the pending change{(Has.Rivals ? "s" : "")} after all faults",
             string.Join(", ", Controllers.Where(controller => !IsReady(controller))),
             () => Controllers.All(HasReturned));
-        var last = Controllers[0];
+        var finisher = Controllers[0];
         // A recovery may have to wait for elections, and then move all twelve shards.
-        var recovery = Changes.NeedsRecovery ? Changes.RecoverAsync(last) : Changes.QueryAsync(last);
-        await Cluster.ChangedAsync($"{last}", recovery, Rules.AfterFaults.WithHints("no-change"));
+        var recovery = Changes.NeedsRecovery ? Changes.RecoverAsync(finisher) : Changes.QueryAsync(finisher);
+        await Cluster.ChangedAsync($"{finisher}", recovery, Rules.AfterFaults.WithHints("no-change"));
         if (Changes.Known.Groups.Count == 0)
-            await Cluster.ChangedAsync($"{last}", MakeAsync(last, new Change.Join(Groups[0])));
+            await Cluster.ChangedAsync($"{finisher}", MakeAsync(finisher, new Change.Join(Groups[0])));
         await WithinAsync("all clients", Operations);
 
-        // Each clerk may still know another configuration.
+        // Each client may have cached a different configuration, so all of them read. The first also writes, for the others to see.
         List<string> keys = [.. _history.Keys.DefaultIfEmpty(ShardCluster.Keys[0])];
         foreach (var client in Clients)
         {
@@ -140,20 +161,22 @@ internal abstract class ShardSteps : PlanSearch
                 await WithinAsync($"{client} gets \"{key}\"", _history.GetAsync(client, key));
             if (client == Clients[0])
             {
-                foreach (string[] some in keys.Chunk(Has.Transactions ? TransactionKeysMax : keys.Count))
-                    await WithinAsync($"{client} puts a last value", PutLastAsync(client, some));
+                foreach (string[] batch in keys.Chunk(Has.Transactions ? TransactionKeysMax : keys.Count))
+                    await WithinAsync($"{client} puts a last value", PutLastAsync(client, batch));
             }
 
-            // It is enough if one client uses the many keys of a large trial.
+            // Only a large trial has extra time (Grace). It is enough if one client reads its many keys.
             if (Cluster.Grace > TimeSpan.Zero)
-                keys = [.. keys.Take(LastKeysMax)];
+                keys = [.. keys.Take(KeysOfOtherClientsMax)];
         }
 
         _history.Check();
     }
 
+    /// <summary>Whether a client or controller has an operation under way, and is neither down nor paused.</summary>
     protected bool IsAtWork(NodeHandle caller) => caller is { IsUp: true, Node.IsPaused: false } && !IsReady(caller);
 
+    /// <summary>Whether each group has a leader, apart from groups that are shut down or have a fault in force.</summary>
     protected bool HaveElected() => Groups.All(group => group.Servers.Any(server => server.Leads)
         || _shutDown.Contains(group) || Faults.InForce.Any(fault => GroupOf(fault.Node) == group));
 
@@ -165,7 +188,8 @@ internal abstract class ShardSteps : PlanSearch
         Faults.Allow(Delays | Harm.Crash, Servers);
         Faults.Allow(Delays | (Has.Recovery ? Harm.Crash : Harm.None), Controllers);
         Faults.Allow(Delays | (Has.Transactions ? Harm.Crash | Harm.Jump : Harm.None), Clients);
-        // Otherwise, a dead controller could still store its plan after the recovery, and work beside the next controller.
+        // If controllers can crash, their requests to the configuration store are never late or duplicated. Otherwise, a dead controller's
+        // request could start a change after the recovery, beside the change of the next controller.
         Messages.CanBeLate = message =>
             !Has.Recovery || message.To != Cluster.Store || Clients.Any(client => client.Node == message.From);
         Faults.Changed = (harm, node, _) =>
@@ -179,7 +203,8 @@ internal abstract class ShardSteps : PlanSearch
 
     // ---- Clients -------------------------------------------------------------------------------------------------------------
 
-    // If each group has only its leader and nothing else happens, each request gets an answer at once.
+    // Runs a put, and checks that it doesn't return Maybe without cause. Maybe requires an unanswered request. If each group consists of
+    // just its leader and nothing else happens, every request is answered at once.
     private async Task PutAsync(Client client, PlannedPut put)
     {
         int before = _disturbances;
@@ -191,7 +216,7 @@ internal abstract class ShardSteps : PlanSearch
     }
 
     private string NewKey(int shard) =>
-        Enumerable.Range(0, int.MaxValue).Select(_ => $"n{++_newKeys}").First(key => Shards.Of(key) == shard);
+        Enumerable.Range(0, int.MaxValue).Select(_ => $"n{++_lastKeyNumber}").First(key => Shards.Of(key) == shard);
 
     private void PutAll(Client client, IReadOnlyList<PlannedPut> puts)
     {
@@ -202,15 +227,19 @@ internal abstract class ShardSteps : PlanSearch
     private Task<bool> PutAllAsync(Client client, IReadOnlyList<PlannedPut> puts)
     {
         _hindered.Remove(client);
+        // A group with followers, or without a leader, counts as a hindrance too. Faults that begin later are added by Faults.Changed.
         if (!Servers.All(server => server.Leads) || Faults.InForce.Any(fault => Hinders(fault.Harm, fault.Node, client)))
             _hindered.Add(client);
         return _history.PutAllAsync(client, puts.DistinctBy(put => put.Key), () => _hindered.Contains(client));
     }
 
+    // Whether a fault may make a client's transaction give up. Any fault of a server may, and any fault of the client itself except a lost
+    // message, which the README says is no reason to give up.
     private bool Hinders(Harm harm, SimulatedNode node, Client client) =>
         node == client.Node ? harm != Harm.Lose : GroupOf(node) is not null;
 
-    // A late request of a crashed client can still change a key, or lock it.
+    // Writes all the keys in a transaction or, without transactions, just the first key. A late request of a crashed client can still
+    // change or lock a key, so after a refusal this reads the current versions and tries again.
     private async Task PutLastAsync(Client client, string[] keys)
     {
         while (Has.Transactions
@@ -224,19 +253,21 @@ internal abstract class ShardSteps : PlanSearch
         }
     }
 
+    // Waits for clients after the faults. With transactions, the limit is longer, because old locks may have to be released first.
     private Task WithinAsync(string of, Task task) => Has.Transactions
         ? Cluster.WithinAsync(Rules.OldLocks, "access to the keys after the faults", of, task)
         : Cluster.FinishAsync(of, task);
 
     // ---- Operators -----------------------------------------------------------------------------------------------------------
 
+    // Begins an operation if the caller is ready, and keeps its task for HasReturned.
     private void Begin(NodeHandle caller, Func<Task> operation) => Operate(caller, () =>
     {
         _lastOperations[caller] = operation();
         return _lastOperations[caller];
     });
 
-    // If a wait for this takes too long, its report shows the caller's operation.
+    // A condition to wait for. As a side effect, it names the caller's pending operation, so that the report of a timeout can show it.
     private bool HasReturned(NodeHandle caller)
     {
         if (IsReady(caller))
@@ -255,7 +286,8 @@ internal abstract class ShardSteps : PlanSearch
         return Changes.MakeAsync(controller, change);
     }
 
-    private void MoveOn(Controller controller, int shard)
+    // Moves a shard to the member with the next higher number than its owner, or else to the first member. (False sorts before true.)
+    private void MoveToNextGroup(Controller controller, int shard)
     {
         if (Groups.Where(Changes.IsMember).OrderBy(group => group.Id <= Changes.Known.Owners[shard]).FirstOrDefault() is { } next)
             MoveStep(controller, shard, next);
@@ -296,6 +328,7 @@ internal abstract class ShardSteps : PlanSearch
 
     // ---- Endings -------------------------------------------------------------------------------------------------------------
 
+    // An ending is a stricter check of progress that some trials run in addition to FinishAsync.
     private void DefineEndings()
     {
         var endings = new ShardEndings(Cluster, _history, Changes, Has.Transactions, change => MakeAsync(Controllers[0], change));
@@ -314,6 +347,7 @@ internal abstract class ShardSteps : PlanSearch
         Scale.RepetitionsMax = Odds.RepetitionsMax;
         Scale.Allow(Dimensions.All, Odds.LargeTrial);
 
+        // Demands that the changes, the client's pending operation and a new get all finish, although the ending's faults remain.
         async Task WorkAsync(TimeRule rule, string when, Client client)
         {
             _hindered.UnionWith(Clients);
@@ -323,7 +357,8 @@ internal abstract class ShardSteps : PlanSearch
         }
     }
 
-    // A change is complete when it returns. So the pending operations need neither a controller, nor a group that has left.
+    // A change must be complete when it returns. So the clients' pending operations must finish even if all controllers are down, and the
+    // groups that have left are shut down.
     private async Task QuietAsync()
     {
         await CompleteChangesAsync(Has.Rivals ? Rules.SlowChange : Rules.AfterFaults.WithHints("no-change"), "after all faults");
@@ -336,60 +371,72 @@ internal abstract class ShardSteps : PlanSearch
             controller.Restart();
     }
 
+    // Waits for the pending changes, recovers those of crashed controllers, and makes sure that some group has joined.
     private async Task CompleteChangesAsync(TimeRule rule, string when)
     {
-        var last = Controllers[0];
+        var finisher = Controllers[0];
         _disturbances++;
         _history.Check();
         await Cluster.UntilAsync(rule, $"the pending changes {when}", "all controllers", () => Controllers.All(HasReturned));
         await Cluster.WithinAsync(
-            rule, $"a last change {when}", $"{last}", Changes.NeedsRecovery ? Changes.RecoverAsync(last) : Changes.QueryAsync(last));
+            rule,
+            $"a last change {when}",
+            $"{finisher}",
+            Changes.NeedsRecovery ? Changes.RecoverAsync(finisher) : Changes.QueryAsync(finisher));
         if (Changes.Known.Groups.Count == 0)
-            await Cluster.WithinAsync(rule, $"a last change {when}", $"{last}", MakeAsync(last, new Change.Join(Groups[0])));
+            await Cluster.WithinAsync(rule, $"a last change {when}", $"{finisher}", MakeAsync(finisher, new Change.Join(Groups[0])));
     }
 
     // ---- Starts and situations -----------------------------------------------------------------------------------------------
 
+    // A start is a short, fixed plan. The exhaustive search replays it again and again, each time with other faults.
     private void DefineStarts() => DefineStart("a shard moves, and clients use one of its keys", () =>
     {
-        var (operating, key, other) = (Controllers[0], ShardCluster.Keys[0], ShardCluster.Keys[^1]);
+        var (controller, key, other) = (Controllers[0], ShardCluster.Keys[0], ShardCluster.Keys[^1]);
         AwaitLeadersStep();
         foreach (var group in Groups.Take(2))
         {
-            JoinStep(operating, group);
-            AwaitStep(Rules.Change.Limit, operating);
+            JoinStep(controller, group);
+            AwaitStep(Rules.Change.Limit, controller);
         }
 
         PutStep(Clients[0], new(key, "a"));
-        MoveStep(operating, Shards.Of(key), Groups[1]);
+        MoveStep(controller, Shards.Of(key), Groups[1]);
         PutAllStep(Clients[1], [new(key, "b"), new(other, "b")]);
         PutStep(Clients[0], new(key, "c"));
         GetStep(Clients[2], key);
         Time.Wait(1.Seconds());
     });
 
+    // Declares coverage goals, which some trials should reach. Each condition is called at every point where a fault could be injected, and
+    // with a null point after each step.
     private void NameSituations()
     {
-        Sometimes("a client asks a group during a change", point => Changes.UnderWay > 0 && IsCall(point, Clients));
-        Sometimes("a client asks a group that has left", point => IsCall(point, Clients)
+        Sometimes("a client asks a group during a change", point => Changes.UnderWay > 0 && IsRequestToGroup(point, Clients));
+        Sometimes("a client asks a group that has left", point => IsRequestToGroup(point, Clients)
             && GroupOf(point!.Node) is { } group && Changes.IsOutside(group));
         Sometimes("a put returns Maybe", point => point is null && _history.Operations.Any(
             operation => operation is { Claims: KeyOperation.Claim.Either } && operation.IsAnswered));
         if (Has.Recovery)
-            Sometimes("a controller repeats the orders of a crashed one", point => Changes.NeedsRecovery && IsCall(point, Controllers));
+            Sometimes(
+                "a controller repeats the orders of a crashed one",
+                point => Changes.NeedsRecovery && IsRequestToGroup(point, Controllers));
         if (Has.Rivals)
             Sometimes("three changes are under way", _ => Changes.UnderWay >= 3);
         if (!Has.Transactions)
             return;
-        Sometimes("a shard moves while a transaction's client is paused", point => IsCall(point, Controllers) && Stalled().Any());
-        Sometimes("a client uses a key of a transaction whose client is paused", point => point is null && Stalled().Any(stalled =>
-            _history.Operations.Any(other =>
+        Sometimes(
+            "a shard moves while a transaction's client is paused",
+            point => IsRequestToGroup(point, Controllers) && PausedTransactions().Any());
+        Sometimes(
+            "a client uses a key of a transaction whose client is paused",
+            point => point is null && PausedTransactions().Any(stalled => _history.Operations.Any(other =>
                 other.Called > stalled.Called && other.IsAnswered && stalled.Uses(other.Puts[0].Key))));
 
-        IEnumerable<KeyOperation> Stalled() => _history.Operations.Where(
+        IEnumerable<KeyOperation> PausedTransactions() => _history.Operations.Where(
             operation => operation is { IsTransaction: true, Client.Node.IsPaused: true } && operation.Returned == TimeSpan.MaxValue);
     }
 
-    private bool IsCall(SearchPoint? point, IEnumerable<NodeHandle> callers) =>
+    private bool IsRequestToGroup(SearchPoint? point, IEnumerable<NodeHandle> callers) =>
         point?.Message is { IsReply: false } message && message.To != Cluster.Store && callers.Any(caller => caller.Node == message.From);
 }
