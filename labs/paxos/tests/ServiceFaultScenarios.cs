@@ -3,9 +3,8 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Part C: the key/value service stays correct and keeps answering while links fail, and messages are lost, late or
 /// duplicated.</summary>
 /// <remarks>
-/// <para>Each client calls the service through the student's <i>clerk</i>. The cluster records all operations, and
-/// <see cref="KvCluster.ConcludeAsync"/> checks at the end that they are linearizable. A <see cref="StressRun"/> keeps clients busy during
-/// rounds of faults, and ends with the same check.</para>
+/// <para>The cluster records all operations, and <see cref="KvCluster.ConcludeAsync"/> checks at the end that they are linearizable. A
+/// <see cref="StressRun"/> keeps clients busy during rounds of faults, and ends with the same check.</para>
 /// <para><c>PatienceRule</c> sets the time limit for operations that begin afterwards, and <c>Patience = null</c> removes the limit, for
 /// operations that may block. <c>Partition</c> and <c>ConnectOnly</c> cut only links between servers, whereas <c>ReachOnly</c> cuts a
 /// client's links.</para>
@@ -118,8 +117,7 @@ public sealed class ServiceFaultScenarios
             cluster.Patience = null;
             var otherAppend = other.AppendAsync("k", $"other {round};");
             await cluster.PassAsync(Durations.InFlight);
-            // The wanderer's clerk gets no answer, and goes from server to server. Wait until it has made more calls than there are
-            // servers.
+            // The wanderer's clerk gets no answer, and goes from server to server.
             var callsBefore = wanderer.Node.Calls;
             var wandererAppend = wanderer.AppendAsync("k", $"wanderer {round};");
             await cluster.PassUntilAsync(Durations.Faults, () => wanderer.Node.Calls - callsBefore > cluster.Servers.Count);

@@ -3,10 +3,10 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Part C: the key/value service on top of Paxos gives correct answers, and stays within its limits on time, messages and disk
 /// space.</summary>
 /// <remarks>
-/// <para>Each client calls the service through the student's clerk. Every scenario ends with <see cref="KvCluster.ConcludeAsync"/>, which
-/// reads each key from each server, and checks that the operations of all clients together are linearizable.</para>
+/// <para>Every scenario ends with <see cref="KvCluster.ConcludeAsync"/>, which reads each key from each server, and checks that the
+/// operations of all clients together are linearizable.</para>
 /// <para><c>GetsAsync</c> is a get that must return the given value. <c>PatienceRule</c> sets the time limit for later operations.
-/// <see cref="ServiceLimits.SettleAsync"/> runs ten short operations at each of the given servers, so that the Done values spread and old
+/// <see cref="ServiceLimits.SettleAsync"/> runs short operations at each of the given servers, so that the Done values spread and old
 /// instances can be forgotten. It then checks that the saved state of these servers is small.</para>
 /// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course.</para>
 /// </remarks>

@@ -4,8 +4,8 @@ namespace Labs.PaxosLab.Tests;
 /// preempting each other's ballots.</summary>
 /// <remarks>
 /// <para>Phase 1 (prepare) is delivered quickly. Phase 2 (accept) is held back until the rival has had time for a phase 1 with a higher
-/// ballot, and is then refused. To achieve that, phase 2 arrives only at multiples of <see cref="SlotLength"/>: even multiples for the
-/// first proposer, and odd multiples for the second.</para>
+/// ballot, and is then refused. To achieve that, phase 2 arrives just after a multiple of <see cref="SlotLength"/>: an even multiple for
+/// the first proposer, and an odd multiple for the second.</para>
 /// <para>Students design their own messages, so the adversary can't read them. It infers the phase from the timing: calls that a proposer
 /// sends as soon as the replies to phase 1 can have arrived are its phase 2.</para>
 /// </remarks>

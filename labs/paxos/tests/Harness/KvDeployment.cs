@@ -5,7 +5,6 @@ public sealed class KvDeployment : Deployment
 {
     public override SequentialModel Model => SequentialModel.Kv;
 
-    /// <summary>The faults that the service must survive, each with the simulated scenarios that test it, simplest first.</summary>
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; } =
         new Dictionary<FaultKind, IReadOnlyList<string>>
         {

@@ -3,8 +3,7 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>The cluster for part A, in which a scenario plays the service on top of Paxos: it proposes values, and waits for
 /// decisions.</summary>
 /// <remarks>An <i>instance</i> is the choice of one value, and <c>sequence</c> is its number. Part A uses only instance 0, so a scenario
-/// calls <see cref="Renew"/> to repeat an experiment. <see cref="SequenceCluster"/> adds many instances for part B. The safety checks run
-/// in <see cref="PaxosGroup"/>.</remarks>
+/// calls <see cref="Renew"/> to repeat an experiment. The safety checks run in <see cref="PaxosGroup"/>.</remarks>
 public class PaxosCluster : PaxosGroup
 {
     private const int InstancesListedMax = 8;

@@ -30,8 +30,7 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
 
     /// <summary>Turns on the check that a majority has saved something to disk before each decision, for this group and later
     /// ones.</summary>
-    /// <remarks>The check is off by default, so that the first scenarios pass before a student has implemented persistence. The searches
-    /// and the scenarios about crashes turn it on.</remarks>
+    /// <remarks>The check is off by default, so that the first scenarios pass before a student has implemented persistence.</remarks>
     internal void DemandSaves() => DecisionLog.Majority.DemandsSaves = true;
 
     /// <summary>Lists each server's Min and highest Done, which show in a failure message why old instances aren't forgotten.</summary>

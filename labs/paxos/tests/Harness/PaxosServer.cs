@@ -1,8 +1,8 @@
 namespace Labs.PaxosLab.Tests;
 
 /// <summary>A scenario's handle on one server, through which it calls the student's Paxos as a service would.</summary>
-/// <remarks>The student's object is not public. The handle stays valid across restarts, and records each <c>Start</c> and <c>Done</c> in
-/// the <see cref="DecisionLog"/>, on which the safety checks rely.</remarks>
+/// <remarks>The handle never exposes the student's object to a scenario. It stays valid across restarts, and records each <c>Start</c> and
+/// <c>Done</c> in the <see cref="DecisionLog"/>, on which the safety checks rely.</remarks>
 public sealed class PaxosServer : NodeHandle
 {
     private readonly DecisionLog _decisions;
@@ -58,7 +58,7 @@ public sealed class PaxosServer : NodeHandle
         await InvokeAsync(paxos => paxos.Done(sequence));
     }
 
-    /// <summary>Shortens a value for a failure message or the trace to 40 characters and three dots.</summary>
+    /// <summary>Shortens a long value for a failure message or the trace.</summary>
     internal static string Show(string? value) => value is null ? "null" : value.Length <= 43 ? value : $"{value[..40]}...";
 
     /// <summary>Reads the student's Paxos at once, without a simulated event. Returns the default value while the server is down.</summary>

@@ -19,7 +19,8 @@ internal static class Rotation
         foreach (var server in majority)
         {
             server.Node.CancelPlannedCrash();
-            // Restart some servers that are up, too: a restarted proposer tries at once, whereas a refused one may still be backing off.
+            // Restart some servers that are up, too: after a restart, Start begins a new attempt, whereas a refused proposer may still be
+            // backing off.
             if (random.Next(3) == 0)
                 server.Crash();
             server.Restart();

@@ -2,8 +2,8 @@ namespace Labs.PaxosLab.Tests;
 
 /// <summary>The cluster for part B, whose servers decide many numbered instances and forget the old ones.</summary>
 /// <remarks>The scenario plays each server's service, and calls <c>Done</c> when it no longer needs an instance. A server may forget the
-/// instances below its <c>Min</c>, which is one more than the lowest Done of all servers. Done values may travel only on ordinary Paxos
-/// messages, so a scenario has to cause traffic with <see cref="GossipAsync"/> before it can expect Min to rise.</remarks>
+/// instances below its <c>Min</c>, which is one more than the lowest Done of all servers. A solution needs no extra messages to spread the
+/// Done values, so a scenario has to cause traffic with <see cref="GossipAsync"/> before it can expect Min to rise.</remarks>
 public sealed class SequenceCluster : PaxosCluster
 {
     private int _next;

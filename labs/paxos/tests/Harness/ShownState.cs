@@ -20,7 +20,7 @@ internal static class ShownState
         var highestPromised = 0L;
         foreach (var sequence in decisions.ByBeginning.TakeLast(InstancesMax))
         {
-            var (promised, text) = server.Look(paxos => DescribeInstance(paxos, sequence));
+            var (promised, text) = server.Look(paxos => Look(paxos, sequence));
             highestPromised = Math.Max(highestPromised, promised);
             yield return new(NameOf(sequence), text ?? "");
         }
@@ -49,7 +49,8 @@ internal static class ShownState
         }
     }
 
-    private static (long Promised, string Text) DescribeInstance(IPaxos paxos, int sequence)
+    // Returns the ballot that the server has promised in an instance (0 if unknown), and the text that describes the instance.
+    private static (long Promised, string Text) Look(IPaxos paxos, int sequence)
     {
         var status = paxos.Status(sequence);
         if (status.Fate == Fate.Forgotten)

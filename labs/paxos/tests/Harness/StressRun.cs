@@ -54,7 +54,7 @@ internal sealed class StressRun(KvCluster cluster)
         }
 
         var rule = Rules.WorkDuringFaults;
-        // Check the rule with Least in place of its usual limit. Then record how much of the allowed time was needed.
+        // Check the rule with Least in place of its usual limit.
         rule.Plus(Least - rule.Limit).Check(cluster.World, load.Done, "operations completed during the faults");
         cluster.World.NoteMargin("enough operations to complete during the faults", cluster.World.Now - start, Durations.Faults);
         await cluster.ConcludeAsync(load);
