@@ -74,7 +74,6 @@ internal static class SequenceLimits
     {
         var random = cluster.RandomFor(1);
         var fastMajority = cluster.Draw(random, cluster.Majority);
-        // All links are slow.
         cluster.SlowDown(Durations.SlowLink, Durations.SlowLink);
         await cluster.AgreeAsync(random, cluster.Servers);
         cluster.EndFaults();
@@ -86,7 +85,6 @@ internal static class SequenceLimits
         await cluster.StartAsync([fastMajority[0]], sequence);
         await cluster.DecidesAsync(Rules.SlowMinority, fastMajority, sequence, "a decision while a minority is slow");
 
-        // The network loses messages, and all servers propose.
         cluster.EndFaults();
         cluster.Profile = cluster.Unreliable;
         await cluster.StartAsync(cluster.Servers, sequence = cluster.Next());

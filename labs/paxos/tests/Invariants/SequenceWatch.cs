@@ -6,9 +6,8 @@ namespace Labs.PaxosLab.Tests;
 /// to say that it no longer needs the instances up to some number. Once all services have done so, the servers must raise their <c>Min</c>,
 /// and forget the instances below it.</para>
 /// <para>The checks after each event catch a <c>Max</c> or <c>Min</c> that is too high or that decreases. This class catches values that
-/// stay too low. It knows what to expect only if the search calls <c>Start</c> and <c>Done</c> through it. Servers need no extra messages
-/// to spread their <c>Done</c> values, so before <c>Min</c> is checked, <c>GossipAsync</c> lets each server propose in a new
-/// instance.</para>
+/// stay too low. It knows which <c>Min</c> to expect only if the search calls <c>Done</c> through it. Servers need no extra messages to
+/// spread their <c>Done</c> values, so before <c>Min</c> is checked, <c>GossipAsync</c> lets each server propose in a new instance.</para>
 /// </remarks>
 internal sealed class SequenceWatch
 {

@@ -2,10 +2,10 @@ namespace Labs.PaxosLab.Tests;
 
 /// <summary>Remembers which Paxos instances one server has reported as decided or forgotten, so that the checks after each event needn't
 /// query all instances.</summary>
-/// <remarks>A trial can have hundreds of instances, and querying all of them after every event would be slow. Only the pending ones are
-/// expected to change, so <see cref="Look"/> returns all of those, but only a rotating sample of the others. A server that wrongly loses a
-/// decision may therefore be caught some events later. For each check, call <see cref="Live"/>, then <see cref="Look"/>, and then record
-/// what the server has reported.</remarks>
+/// <remarks>A trial can have hundreds of instances, and querying all of them after every event would be slow. The pending ones matter most,
+/// so <see cref="Look"/> returns all of those, but only a rotating sample of the others. So a decision that is lost or forgotten may be
+/// noticed only some events later. For each check, call <see cref="Live"/>, then <see cref="Look"/>, and then record what the server has
+/// reported.</remarks>
 internal sealed class ServerMemory
 {
     // Each instance that Look has seen is in exactly one of these three collections.

@@ -2,8 +2,8 @@ namespace Labs.PaxosLab.Tests;
 
 /// <summary>Checks the handout's limits on time, remote calls and disk space for the key/value service of part C.</summary>
 /// <remarks>
-/// <para>The checks are shared by staged scenarios and by the search, which runs them after its random faults. So they must not assume a
-/// fresh service: keys may exist, and servers may have restarted or be behind. No operation may be under way when a check begins.</para>
+/// <para>The search runs most of these checks after its random faults. So they must not assume a fresh service: keys may exist, and servers
+/// may have restarted or be behind. No operation may be under way when a check begins.</para>
 /// <para>The service orders its operations in Paxos <i>instances</i>. A server saves the instances that are still needed (its <i>saved
 /// state</i>), and a <i>snapshot</i> of its data, which replaces the instances that it has forgotten.</para>
 /// <para>Several checks change the time limit for each operation (<c>PatienceRule</c>) or the servers that a client can reach, and don't

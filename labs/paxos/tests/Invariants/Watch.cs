@@ -4,9 +4,9 @@ namespace Labs.PaxosLab.Tests;
 /// code ran.</summary>
 /// <remarks>
 /// <para>The <see cref="DecisionLog"/> compares the decisions of different servers. This class adds the rules for a single server: it keeps
-/// a decision until it restarts, it reports exactly the instances below its <c>Min</c> as forgotten, and <c>Min</c> neither decreases nor
-/// passes an instance that is still needed. A <see cref="ServerMemory"/> remembers the server's earlier reports, and selects the instances
-/// to query.</para>
+/// a decision until it restarts or forgets the instance, it reports exactly the instances below its <c>Min</c> as forgotten, and <c>Min</c>
+/// neither decreases nor passes an instance that is still needed. A <see cref="ServerMemory"/> remembers the server's earlier reports, and
+/// selects the instances to query.</para>
 /// <para>Only what is visible through <see cref="IPaxos"/> may fail a trial. <see cref="AcceptorWatch"/> reads promises and votes through
 /// an optional probe, so it is registered only as an explanation, which adds a cause to a failure that another check has found.</para>
 /// </remarks>

@@ -6,9 +6,9 @@ namespace Labs.PaxosLab.Tests;
 /// <para>A trial consists of <i>rounds</i>. In each round, servers compete to decide one Paxos instance, and then a <i>rival</i>, a server
 /// that doesn't know the decision, tries to get another value decided. A <i>move</i> is one action of a proposer, such as the delivery of
 /// one phase's requests. An <i>ending</i> is an extra check of progress at the end of a trial.</para>
-/// <para>The static members are the same for all trials, and most of their comments name the bugs that they are meant to find. An object
-/// holds the probabilities that are chosen anew for each round, as in swarm testing. Changing a number changes the trials that the seeds
-/// generate, so it needs a release mark (<c>ChangedIn</c>) on the scenarios.</para>
+/// <para>The static members are the same for all trials. An object holds the probabilities that are chosen anew for each round, as in swarm
+/// testing. Changing a number changes the trials that the seeds generate, so it needs a release mark (<c>ChangedIn</c>) on the
+/// scenarios.</para>
 /// </remarks>
 internal sealed class PaxosOdds
 {

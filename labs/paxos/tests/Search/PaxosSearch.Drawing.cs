@@ -26,8 +26,8 @@ internal sealed partial class PaxosSearch
     private int _instance;
     private int _lastValueNumber;
 
-    // A server that has missed many instances, or null. It is never told Done, because the group would then forget most of these instances
-    // before the server has to learn them.
+    // A server that has missed many instances, or null. FinishInstance never tells it Done, because the group would then forget most of
+    // these instances before the server has to learn them.
     private PaxosServer? _lagging;
 
     // The probabilities of the current round. Draw sets them before the first step.

@@ -40,7 +40,7 @@ internal sealed partial class PaxosSearch : PlanSearch
 
     private readonly PaxosEndings _endings;
 
-    // Settings that steps make. They are not set directly, so that a replay of the plan has them too.
+    // Only steps may set these fields, so that a replay of the plan sets them too.
     private IReadOnlyList<PaxosServer> _absentAtEnd = [];
     private bool _hasLongValues;
     private bool _checksTimes;
@@ -143,7 +143,7 @@ internal sealed partial class PaxosSearch : PlanSearch
     private void DeliverRepliesSince(int firstIndex, PaxosServer server) =>
         Messages.All.Skip(firstIndex).Where(message => message.IsReply && message.To == server.Node).ToList().ForEach(Messages.Deliver);
 
-    // Fires the server's timers until it sends a request, for at most the time that the handout allows for a decision.
+    // Fires the server's timers until it sends a request, for at most the time that the handout allows for a decision after faults.
     private void TimeOut(PaxosServer server) => Time.TimeOut(server.Node, Rules.DecisionAfterFaults.Limit);
 
     private void Propose(PaxosServer server, string value, int instance, IReadOnlyList<PaxosServer> others) =>

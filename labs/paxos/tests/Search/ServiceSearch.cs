@@ -73,8 +73,7 @@ internal sealed class ServiceSearch : KvSearch
             DrawStyle();
             // Faults are more likely at the pivot than at other nodes.
             (RandomFaults.Pivot, _crashAfterSavePercent) = (Dice.Pick(Servers), Dice.Pick(ServiceOdds.CrashAfterSave));
-            // Each round uses operations, waits, and a random subset of the other moves. A move that is listed twice can get twice the
-            // weight.
+            // Each round uses operations, waits, and a random subset of the other moves. A move that is listed twice is more likely.
             var operations = Enumerable.Repeat<Action>(DrawOperation, ServiceOdds.OperationWeight);
             List<Action> moves = [.. operations, DrawWait, .. Dice.SomeOf<Action>(
                 DrawOperation,
