@@ -4,8 +4,7 @@ namespace Labs.KvServerLab.Tests;
 /// first separately and then all together.</summary>
 /// <remarks>
 /// <para>Most scenarios run a <see cref="KvWorkload"/> in the background, whose clients get and put a few shared keys, and inject faults
-/// meanwhile. <c>PassAsync</c> lets virtual time pass. <c>PassUntilAsync</c> gives a slow solution extra time to do enough work, and never
-/// fails.</para>
+/// meanwhile. <c>PassUntilAsync</c> gives a slow solution extra time to do enough work, and never fails.</para>
 /// <para>Each result is checked when it returns, and <c>CheckHistory</c> checks that the operations of all clients together are
 /// linearizable.</para>
 /// </remarks>
@@ -100,7 +99,6 @@ public sealed class FaultScenarios
         cluster.Profile = cluster.Unreliable;
         var load = new KvWorkload(cluster, "a", "b") { PauseMax = 20.Milliseconds(), GetsInTen = 1 };
         load.Start(clients);
-        // Each round crashes a client, either at once or just before or after one of its next sends, and later restarts some clients.
         for (var round = 0; round < 30; round++)
         {
             var random = cluster.RandomFor(round);

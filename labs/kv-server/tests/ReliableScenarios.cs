@@ -2,8 +2,8 @@ namespace Labs.KvServerLab.Tests;
 
 /// <summary>Part A: tests the server and the clerk (its client library) on a network that loses no messages.</summary>
 /// <remarks>
-/// <para><c>PutsAsync</c> and <c>GetsAsync</c> fail the trial unless they get the result that their last arguments give. <c>PassAsync</c>
-/// lets virtual time pass. <c>PassUntilAsync</c> gives a slow solution extra time to do enough work, and never fails.</para>
+/// <para><c>PutsAsync</c> and <c>GetsAsync</c> fail the trial unless they get the result that their last arguments give.
+/// <c>PassUntilAsync</c> gives a slow solution extra time to do enough work, and never fails.</para>
 /// <para>Each result is checked when it returns, and <c>CheckHistory</c> checks that the operations of all clients together are
 /// linearizable.</para>
 /// </remarks>

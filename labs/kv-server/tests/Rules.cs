@@ -5,9 +5,9 @@ namespace Labs.KvServerLab.Tests;
 /// <remarks>
 /// <para>A rule's arguments are its id, the README table that lists it (a part, or "all"), its sentence, its limit if it has one, and the
 /// section of FAILURES.md with its hints (by default, the id). The limit replaces <c>{}</c> in the sentence. The README's tables are
-/// generated from these fields, so run <c>labs rules --write</c> after a change.</para>
-/// <para>A comment "Reference" shows how much room a limit leaves. It gives the reference solution's worst value in 60 trials of each
-/// scenario other than the searches (<c>labs soak kv-server --trials 60</c>).</para>
+/// generated from these fields, so run <c>./lab rules kv-server --write</c> after a change.</para>
+/// <para>"Reference" in a comment shows how much room a limit leaves. It gives the reference solution's worst value in 60 trials of each
+/// scenario other than the searches (<c>./lab soak kv-server --trials 60</c>).</para>
 /// </remarks>
 internal static class Rules
 {

@@ -2,8 +2,7 @@ namespace Labs.KvServerLab.Tests;
 
 /// <summary>The program that runs on a client's node: it creates and owns the student's clerks (client libraries) and lock
 /// objects.</summary>
-/// <remarks>A restart of the node creates a new program, so these objects lose their state in a crash. Scenarios reach them only through
-/// <see cref="KvClient"/>.</remarks>
+/// <remarks>A restart of the node creates a new program, so these objects lose their state in a crash.</remarks>
 internal sealed class ClientProgram
 {
     private readonly INode _node;

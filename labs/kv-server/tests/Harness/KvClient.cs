@@ -23,7 +23,8 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
         PutAsync(key, value, version, (ClientProgram client) => client.NewClerk().PutAsync(key, value, version));
 
     // By default, duplicated requests make a VersionMismatch uncertain, because it may be the reply to the put's own duplicate. In this
-    // lab, that reply never overtakes the first one (see Networks.Twice), so a VersionMismatch always means "not executed".
+    // lab, that reply never overtakes the first one (see Networks.Twice), so a clerk may return VersionMismatch only for a put that was not
+    // executed.
     protected override bool IsMismatchSure => true;
 
     // ---- Locks ---------------------------------------------------------------------------------------------------------------
@@ -63,8 +64,8 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
         await Node.InvokeAsync((ClientProgram client) => client.Lock(name, holder).ReleaseAsync());
         _locksInUse.Remove((name, holder, incarnation));
         _cluster.Locks.Released(call);
-        // Without any reply, the client can't know that the server has executed the release. Real processes are exempt from this check. The
-        // message is built only if the check fails, so only then does MarkRelease mark the call in the report.
+        // Without any reply, the client can't know that the server has executed the release. The message is built only if the check fails,
+        // so only then does MarkRelease mark the call in the report.
         Rules.Released.Check(
             Node.CallsAnswered > repliesBefore || _cluster.IsReal,
             $"the release of \"{name}\" returned at {_cluster.Locks.MarkRelease(call, "no reply has come")}, before any reply had reached {this}");

@@ -7,7 +7,7 @@ namespace Labs.KvServerLab.Tests;
 /// returns. <see cref="Locks"/> checks that no lock has two holders. <see cref="CheckHistory"/> checks all gets and puts together.</para>
 /// <para>A new cluster is strict: each operation must keep the time limit of a fast link, and no put may return Maybe ("it may or may not
 /// have been executed"). Call <see cref="ExpectFaults"/> or <see cref="ExpectFaultsWithin"/> before you disturb the network, or correct
-/// solutions will fail.</para>
+/// solutions may fail.</para>
 /// </remarks>
 public sealed class KvCluster : Cluster
 {

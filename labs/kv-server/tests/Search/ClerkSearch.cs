@@ -126,8 +126,8 @@ internal sealed class ClerkSearch : ClientSearch
         await Cluster.WithinAsync(rule, what, $"{client} gets \"{key}\"", client.GetAsync(key));
     }
 
-    // After all the faults, the clerks must be as frugal as at the start: few bytes per put, and one request per operation. Part A then
-    // checks that calls don't queue, and part B that puts leave no timers running.
+    // After all the faults, the clerks must be as frugal as at the start: few bytes per put, and one request per operation. In part A,
+    // calls must also not queue, and in part B, puts must leave no timers running.
     protected override async Task CheckBudgetsAsync()
     {
         var (clients, network, value) = (Cluster.Clients, Cluster.Network, new string('v', 1000));

@@ -161,8 +161,8 @@ internal abstract class ClientSearch : PlanSearch
     }
 
     /// <summary>Starts work of a client in the background, unless the client is down or paused. Call it inside a step.</summary>
-    /// <remarks><c>Operate</c> allows a client only one operation at a time. It is given a completed task, so that the client stays ready
-    /// and its work can overlap.</remarks>
+    /// <remarks><c>Operate</c> allows a client only one operation at a time. This method gives <c>Operate</c> a completed task, so that the
+    /// client stays ready and its work can overlap.</remarks>
     protected void Begin(NodeHandle client, Func<Task> work) => Operate(client, () =>
     {
         _begunWork.Add(Cluster.RunAsync(() => RunIgnoringCrashAsync(work)));

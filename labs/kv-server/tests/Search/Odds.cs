@@ -28,7 +28,7 @@ internal static class Odds
     // At the end of a round, the chance of ending one more fault, again and again. It is high so that later rounds still get answers.
     public const int Recovery = 80;
 
-    // The chance that a round picks anew how callers learn of a loss. Some clients treat a timeout differently from an immediate failure.
+    // The chance that a round picks anew how callers learn of a loss. Some clerks treat a timeout differently from an immediate failure.
     public const int OtherLossNotice = 40;
 
     // The chance per round of adding the ending that finds pauses between resends that are missing or too long.
@@ -49,7 +49,7 @@ internal static class Odds
     public const int LargeLockTrial = 12;
 
     // The chance that a trial with many repetitions or a long duration starts with steps that were written for it. Otherwise, it enlarges
-    // any of its random steps.
+    // one of its random steps.
     public const int LargeStart = 70;
 
     // The chance that a trial uses several similar lock names instead of a single name. They find locks that share a key.
@@ -86,8 +86,8 @@ internal static class Odds
     // The longest one-way delay of a slowed link. Slow links let requests overtake each other, and find timeouts that are too short.
     public static readonly int[] LinkMilliseconds = [1, 10, 40, 40, 700, 2000];
 
-    // A round's time scale in milliseconds, for parts A, B and C. Its faults last about that long, so the values are near the timeouts that
-    // solutions use.
+    // A round's time scale in milliseconds, for parts A, B and C, in this order. Its faults last about that long, so the values are near
+    // the timeouts that solutions use.
     public static readonly int[] ReliableTimeouts = [20, 500];
     public static readonly int[] ClerkTimeouts = [100, 100, 100, 1000, 1000, 1000, 8000, 8000, 40_000];
     public static readonly int[] LockTimeouts = [30, 100, 100, 1000];
