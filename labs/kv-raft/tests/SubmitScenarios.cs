@@ -1,11 +1,22 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Part A: commands go through Raft to a state machine on every server, and the answer goes back to the caller.</summary>
-/// <remarks>Every scenario also checks each execution and each answer: all machines execute the same commands in the same order, no command
-/// is executed twice, and an answer is the machine's answer to exactly that command.</remarks>
+/// <summary>Part A: a command submitted to the leader goes through Raft to the state machine of every server, and the machine's answer goes
+/// back to the caller.</summary>
+/// <remarks>
+/// <para>A <i>caller</i> is one call of <c>SubmitAsync</c>. It waits for the log index that <c>Propose</c> returned. A server that loses
+/// its leadership must <i>release</i> its callers by returning null to them. A command is <i>over</i> once its call has returned, with an
+/// answer or with null, or its server has crashed.</para>
+/// <para>Throughout every scenario, <see cref="MachineCluster"/> checks that all machines execute the same commands in the same order, that
+/// no command is executed twice, and that each caller gets the answer to its own command. <see cref="MachineCluster.AgreeAsync"/> shows
+/// that the group works: it waits until a new command has been answered, and executed by all the given servers.</para>
+/// <para>"6.5840" names the corresponding test in MIT's course of that number.</para>
+/// </remarks>
 public sealed class SubmitScenarios
 {
-    // What becomes of the indexes of a leader's old callers when it leads again.
+    // When a deposed leader is elected again, callers from its earlier term may still be waiting. What happens at their log indexes?
+    // - Committed: the server commits and applies another leader's entries there.
+    // - PromisedAgain: Propose returns some of the same indexes for new callers.
+    // - Unused: no new command arrives, so most of the indexes are never applied.
     private enum OldIndexes { Committed, PromisedAgain, Unused }
 
     /// <summary>Every server executes each command, and the server that got the command returns the machine's answer.</summary>
@@ -43,15 +54,16 @@ public sealed class SubmitScenarios
         var leader = await cluster.LeaderAsync();
         for (var round = 0; round < 2; round++)
         {
-            var before = cluster.Executed;
+            var executedBefore = cluster.Executed;
             var commands = cluster.Submit(leader, 50);
             await cluster.UntilAsync(Rules.Answer, "the answers to fifty commands", "the leader", () => cluster.AreOver(commands));
             foreach (var command in commands)
                 await cluster.AnsweredAsync(command, "an answer without faults");
             Rules.SameCommands.Check(
-                cluster.Executed == before + commands.Count,
-                $"{commands.Count} commands were answered, but the machines executed {cluster.Executed - before}");
+                cluster.Executed == executedBefore + commands.Count,
+                $"{commands.Count} commands were answered, but the machines executed {cluster.Executed - executedBefore}");
             await cluster.ExecutedAsync(cluster.Servers);
+            // The second round runs with a round trip of about 30 ms.
             cluster.SlowDown(14.Milliseconds(), 16.Milliseconds());
         }
     }
@@ -62,10 +74,10 @@ public sealed class SubmitScenarios
     public async Task Commands_leave_no_loops_and_no_needless_snapshots_behind(MachineCluster cluster)
     {
         await cluster.AgreeAsync(cluster.Servers);
-        var idle = await cluster.CountIdleTurnsAsync();
+        var idleTurnsBefore = await cluster.CountIdleTurnsAsync();
         foreach (var command in cluster.Submit(await cluster.LeaderAsync(), 100))
             await cluster.AnsweredAsync(command, "an answer without faults");
-        await cluster.CheckIdleWorkAsync(idle);
+        await cluster.CheckIdleWorkAsync(idleTurnsBefore);
         cluster.CheckNoSnapshots(earlier: 0);
     }
 
@@ -121,7 +133,8 @@ public sealed class SubmitScenarios
         for (var i = 0; i < 5; i++)
             await cluster.AgreeAsync(others);
         await cluster.PassAsync(Limits.LongWait);
-        // Some timeouts are longer. They also pass while all servers sleep, which costs no messages.
+        // A server might give up on its callers after an even longer timeout. Let minutes pass with all servers paused: such a timeout
+        // still expires, but no heartbeats have to be simulated.
         foreach (var server in cluster.Servers)
             server.Node.Pause();
         await cluster.PassAsync(300.Seconds());
@@ -130,9 +143,10 @@ public sealed class SubmitScenarios
         await cluster.PassAsync(Limits.InFlight);
         await cluster.LeaderAsync(others);
         CheckUnanswered(commands);
-        // A Raft may also step down because it hears of no majority. Then its callers may be told.
-        if (leader.Leads && commands.FirstOrDefault(command => command.IsOver) is { } told)
-            MachineCluster.NoteWrongResult(told);
+        // A Raft may step down when it hears from no majority, and the server may then release its callers. Otherwise they must still be
+        // waiting.
+        if (leader.Leads && commands.FirstOrDefault(command => command.IsOver) is { } released)
+            MachineCluster.NoteWrongResult(released);
         Rules.KeepsCallers.Check(
             !leader.Leads || commands.All(command => !command.IsOver),
             $"{leader} is still the leader, but told a waiting caller that it is not");
@@ -148,15 +162,19 @@ public sealed class SubmitScenarios
 
     /// <summary>A deposed leader returns null to all its callers within a second, even if no entry is ever applied at their
     /// indexes.</summary>
-    /// <remarks>6.5840: TestShutdown4A demands that no caller waits forever. Here, a server that goes down takes its callers with it, so
-    /// only servers that no longer lead matter. Usual bugs: a server releases callers only when another entry is applied at their index; it
-    /// checks regularly whether it leads, but not whether the term is the same; it replaces a caller when the index is promised again, and
-    /// the old caller gets no answer; the old caller removes the new one when it leaves; the server answers a caller whenever it leads and
-    /// applies an entry at the caller's index.</remarks>
+    /// <remarks>
+    /// <para>6.5840: TestShutdown4A demands that no caller waits forever. Here, a crash also ends the server's calls, so only servers that
+    /// lose their leadership matter.</para>
+    /// <para>Usual bugs: a server releases callers only when another entry is applied at their index; it checks regularly whether it leads,
+    /// but not whether the term is the same; when <c>Propose</c> returns an index again, the new caller overwrites the old caller, who then
+    /// waits forever; the old caller's cleanup removes the new caller; the server answers a caller whenever it leads and applies an entry
+    /// at the caller's index.</para>
+    /// </remarks>
     [Scenario(Part = "A", ChangedIn = "1.18.0")]
     public async Task A_deposed_leader_answers_its_waiting_callers(MachineCluster cluster)
     {
         await cluster.AgreeAsync(cluster.Servers);
+        // First, the deposed leader comes back as a follower. No new command is submitted, so the log doesn't grow to its callers' indexes.
         for (var round = 0; round < 3; round++)
         {
             var leader = await cluster.LeaderAsync();
@@ -170,10 +188,12 @@ public sealed class SubmitScenarios
             CheckUnanswered(commands);
         }
 
-        var fates = Enum.GetValues<OldIndexes>();
-        foreach (var (i, indexes) in fates.Concat(fates).Index())
+        // Then the deposed leader is elected again, twice for each case. The round number selects the random numbers.
+        var cases = Enum.GetValues<OldIndexes>();
+        foreach (var (i, indexes) in cases.Concat(cases).Index())
             await LeadAgainAsync(cluster, indexes, round: 3 + i);
         await cluster.AgreeAsync(cluster.Servers);
+        // Only the tests' model of Raft, which can replace the student's Raft, can hold an election that takes no time.
         if (cluster.IsOnModel)
             await LeadAgainAtOnceAsync(cluster);
     }
@@ -207,6 +227,7 @@ public sealed class SubmitScenarios
             var leader = await cluster.LeaderAsync();
             var random = cluster.RandomFor(round);
             var commands = cluster.Submit(leader, 100);
+            // Crash so soon that the commands may be anywhere between proposed and answered.
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 4.Milliseconds()));
             cluster.CrashAll();
             await cluster.OverAsync(commands, Rules.Release, "a group that is down");
@@ -215,8 +236,8 @@ public sealed class SubmitScenarios
         }
     }
 
-    // Entries of the second leader replace the first leader's, but have not been applied. Then the second leader crashes. The first one
-    // leads again before its service has noticed that it was deposed.
+    // Deposes a leader that has waiting callers, and lets it win the next election. A service that polls Raft's status infrequently then
+    // sees "leader" both before and after, although the term has changed and the callers' entries are gone.
     private static async Task LeadAgainAsync(MachineCluster cluster, OldIndexes indexes, int round)
     {
         var first = await cluster.LeaderAsync();
@@ -224,44 +245,50 @@ public sealed class SubmitScenarios
         using var story = cluster.World.Announce("a leader with waiting callers is cut off, paused and replaced; then it returns");
         cluster.ConnectOnly(others);
         await cluster.PassAsync(Limits.InFlight);
-        var lost = cluster.Submit(first, cluster.RandomFor(round).Next(5, 20));
+        var oldCommands = cluster.Submit(first, cluster.RandomFor(round).Next(5, 20));
         await cluster.PassAsync(2.Milliseconds());
-        // When the server resumes, all its regular checks are due. They find nothing new, because it is still cut off.
+
+        // Replace the first leader while it is paused. On resuming, it runs all its overdue periodic checks, which find nothing because it
+        // is still cut off. The next check is then a full period away.
         first.Node.Pause();
         await cluster.PassAsync(Rules.Release.Limit);
         var second = await cluster.LeaderAsync(others);
         await cluster.AnsweredAsync(cluster.Submit(second), "an answer while the old leader is cut off");
         first.Node.Resume();
         await cluster.PassAsync(1.Milliseconds());
+
+        // Reconnect the first leader, whose uncommitted entries are now overwritten. If it had stepped down by itself, its next election
+        // can depose the second leader, so stop waiting in that case too.
         cluster.EndFaults();
-        // If the first leader had stepped down by itself, its next election can depose the second one.
         await cluster.UntilAsync(
             Rules.Agreement, "a server to catch up", $"{first}", () => first.LastApplied == second.LastApplied || !second.Leads);
+
         cluster.World.Announce(indexes switch
         {
             OldIndexes.Committed => "a deposed leader is back; its successor gets many commands and crashes; the next leader gets more",
             OldIndexes.PromisedAgain => "a deposed leader is back, and its successor crashes; the next one gets commands, with a slow link",
             _ => "a deposed leader is back, and its successor crashes; the next leader gets no command",
         });
-        // Only the first leader gets these entries, so the third server can't win. In most cases, no message says that they are committed.
+        // Make the first leader win the next election: only it gets the second leader's last entries, so the third server's log is too
+        // short to win. The second leader usually crashes before it can announce that these entries are committed.
         cluster.Separate(second, cluster.Except(first, second)[0]);
-        cluster.Submit(second, indexes == OldIndexes.Committed ? lost.Count - 1 : 1);
+        cluster.Submit(second, indexes == OldIndexes.Committed ? oldCommands.Count - 1 : 1);
         await cluster.PassAsync(3.Milliseconds());
         second.Crash();
         var next = await cluster.LeaderAsync(cluster.Except(second));
-        // If the indexes are promised again, the new callers get no answer until the old ones have left.
+        // Delay the third server's acknowledgements, so that the new callers are still waiting when the old callers are released.
         if (indexes == OldIndexes.PromisedAgain)
             cluster.SlowDown(cluster.Except(second, next)[0], Rules.Release.Limit, Rules.Release.Limit);
-        var later = cluster.Submit(next, indexes == OldIndexes.Unused ? 0 : lost.Count);
-        await cluster.OverAsync(lost, Rules.Release, "the leader that was cut off");
-        CheckUnanswered(lost);
+        var newCommands = cluster.Submit(next, indexes == OldIndexes.Unused ? 0 : oldCommands.Count);
+        await cluster.OverAsync(oldCommands, Rules.Release, "the leader that was cut off");
+        CheckUnanswered(oldCommands);
         cluster.EndFaults();
-        await cluster.OverAsync(later, Rules.Agreement, $"the new callers of {next}");
+        await cluster.OverAsync(newCommands, Rules.Agreement, $"the new callers of {next}");
     }
 
-    // A real Raft needs an election timeout to lead again, so a service that checks more often has released its callers by then. But the
-    // contract promises no such time. On the model, the first leader is deposed, loses its entries, leads again, and promises their
-    // indexes to new callers, all at one instant. So no regular check comes in between, however frequent it is.
+    // A real Raft needs an election timeout to lead again, so a service that polls more often than that has released its callers by then.
+    // But Raft's contract promises no such delay. On the model of Raft, the first leader is deposed, loses its entries, leads again, and
+    // reuses their indexes for new callers, all at one instant. No periodic check can come in between, however frequent it is.
     private static async Task LeadAgainAtOnceAsync(MachineCluster cluster)
     {
         const int Callers = 3;
@@ -270,23 +297,25 @@ public sealed class SubmitScenarios
         using var story = cluster.World.Announce("a leader with waiting callers is cut off and replaced");
         cluster.ConnectOnly(others);
         await cluster.PassAsync(Limits.InFlight);
-        var lost = cluster.Submit(first, Callers);
+        var oldCommands = cluster.Submit(first, Callers);
         var second = await cluster.LeaderAsync(others);
 
         cluster.World.Announce("a deposed leader hears of its successor, leads again at once, and gets new commands");
-        // The second leader's entry replaces those of the first. No message says that it is committed, so the service doesn't get it yet.
+        // The second leader reaches only the first, and sends it an entry that overwrites the old commands. That message also triggers the
+        // instant election. Nothing says yet that the entry is committed, so the service sees no Apply that could warn it.
         cluster.ConnectOnly(cluster.Except(second));
         cluster.Network.Join(second.Node, first.Node);
         var election = cluster.LeadAfterNextOfferAsync(first);
         cluster.Submit(second);
         await Task.WhenAny(election, cluster.PassAsync(Rules.Election.Limit));
-        var later = cluster.Submit(first, Callers);
+        var newCommands = cluster.Submit(first, Callers);
         cluster.EndFaults();
-        await cluster.OverAsync(lost, Rules.Release, "the leader that was cut off");
-        await cluster.OverAsync(later, Rules.Agreement, $"the new callers of {first}");
+        await cluster.OverAsync(oldCommands, Rules.Release, "the leader that was cut off");
+        await cluster.OverAsync(newCommands, Rules.Agreement, $"the new callers of {first}");
         await cluster.AgreeAsync(cluster.Servers);
     }
 
+    // These commands went to a leader without a majority, so each must either still be waiting or have returned null.
     private static void CheckUnanswered(IReadOnlyList<Command> commands)
     {
         var answered = commands.FirstOrDefault(command => command.Answer is not null);

@@ -2,23 +2,28 @@ using static Labs.KvRaftLab.Tests.DeployedRaft;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Asks the leader of real servers to transfer its leadership or to change the members, until that has happened.</summary>
-/// <param name="node">The operator's node.</param>
-/// <param name="servers">The addresses of all servers, including spares.</param>
-/// <param name="perform">Carries out an operation with the student's clerk.</param>
+/// <summary>Carries out the commands <c>transfer</c>, <c>add</c> and <c>remove</c> on a group of real server processes (<c>lab
+/// run</c>).</summary>
+/// <remarks>Requests can be lost and leaders can change at any time, so this is a reconciliation loop: find the leader, compare its state
+/// with the goal, and ask it for the next step, until the goal is reached or time runs out. <see cref="DeployedRaft"/> answers on the
+/// servers.</remarks>
+/// <param name="node">The client node from which the operator sends its requests.</param>
+/// <param name="servers">The addresses of all servers, including spares, indexed by server number.</param>
+/// <param name="perform">Carries out a get or put with the student's clerk.</param>
 public sealed class GroupOperator(INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform)
 {
     private static readonly TimeSpan Patience = 20.Seconds();
     private static readonly TimeSpan CallTimeout = 200.Milliseconds();
     private static readonly TimeSpan Pause = 10.Milliseconds();
 
-    // A leader accepts no commands during a transfer, so one that fails must not be repeated at once.
-    private static readonly TimeSpan TransferPause = 2.Seconds();
+    // A leader accepts no commands during a transfer, so retrying a failed transfer at once would keep the service blocked.
+    private static readonly TimeSpan TransferRetryInterval = 2.Seconds();
 
     // No key reaches this version, so the put passes through the log and changes nothing.
-    private static readonly Operation EmptyPut = new(0, OperationKind.Put, "operator", 0, null) { Value = "", Version = long.MaxValue };
+    private static readonly Operation NoOpPut = new(0, OperationKind.Put, "operator", 0, null) { Value = "", Version = long.MaxValue };
 
-    /// <summary>Carries out a transfer, an addition or a removal.</summary>
+    /// <summary>Transfers the leadership to the call's server, or adds or removes that server, and waits until the leader confirms
+    /// it.</summary>
     public async Task<CommandReply> DoAsync(CommandCall call)
     {
         var (server, start) = (call.Server!.Value, node.Clock.GetTimestamp());
@@ -27,17 +32,17 @@ public sealed class GroupOperator(INode node, IReadOnlyList<string> servers, Fun
         {
             if (await FindLeaderAsync() is not { } leader)
                 continue;
-            if (Objection(call.Name, server, leader) is { } objection)
+            if (FindObjection(call.Name, server, leader) is { } objection)
                 return new CommandReply(CommandOutcome.Invalid, objection);
             if (Result(call.Name, server, leader) is { } result)
                 return new CommandReply(CommandOutcome.Done, $"done: {result} ({Elapsed().TotalMilliseconds:0.0} ms)");
             if (call.Name != CommandCall.Transfer)
             {
-                await ChangeAsync(leader, Wanted(call.Name, server, leader));
+                await AdvanceMembershipChangeAsync(leader, WantedMembers(call.Name, server, leader));
             }
             else if (Elapsed() >= nextTransfer)
             {
-                nextTransfer = Elapsed() + TransferPause;
+                nextTransfer = Elapsed() + TransferRetryInterval;
                 await AskAsync(leader.Server, new GroupRequest(leader.Term, Successor: server));
             }
         }
@@ -48,35 +53,39 @@ public sealed class GroupOperator(INode node, IReadOnlyList<string> servers, Fun
         TimeSpan Elapsed() => node.Clock.GetElapsedTime(start);
     }
 
-    private static int[] Wanted(string name, int server, GroupReply leader) =>
+    private static int[] WantedMembers(string name, int server, GroupReply leader) =>
         [.. (name == CommandCall.Add ? leader.Members.Union([server]) : leader.Members.Except([server])).Order()];
 
-    private static string? Objection(string name, int server, GroupReply leader) => name switch
+    // Returns the reason why the command is invalid, or null if it can be carried out.
+    private static string? FindObjection(string name, int server, GroupReply leader) => name switch
     {
         CommandCall.Transfer when !leader.Members.Contains(server) => $"server {server} is not a member; first write add {server}",
-        CommandCall.Remove when Wanted(name, server, leader) is [] => $"server {server} is the last member; first add another one",
+        CommandCall.Remove when WantedMembers(name, server, leader) is [] => $"server {server} is the last member; first add another one",
         _ => null,
     };
 
+    // Returns a description of the outcome, or null if the goal isn't reached yet. A leader reports new members as soon as the change is in
+    // its log, so matching members count only once they are known to be committed.
     private static string? Result(string name, int server, GroupReply leader)
     {
         if (name == CommandCall.Transfer)
             return leader.Server == server ? $"server {server} is the leader" : null;
-        return leader is { HasCommitted: true, IsPending: false } && Wanted(name, server, leader).SequenceEqual(leader.Members)
+        return leader is { HasCommitted: true, IsPending: false } && WantedMembers(name, server, leader).SequenceEqual(leader.Members)
             ? $"the members are {string.Join(", ", leader.Members)}"
             : null;
     }
 
-    private async Task ChangeAsync(GroupReply leader, int[] wanted)
+    private async Task AdvanceMembershipChangeAsync(GroupReply leader, int[] wanted)
     {
-        // A new leader must commit a command before it may change the members.
+        // Raft accepts a change only after the leader has committed an entry of its own term, and only one change at a time. An idle leader
+        // may have no such entry, so give it one.
         if (!leader.HasCommitted)
-            await perform(EmptyPut);
+            await perform(NoOpPut);
         else if (!leader.IsPending)
             await AskAsync(leader.Server, new GroupRequest(leader.Term, Members: wanted));
     }
 
-    // A leader that was cut off may not know that it has a successor.
+    // Returns null if no server claims to lead. A leader that was cut off may not know of its successor, so the highest term wins.
     private async Task<GroupReply?> FindLeaderAsync() =>
         (await Task.WhenAll(servers.Select((_, server) => AskAsync(server, new GroupRequest()))))
         .Where(reply => reply is { IsLeader: true })

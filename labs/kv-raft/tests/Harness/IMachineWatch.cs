@@ -1,15 +1,15 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Observes a server's machine. Each call is an effect of the server's node, so a crash can happen just before or just after
-/// it.</summary>
+/// <summary>Lets the tests observe what a server's <see cref="Machine"/> executes and restores, in order to compare the servers.</summary>
+/// <remarks>The simulator treats each call as an <i>effect</i> of the server's node, like sending a message: it appears in the trace, and a
+/// crash can be injected just before or after it. This requires that the methods return nothing.</remarks>
 public interface IMachineWatch
 {
     /// <summary>Called when the machine has executed a command.</summary>
-    /// <param name="position">The command's position, from 1.</param>
-    /// <param name="command">The command.</param>
+    /// <param name="position">The number of commands that the machine's state contains, including this one. It is not a Raft index.</param>
+    /// <param name="command">The command's bytes, as one character per byte.</param>
     void Applied(int position, string command);
 
-    /// <summary>Called before the machine restores a snapshot.</summary>
-    /// <param name="snapshot">The snapshot.</param>
+    /// <summary>Called before the machine restores a snapshot, with the snapshot's text less its padding.</summary>
     void Restored(string snapshot);
 }

@@ -1,6 +1,8 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>A client, as a scenario uses it. It does one operation at a time, and never exposes the student's clerk.</summary>
+/// <summary>A scenario's handle on one client of the key/value service.</summary>
+/// <remarks>Each operation calls the student's clerk (the client library) on the client's node. The base class records the operation in the
+/// cluster's history, which checks the result. A client does one operation at a time, and never exposes the clerk itself.</remarks>
 public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
 {
@@ -11,7 +13,7 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     public override Task<PutResult> PutAsync(string key, string value, long version) =>
         OneAtATimeAsync(() => PutAsync(key, value, version, (IClerk clerk) => clerk.PutAsync(key, value, version)));
 
-    /// <summary>Limits the servers that the client can reach, in both directions.</summary>
+    /// <summary>Connects the client to these servers, and cuts its links to all other servers in both directions.</summary>
     public void ReachOnly(params IEnumerable<Server> servers) =>
         ReachOnly(servers.Select(server => server.Node), _cluster.Servers.Select(server => server.Node));
 }

@@ -2,9 +2,14 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The servers of the key/value service and their clients, for part B and the service's scenarios in part C.</summary>
-/// <remarks>The <see cref="History"/> records every operation of a client, and checks it when it returns. <see cref="ConcludeAsync"/>
-/// checks all operations together.</remarks>
+/// <summary>Runs the student's key/value servers and their clients, for the scenarios that test the whole service.</summary>
+/// <remarks>
+/// <para>A scenario begins with <see cref="StartAsync"/>, injects faults while the clients work, and ends with <see cref="ConcludeAsync"/>.
+/// The <see cref="History"/> records every operation, and checks each result as it arrives. The full check of linearizability runs only in
+/// <see cref="ConcludeAsync"/>.</para>
+/// <para>The inherited <c>PatienceRule</c> is the time limit for each operation that begins from then on. Setting <c>Patience</c> to null
+/// lifts the limit, for phases in which faults may prevent all progress.</para>
+/// </remarks>
 public sealed class KvCluster : ServiceCluster
 {
     private const string RejoinedOperations = "the operations of a reconnected client";
@@ -16,6 +21,8 @@ public sealed class KvCluster : ServiceCluster
         : base(trial)
     {
         PatienceRule = Rules.AfterFaults;
+        // ChecksClerks compares each result with the messages that the clerk sent and received. With real processes, the simulator doesn't
+        // see those messages.
         History = new VersionedHistory(World, Rules.OfHistory) { ChecksClerks = !IsReal };
     }
 
@@ -24,14 +31,15 @@ public sealed class KvCluster : ServiceCluster
 
     internal VersionedHistory History { get; }
 
-    /// <summary>The list in which clerks that start from now on note the address of each request; <see langword="null"/> if they
-    /// don't.</summary>
+    /// <summary>If not <see langword="null"/>, each clerk that starts or restarts from now on appends the destination address of every
+    /// request to this list.</summary>
     internal List<string>? Asked { get; set; }
 
     private protected override object Create(INode node, Server server, Func<IRaftHost, IRaft> startRaft) =>
         Subject.Create<IKeyValueServer>(node, startRaft, LogLimit);
 
-    /// <summary>Starts clients, and checks that the service works: all clients get the value that the first one puts.</summary>
+    /// <summary>Starts clients, and checks that the service works: the first client puts a value, and every client must get it.</summary>
+    /// <remarks>These first operations have a generous time limit. Afterwards, the limit is that of a service without faults.</remarks>
     public async Task<IReadOnlyList<KvClient>> StartAsync(int clients)
     {
         string[] addresses = [.. Servers.Select(server => server.Node.Address)];
@@ -47,7 +55,8 @@ public sealed class KvCluster : ServiceCluster
         return _clients;
     }
 
-    /// <summary>Waits for operations that were under way at the end of the faults. Call it only after all faults have ended.</summary>
+    /// <summary>Waits for operations that were still pending when the faults ended. Call it only after all faults have ended.</summary>
+    /// <remarks><paramref name="of"/> says whose operations they are, such as "all clients", for the message of a timeout.</remarks>
     internal Task ReturnAsync(string of, Task operations) =>
         WithinAsync(Rules.AfterFaults, "the pending operations after the end of all faults", of, operations);
 
@@ -55,27 +64,32 @@ public sealed class KvCluster : ServiceCluster
     internal Task RejoinAsync(string of, Task operations) => WithinAsync(Rules.Rejoined, RejoinedOperations, of, operations);
 
     /// <summary>Waits for operations of clients that were cut off together with a leader, and are connected again.</summary>
-    /// <remarks>A leader may step down if it has no majority. It then enters newer terms, and deposes its successor when it is
-    /// back.</remarks>
+    /// <remarks>A leader without a majority may step down and start elections, which raise its term. On its return, it then deposes its
+    /// successor. So if the old leader has stepped down, the limit includes the time for an election.</remarks>
     internal Task RejoinAsync(string of, Task operations, Server oldLeader)
     {
         var rule = oldLeader.Leads ? Rules.Rejoined : Rules.Rejoined.Plus(Rules.Election.Limit);
         return WithinAsync(rule, RejoinedOperations, of, operations);
     }
 
-    /// <summary>Whether clients that began at this time may still complete the operations of <see cref="Rules.UnderFaults"/>.</summary>
-    /// <remarks>That rule is an amount, so its minute takes the form of a time rule that allows for elections.</remarks>
+    /// <summary>Whether clients that began at <paramref name="start"/> still have time to complete the number of operations that
+    /// <see cref="Rules.UnderFaults"/> demands.</summary>
+    /// <remarks>They have <see cref="Limits.Faults"/>, extended after failed elections. Only a time rule gets that extension, but
+    /// <see cref="Rules.UnderFaults"/> is a count. So this borrows another time rule, and stretches its limit to that length.</remarks>
     internal bool HasTimeUnderFaults(TimeSpan start) => !IsPastLimit(Rules.AfterFaults.Plus(Limits.Faults - Limits.AfterFaults), start);
 
-    /// <summary>Lets a client put values until a server has created a snapshot, or the log is too long.</summary>
+    /// <summary>Lets a client put values until some server has created a snapshot. Fails the trial if a log grows too long first.</summary>
     internal Task ForceSnapshotAsync()
     {
         long version = 0;
         return ForceSnapshotAsync(() => _clients[0].PutAsync("filler", "makes the log longer", version++));
     }
 
-    /// <summary>Ends all faults, waits for all clients, and then crashes two leaders, one after the other. Their successors must have
-    /// everything that the clients were told.</summary>
+    /// <summary>Ends a scenario: ends all faults, checks that no acknowledged write is lost, and checks the history for
+    /// linearizability.</summary>
+    /// <remarks>A write might exist only on the server that acknowledged it. So this crashes the leader and reads every key from its
+    /// successor, twice.</remarks>
+    /// <param name="load">The running workload, which is stopped and awaited first; null if there is none.</param>
     internal async Task ConcludeAsync(KvWorkload? load = null)
     {
         using var story = World.Announce("all faults end, and the pending operations must return", line: 0);
@@ -86,7 +100,7 @@ public sealed class KvCluster : ServiceCluster
 
         World.Announce("two leaders crash, one after the other, and a client gets all keys from each successor", line: 0);
         PatienceRule = Rules.AfterFaults;
-        for (var turn = 0; turn < 2; turn++)
+        for (var round = 0; round < 2; round++)
         {
             var leader = await LeaderAsync();
             leader.Crash();

@@ -2,17 +2,22 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The key/value service as real processes. Each server runs the student's service on the student's Raft.</summary>
+/// <summary>Tells <c>lab run</c> how to run the key/value service as real processes, with real connections and disks.</summary>
+/// <remarks>Each server runs the student's service on the student's Raft, which <see cref="DeployedRaft"/> starts. The user can work with
+/// the service at a prompt, put it under load with faults, or run the listed <see cref="Scenarios"/> against it.</remarks>
 public sealed class KvDeployment : Deployment
 {
+    // Values of --reads, for gets that bypass the log: by a read index, or by a read index that the leader's lease confirms.
     internal const string Index = "index";
     internal const string Lease = "lease";
 
-    // Raft saves its whole log each time, and a snapshot contains all data, so both should be short.
+    // The size in bytes of Raft's saved state at which a server creates a snapshot. It is a compromise: Raft rewrites its whole log at each
+    // save, so the log should be short, but each snapshot rewrites all the data.
     private const long LogLimit = 32 * 1024;
 
     public override SequentialModel Model => SequentialModel.VersionedKv;
 
+    /// <summary>The faults that the service must survive, each with the simulated scenarios that inject it, the simplest first.</summary>
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; } =
         new Dictionary<FaultKind, IReadOnlyList<string>>
         {
@@ -29,10 +34,11 @@ public sealed class KvDeployment : Deployment
                 nameof(ServiceFaultScenarios.A_deposed_leader_answers_no_get),
                 nameof(ServiceFaultScenarios.Clients_see_one_copy_while_majorities_alternate),
             ],
-            // Raft's own suite tests these changes.
+            // No scenario of this lab changes the members; the suite of the raft lab does.
             [FaultKind.Members] = [],
         };
 
+    /// <summary>The scenarios that can also run against real processes, by way of <see cref="StandIns"/>.</summary>
     public override IReadOnlyList<string> Scenarios { get; } =
     [
         nameof(ServiceScenarios.A_put_needs_the_right_version),
@@ -48,6 +54,8 @@ public sealed class KvDeployment : Deployment
 
     public override IReadOnlyList<string> ReadModes => ["log", Index, Lease];
 
+    /// <summary>Maps each prompt command or read mode that needs an optional part which the submission lacks to a message that says
+    /// so.</summary>
     public override IReadOnlyDictionary<string, string> FindMissing(Subject subject)
     {
         var missing = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -77,6 +85,7 @@ public sealed class KvDeployment : Deployment
 
     public override Func<ServerStatus> StartServer(Subject subject, INode node, ServiceOptions options)
     {
+        // The student's constructor is expected to call startRaft. Until it does, raft is null.
         DeployedRaft? raft = null;
         Func<IRaftHost, IRaft> startRaft = host => (raft = new DeployedRaft(subject, node, host, options)).ForService;
         _ = subject.Create<IKeyValueServer>(node, startRaft, LogLimit);

@@ -2,46 +2,54 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The guard between a service and its Raft, which ensures that the service gets no call from inside <c>Propose</c>.</summary>
-/// <remarks>A single server's Raft may apply a command there, but the service needs the command's index first.</remarks>
+/// <summary>Sits between a service and its Raft, and ensures that Raft never calls back into the service from inside
+/// <c>Propose</c>.</summary>
+/// <remarks>
+/// <para>In a group of one server, Raft may commit and apply a command before <c>Propose</c> returns. But the service needs the index that
+/// <c>Propose</c> returns in order to register its waiting caller, and would miss the answer. So the guard defers such callbacks, and keeps
+/// their order.</para>
+/// <para>The suite of shard-kv compiles this file too, so it must not use other types of this suite.</para>
+/// </remarks>
 /// <param name="node">The server's node, simulated or real.</param>
 internal sealed class ProposeGuard(INode node)
 {
-    private readonly Queue<Action> _held = new();
+    private readonly Queue<Action> _deferred = new();
     private bool _isProposing;
 
-    /// <summary>Passes a command of the service on to Raft.</summary>
+    /// <summary>Calls Raft's <c>Propose</c>, and defers any callbacks that Raft makes meanwhile.</summary>
     public Proposal? Propose(IRaft raft, ReadOnlyMemory<byte> command)
     {
         _isProposing = true;
-        var place = raft.Propose(command);
+        var proposal = raft.Propose(command);
         _isProposing = false;
-        return place;
+        return proposal;
     }
 
-    /// <summary>Passes a call of Raft on to the service: at once, or in order after <c>Propose</c> has returned.</summary>
+    /// <summary>Delivers a callback from Raft to the service. It runs at once, unless <c>Propose</c> is running or earlier callbacks are
+    /// still deferred.</summary>
     public void Pass(Action call)
     {
-        if (!_isProposing && _held.Count == 0)
+        if (!_isProposing && _deferred.Count == 0)
         {
             call();
             return;
         }
 
-        _held.Enqueue(call);
+        // Each activity delivers the oldest callback, not its own, so the order in which the node runs the activities doesn't matter.
+        _deferred.Enqueue(call);
         node.Start(() =>
         {
-            _held.Dequeue().Invoke();
+            _deferred.Dequeue().Invoke();
             return Task.CompletedTask;
         });
     }
 
-    /// <summary>Returns the host through which Raft calls the service.</summary>
+    /// <summary>Wraps the service in the host to hand to Raft.</summary>
     public IRaftHost ForRaft(IRaftHost service) => new GuardedHost(this, service);
 
-    /// <summary>Returns the Raft that the service calls.</summary>
-    /// <param name="raft">The student's Raft, or the model.</param>
-    /// <param name="offersReads">Whether the service may ask for read indexes, if that Raft has them.</param>
+    /// <summary>Wraps Raft in the object to hand to the service.</summary>
+    /// <param name="raft">The student's Raft, or the tests' model of Raft.</param>
+    /// <param name="offersReads">Whether the wrapper implements <see cref="IRaftReads"/>, provided that this Raft does.</param>
     public IRaft ForService(IRaft raft, bool offersReads) =>
         offersReads && raft is IRaftReads reads ? new GuardedReads(this, reads) : new GuardedRaft(this, raft);
 

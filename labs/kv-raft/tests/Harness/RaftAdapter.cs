@@ -2,28 +2,36 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The connection between a service and its Raft until the server crashes. Each calls the other through this object.</summary>
-/// <remarks>Calls from Raft are checked first, so that a failure names the part with the bug.</remarks>
+/// <summary>Sits between the student's service and its Raft in the simulation, so that the tests can observe the calls in both
+/// directions.</summary>
+/// <remarks>
+/// <para>The service sees this object as its <see cref="IRaft"/>, and Raft sees it as its <see cref="IRaftHost"/>. Each start of a server
+/// (an <i>incarnation</i>) gets a new adapter.</para>
+/// <para>Whatever Raft applies is checked before the service gets it, so that a bug in Raft is not blamed on the service. It then passes
+/// through a <see cref="ProposeGuard"/>, which defers it if Raft is inside <c>Propose</c>.</para>
+/// </remarks>
 /// <param name="node">The server's node.</param>
-/// <param name="server">The server.</param>
-/// <param name="watch">The tester's observer, which checks everything that Raft applies.</param>
+/// <param name="server">The scenario's handle on the server, which keeps the counters that outlive a crash.</param>
+/// <param name="watch">The tests' observer, which checks everything that Raft applies.</param>
 internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, IRaftHost
 {
-    private readonly int _life = server.Node.Incarnation;
+    private readonly int _incarnation = server.Node.Incarnation;
     private readonly ProposeGuard _guard = new(node);
     private IRaft? _raft;
     private IRaftHost? _service;
 
-    // The first entry since the last snapshot that the service got while a snapshot was due.
-    private (TimeSpan At, int Index, long Bytes)? _firstDue;
+    // For failure reports: the first entry since the last snapshot that the service got while Raft's saved state, of size Bytes, was at or
+    // above LogLimit. Null if no snapshot is due.
+    private (TimeSpan At, int Index, long Bytes)? _snapshotDueSince;
 
-    /// <summary>The limit that the service has got.</summary>
+    /// <summary>The <c>logLimit</c> that this incarnation's service was given: the size in bytes of Raft's saved state at which it should
+    /// create a snapshot.</summary>
     public long LogLimit { get; set; } = long.MaxValue;
 
-    /// <summary>The Raft's current status; <see langword="null"/> if none was started.</summary>
+    /// <summary>Raft's current status; <see langword="null"/> until the service has started Raft.</summary>
     public RaftStatus? Status => _raft?.Status;
 
-    /// <summary>The last index that Raft has applied.</summary>
+    /// <summary>The last index that Raft has applied. The service may not have received it yet.</summary>
     public int LastApplied { get; private set; }
 
     /// <summary>The last term in which Raft has accepted a command of the service; 0 if it has accepted none.</summary>
@@ -31,10 +39,11 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
 
     RaftStatus IRaft.Status => Raft.Status;
 
-    /// <summary>The student's Raft.</summary>
+    /// <summary>The wrapped Raft: the student's, or the tests' model of Raft.</summary>
     public IRaft Raft => _raft ?? throw new InvalidOperationException("Raft was called before its constructor returned");
 
-    /// <summary>Starts Raft for a service.</summary>
+    /// <summary>Implements the service's <c>startRaft</c>: creates Raft with this adapter as its host, and returns the adapter in Raft's
+    /// place.</summary>
     public virtual IRaft Start(IRaftHost service, Func<IRaftHost, IRaft> create)
     {
         if (_service is not null)
@@ -44,27 +53,27 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
         return this;
     }
 
-    /// <summary>Lets the report of the failure that follows show the first entry after which the service should have created a
-    /// snapshot.</summary>
+    /// <summary>Adds to the failure report the entry after which the service should have created a snapshot, if there is such an entry.
+    /// Call it just before failing.</summary>
     public void RemarkOnMissedSnapshot()
     {
-        if (_firstDue is var (at, index, bytes))
+        if (_snapshotDueSince is var (at, index, bytes))
             server.Node.Remark(at, $"gets Apply of index {index} with {bytes:N0} bytes saved, and creates no snapshot from then on");
     }
 
     Proposal? IRaft.Propose(ReadOnlyMemory<byte> command)
     {
-        var place = _guard.Propose(Raft, command);
-        LastProposalTerm = place?.Term ?? LastProposalTerm;
-        return place;
+        var proposal = _guard.Propose(Raft, command);
+        LastProposalTerm = proposal?.Term ?? LastProposalTerm;
+        return proposal;
     }
 
     void IRaft.Snapshot(int index, ReadOnlyMemory<byte> snapshot)
     {
-        // Snapshots of a crashed server don't count.
-        if (server.IsUp && server.Node.Incarnation == _life)
+        // A crashed server's code runs on to the end of the current event, without any effect. Don't count its snapshots.
+        if (server.IsUp && server.Node.Incarnation == _incarnation)
             server.Snapshots++;
-        _firstDue = null;
+        _snapshotDueSince = null;
         Raft.Snapshot(index, snapshot);
     }
 
@@ -74,9 +83,10 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
         LastApplied = message.Index;
         PassAfterPropose(() =>
         {
+            // Lets a failure report compare the servers' state machines index by index.
             server.Node.ShowApplying<IStateMachine>(message.Index);
             if (server.Node.PersistedSize >= LogLimit)
-                _firstDue ??= (server.Node.World.Now, message.Index, server.Node.PersistedSize);
+                _snapshotDueSince ??= (server.Node.World.Now, message.Index, server.Node.PersistedSize);
             _service!.Apply(message);
         });
     }
@@ -85,7 +95,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
     {
         watch.ApplySnapshot(message);
         LastApplied = message.LastIncludedIndex;
-        _firstDue = null;
+        _snapshotDueSince = null;
         PassAfterPropose(() =>
         {
             server.Node.ShowApplying<IStateMachine>(message.LastIncludedIndex, isSnapshot: true);
@@ -93,7 +103,8 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
         });
     }
 
-    /// <summary>Passes a call of Raft on to the service.</summary>
+    /// <summary>Delivers a callback from Raft to the service, once the guard has let it through. An override may delay callbacks, but must
+    /// keep their order.</summary>
     protected virtual void Pass(Action call) => call();
 
     private void PassAfterPropose(Action call) => _guard.Pass(() => Pass(call));

@@ -1,37 +1,45 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>A get that reaches a replaced leader right after its successor has answered a put. Random faults seldom lead to this, because
-/// all clients wait at the old leader, and leave it together.</summary>
-/// <remarks>The history checks the get's answer. The service needs two idle clients, and no faults.</remarks>
+/// <summary>Sets a trap for stale reads: a get reaches a replaced leader just after its successor has acknowledged a newer put.</summary>
+/// <remarks>
+/// <para>The old leader still has the old value, and may still believe that it leads. Random faults seldom produce this situation, because
+/// all clients wait at the old leader and then move on together. So here one client is confined to each side of the partition.</para>
+/// <para>There is no assertion here: the cluster's history checks the result of the get. The cluster must have two idle clients and no
+/// faults, and is left without faults and without a time limit for operations.</para>
+/// </remarks>
 internal static class ReplacedLeader
 {
     private const string Key = "replaced";
 
-    /// <summary>Replaces a leader that keeps running.</summary>
+    /// <summary>Sets the trap for a leader that keeps running while it is cut off.</summary>
     public static Task CutOffAsync(KvCluster cluster) => AskAsync(cluster, isPaused: false);
 
-    /// <summary>Replaces a paused leader, which finds the get when it resumes, but no message of its successor.</summary>
+    /// <summary>Sets the trap for a leader that is also paused. When it resumes, the get is waiting, and nothing has told the leader about
+    /// its successor.</summary>
     public static Task PauseAsync(KvCluster cluster) => AskAsync(cluster, isPaused: true);
 
     private static async Task AskAsync(KvCluster cluster, bool isPaused)
     {
-        var (asker, writer) = (cluster.Clients[0], cluster.Clients[1]);
-        await asker.PutAsync(Key, "old", 0);
+        var (reader, writer) = (cluster.Clients[0], cluster.Clients[1]);
+        await reader.PutAsync(Key, "old", 0);
         var leader = await cluster.LeaderAsync();
         var others = cluster.Except(leader);
         using var story = cluster.World.Announce(isPaused
             ? "a leader is cut off, paused and replaced; when it resumes, a client asks it for a key"
             : "a leader is cut off and replaced; a client asks it for a key that has a newer value");
         cluster.ConnectOnly(others);
-        asker.ReachOnly(leader);
+        reader.ReachOnly(leader);
         writer.ReachOnly(others);
         if (isPaused)
             leader.Node.Pause();
 
+        // The put has to wait for an election, so it gets a generous time limit. The get has no limit, because a correct service can't
+        // answer it until the partition ends.
         cluster.PatienceRule = Rules.WithoutMinority;
         await writer.PutAsync(Key, "new", 1);
         cluster.Patience = null;
-        var get = asker.GetAsync(Key);
+        var get = reader.GetAsync(Key);
+        // Let the get reach the old leader, and then leave time for a stale answer to come back.
         await cluster.PassAsync(10.Milliseconds());
         if (leader.Node.IsPaused)
             leader.Node.Resume();

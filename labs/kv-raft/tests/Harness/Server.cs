@@ -2,7 +2,8 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>A server of the group, as a scenario uses it. It never exposes the student's object.</summary>
+/// <summary>A scenario's handle on one server of the group, which shows its Raft's state but never exposes the student's objects.</summary>
+/// <remarks>The handle survives crashes. Each start of the server is a new <i>incarnation</i>, with a new service and a new Raft.</remarks>
 public sealed class Server(SimulatedNode node) : NodeHandle(node, $"server {node.Id}")
 {
     /// <summary>The current status of the server's Raft; <see langword="null"/> while the server is down or has no Raft.</summary>
@@ -20,13 +21,14 @@ public sealed class Server(SimulatedNode node) : NodeHandle(node, $"server {node
     /// <summary>The number of snapshots that the service has passed to its Raft, in all incarnations.</summary>
     public int Snapshots { get; internal set; }
 
-    /// <summary>The time that a committed entry takes from Raft to the service in part D, as in a Raft that applies in a separate
-    /// activity.</summary>
+    /// <summary>How long each entry that Raft applies is held back before the service gets it, as if Raft applied entries in a slow
+    /// background task. Only the <see cref="ReadingAdapter"/> of part D obeys it.</summary>
     public TimeSpan ApplyDelay { get; set; }
 
     /// <summary>The number of read indexes that the service has asked its Raft for, in all incarnations.</summary>
     internal int ReadIndexCalls { get; set; }
 
-    /// <summary>The connection between the student's service and the student's Raft in the current incarnation.</summary>
+    /// <summary>The adapter between the service and its Raft in the latest incarnation; <see langword="null"/> before the first
+    /// start.</summary>
     internal RaftAdapter? RaftAdapter { get; set; }
 }

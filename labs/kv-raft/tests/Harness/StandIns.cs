@@ -2,10 +2,14 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The objects that scenarios use in place of the student's objects while servers and clients are real processes.</summary>
+/// <summary>Lets scenarios that were written for the simulator run unchanged against real processes (<c>lab run</c>).</summary>
+/// <remarks>The scenario still builds its simulated cluster, but the student's code runs in other processes. So wherever the cluster would
+/// create a student's object, it gets a stand-in: a proxy that uses <see cref="RealRun"/> to reach the real clients and servers.</remarks>
 internal static class StandIns
 {
-    /// <summary>Creates the stand-in for an object of the submission.</summary>
+    /// <summary>Creates the stand-in for an <see cref="IClerk"/>, an <see cref="IRaft"/> or an <see cref="IKeyValueServer"/>.</summary>
+    /// <remarks><paramref name="arguments"/> are those meant for the student's constructor: <c>(node, host)</c> for Raft, and <c>(node,
+    /// startRaft, logLimit)</c> for the server.</remarks>
     public static object Create(Type contract, IReadOnlyList<object> arguments, RealRun run)
     {
         if (contract == typeof(IClerk))
@@ -15,14 +19,14 @@ internal static class StandIns
             : new RealServer((Func<IRaftHost, IRaft>)arguments[1]);
     }
 
-    /// <summary>Passes operations on to a real client.</summary>
+    /// <summary>Has a real client process carry out each operation, and translates the result back into the lab's types.</summary>
     private sealed class RealClerk(RealRun run) : IClerk
     {
         public async Task<GetReply> GetAsync(string key)
         {
-            var told = await run.AskAsync(new Operation(0, OperationKind.Get, key, 0, null));
-            var status = told.Result == OperationResult.Ok ? GetStatus.Ok : GetStatus.NoKey;
-            return new GetReply(status, told.Value ?? "", told.Version);
+            var completed = await run.AskAsync(new Operation(0, OperationKind.Get, key, 0, null));
+            var status = completed.Result == OperationResult.Ok ? GetStatus.Ok : GetStatus.NoKey;
+            return new GetReply(status, completed.Value ?? "", completed.Version);
         }
 
         public async Task<PutResult> PutAsync(string key, string value, long version)
@@ -38,7 +42,7 @@ internal static class StandIns
         }
     }
 
-    /// <summary>Shows the status of a real server.</summary>
+    /// <summary>Reports the term and role of a real server, so that the scenario can find the leader. It replicates nothing.</summary>
     private sealed class RealRaft(RealRun run, int id) : IRaft
     {
         public RaftStatus Status =>

@@ -1,12 +1,14 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Runs clients for at least five seconds with the chosen faults, as most tests of 6.5840 do. Then it ends the faults, and checks
-/// that all clients get answers.</summary>
-/// <remarks>The number of operations in five seconds of faults depends on luck, because even a right solution may have no leader all that
-/// time. So the faults continue, less and less often, until the required number is reached. Only a solution that takes far too long
-/// fails.</remarks>
+/// <summary>The common body of the stress scenarios: clients get and put values while the chosen faults strike in rounds, as in most tests
+/// of MIT's course 6.5840. Then the faults end, every operation must return, and the history must be linearizable.</summary>
+/// <remarks>A run proves little unless the clients complete some operations during the faults. But how many they complete in the usual five
+/// seconds depends on luck: even a correct solution may have no leader for all that time. So the run continues, with ever longer rounds,
+/// until <see cref="Least"/> operations are done. Only a solution that needs more than <see cref="Limits.Faults"/> fails for being
+/// slow.</remarks>
 internal sealed class StressRun(KvCluster cluster)
 {
+    // The minimum duration of the workload. Any time beyond it is overtime.
     private static readonly TimeSpan Length = 5.Seconds();
 
     /// <summary>The number of clients.</summary>
@@ -27,22 +29,23 @@ internal sealed class StressRun(KvCluster cluster)
     /// <summary>Whether all servers crash and restart in each round.</summary>
     public bool HasRestarts { get; init; }
 
-    /// <summary>Stages a situation before the clients begin, so that each trial has it.</summary>
+    /// <summary>An optional prelude that runs before the workload starts, for a situation that random faults would seldom
+    /// produce.</summary>
     public Func<KvCluster, Task>? Opening { get; init; }
 
-    /// <summary>Injects another fault in each round.</summary>
+    /// <summary>An optional extra fault, which is injected at the start of each round with that round's random numbers.</summary>
     public Action<Random>? Strike { get; init; }
 
     /// <summary>What <see cref="Strike"/> does, for reports, as in "clients crash".</summary>
     public string? StrikeText { get; init; }
 
-    /// <summary>The range of a round's length.</summary>
+    /// <summary>The range from which each round's duration is drawn.</summary>
     public (TimeSpan Least, TimeSpan Most) Round { get; init; } = (1.Seconds(), 1200.Milliseconds());
 
-    /// <summary>The number of operations that must be completed before the faults end.</summary>
+    /// <summary>The minimum number of operations that all clients together must complete before the faults end.</summary>
     public required int Least { get; init; }
 
-    /// <summary>Runs the clients and the faults.</summary>
+    /// <summary>Runs the whole scenario, from starting the clients to the final checks.</summary>
     public async Task RunAsync()
     {
         var clients = await cluster.StartAsync(Clients);
@@ -50,6 +53,7 @@ internal sealed class StressRun(KvCluster cluster)
             await Opening(cluster);
         using var story = cluster.World.Announce(Story(), line: 0);
         bool hasFaults = IsUnreliable || HasPartitions || HasRestarts || Strike is not null;
+        // Faults may delay an operation for any length of time, so lift the time limit on single operations.
         if (hasFaults)
             cluster.Patience = null;
         if (IsUnreliable)
@@ -57,9 +61,10 @@ internal sealed class StressRun(KvCluster cluster)
         var load = new KvWorkload(cluster) { Keys = [.. Enumerable.Range(0, Keys).Select(key => $"k{key}")], PauseMax = PauseMax };
         load.Start(clients);
         var start = cluster.World.Now;
-        for (var round = 1; GoesOn(load, start); round++)
-            await RoundAsync(cluster.RandomFor(round), LongerBy(cluster.World.Now - start));
+        for (var round = 1; ShouldContinue(load, start); round++)
+            await RoundAsync(cluster.RandomFor(round), ExtraRoundTime(cluster.World.Now - start));
         string counted = hasFaults ? "operations completed during the faults" : "operations completed without faults";
+        // The rule's own limit is one operation, so this demands Least operations.
         Rules.UnderFaults.Times(Least).Check(cluster.World, load.Done, counted);
         cluster.World.NoteMargin("enough operations to complete during the faults", cluster.World.Now - start, Limits.Faults);
         await cluster.ConcludeAsync(load);
@@ -85,22 +90,22 @@ internal sealed class StressRun(KvCluster cluster)
         };
     }
 
-    private bool GoesOn(KvWorkload load, TimeSpan start) =>
+    private bool ShouldContinue(KvWorkload load, TimeSpan start) =>
         cluster.World.Now - start < Length || (load.Done < Least && cluster.HasTimeUnderFaults(start));
 
-    // Raft's lab allows five seconds for an election, which is longer than a round. So if the clients have done too little after the usual
-    // time, the rounds become longer and longer.
-    private static TimeSpan LongerBy(TimeSpan time) => time <= Length ? TimeSpan.Zero : (time - Length) / 5;
+    // The raft lab allows five seconds for an election, which is longer than a round, so the faults could interrupt every election. Once
+    // the run is in overtime, each round therefore grows by a fifth of the overtime so far.
+    private static TimeSpan ExtraRoundTime(TimeSpan elapsed) => elapsed <= Length ? TimeSpan.Zero : (elapsed - Length) / 5;
 
-    private async Task RoundAsync(Random random, TimeSpan longerBy)
+    private async Task RoundAsync(Random random, TimeSpan extraTime)
     {
-        var length = random.Between(Round.Least, Round.Most) + longerBy;
+        var length = random.Between(Round.Least, Round.Most) + extraTime;
         if (HasPartitions)
-            Split(random);
+            PartitionRandomly(random);
         Strike?.Invoke(random);
         if (HasRestarts)
         {
-            // Waits first, so that a restart doesn't coincide with the new partition.
+            // Crash in the middle of the round, so that the restart doesn't coincide with the new partition.
             await cluster.PassAsync(length / 2);
             cluster.CrashAll();
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 200.Milliseconds()));
@@ -111,7 +116,7 @@ internal sealed class StressRun(KvCluster cluster)
         await cluster.PassAsync(length);
     }
 
-    private void Split(Random random)
+    private void PartitionRandomly(Random random)
     {
         var sides = cluster.Servers.ToLookup(_ => random.Next(2));
         cluster.Partition([.. sides[0]], [.. sides[1]]);
