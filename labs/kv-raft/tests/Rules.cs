@@ -1,10 +1,17 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The demands of the handout. All times are virtual. The brackets show the reference's worst value in 2,000 trials of each staged
-/// scenario ('soak kv-raft --trials 2000').</summary>
+/// <summary>The requirements that this lab's tests check. Every failed check cites one of them.</summary>
+/// <remarks>
+/// <para>The arguments of a rule are its id, the README table that lists it (a part, or "all"), its text, its limit if it has one, and
+/// optionally the anchor of its hints in FAILURES.md. The limit replaces <c>{}</c> in the text, and all times are virtual. The command
+/// <c>labs rules</c> generates the README's tables from these fields, so regenerate them after a change. If you relax a check, set
+/// <see cref="Rule.LoosenedIn"/> to the release, so that older grades can still be verified.</para>
+/// <para>In the comments, "Reference" is the reference solution's worst value in 2,000 trials of each scenario other than the searches
+/// (<c>soak kv-raft --trials 2000</c>). It shows how much slack a limit leaves. 6.5840 is MIT's course in distributed systems.</para>
+/// </remarks>
 internal static class Rules
 {
-    /// <summary>The time in which a server must meet <see cref="LogSize"/>.</summary>
+    /// <summary>How long a server's saved state may stay above <see cref="LogSize"/> before the check fails.</summary>
     public const int LogSizeSeconds = 1;
 
     // ---- All parts -----------------------------------------------------------------------------------------------------------
@@ -15,7 +22,7 @@ internal static class Rules
         "Your Raft keeps its contract: all servers apply the same entries, one index after the other.",
         "the-raft-below");
 
-    // Raft's own lab allows the same. (1.56 s)
+    // The same limit as in the Raft lab. Reference: 1.56 s.
     public static readonly TimeRule Election = Rule.Within(
         "election", "all", "Once a majority is up and connected, its servers agree on one leader within {}.", 5.Seconds(), "no-leader") with
     {
@@ -60,7 +67,7 @@ internal static class Rules
         LoosenedIn = "1.9.0",
     };
 
-    // (0.07 s)
+    // Reference: 0.07 s.
     public static readonly TimeRule Answer = Rule.Within(
         "fast-answer",
         "A",
@@ -70,7 +77,7 @@ internal static class Rules
         1.Seconds(),
         "no-answer");
 
-    // (1.12 s)
+    // Reference: 1.12 s.
     public static readonly TimeRule Agreement = Rule.Within(
         "agreement",
         "A",
@@ -83,7 +90,7 @@ internal static class Rules
         LoosenedIn = "1.14.0",
     };
 
-    // 6.5840 allows the same. (0.15 s)
+    // The same limit as in 6.5840. Reference: 0.15 s.
     public static readonly TimeRule Release = Rule.Within(
         "release",
         "A",
@@ -96,7 +103,7 @@ internal static class Rules
         LoosenedIn = "1.9.0",
     };
 
-    // (100)
+    // Reference: 100 %.
     public static readonly AmountRule IdleWork = Rule.AtMost(
         "idle-work",
         "A",
@@ -163,7 +170,7 @@ internal static class Rules
         "All clients see one copy: each operation takes effect once, at an instant between its call and its return.",
         "not-linearizable");
 
-    // (0.003 s)
+    // Reference: 0.003 s.
     public static readonly TimeRule Operation = Rule.Within(
         "fast-operation",
         "B",
@@ -172,11 +179,12 @@ internal static class Rules
         1.Seconds(),
         "no-answer");
 
-    // 6.5840 allows the same. (265)
+    // The same limit as in 6.5840. Reference: 265 ms.
     public static readonly AmountRule PutTime = Rule.AtMost(
         "put-time", "B", "Two hundred puts, one after the other, take at most {} ms. That is 33 ms each.", 6660, "budget");
 
-    // The election can end just after the clerk has gone back to the old leader. So this is Election plus Limits.SlowestResend. (1.31 s)
+    // In the worst case, the election ends just after the clerk has gone back to the old leader, so the clerk loses one more timeout and
+    // pause. The limit is therefore Election plus Limits.SlowestResend. Reference: 1.31 s.
     public static readonly TimeRule Rerouted = Rule.Within(
         "leave-old-leader",
         "B",
@@ -189,7 +197,7 @@ internal static class Rules
         LoosenedIn = "1.15.0",
     };
 
-    // 6.5840 allows the same. (0.15 s)
+    // The same limit as in 6.5840. Reference: 0.15 s.
     public static readonly TimeRule Rejoined = Rule.Within(
         "rejoin",
         "B",
@@ -203,7 +211,7 @@ internal static class Rules
         LoosenedIn = "1.15.0",
     };
 
-    // (1.17 s)
+    // Reference: 1.17 s.
     public static readonly TimeRule AfterFaults = Rule.Within(
         "after-faults",
         "B",
@@ -217,7 +225,9 @@ internal static class Rules
         LoosenedIn = "1.14.0",
     };
 
-    // The sentence states the highest number. The limit is 1, and each scenario multiplies it by its own number.
+    // Each scenario requires its own number of operations, through UnderFaults.Times(n), so the limit must be 1. But the text should show
+    // the highest number that any scenario requires. So the rule is created with 40, and Plus then lowers the limit without changing the
+    // text.
     public static readonly AmountRule UnderFaults = Rule.AtLeast(
         "under-faults",
         "B",
@@ -230,11 +240,11 @@ internal static class Rules
         OnlyStaged = "the faults of a search can prevent all progress until they end",
     };
 
-    // (50)
+    // Reference: 50 requests.
     public static readonly AmountRule RequestsToLeader = Rule.AtMost(
         "remember-leader", "B", "A clerk that knows the leader sends at most {} requests for 50 operations.", 60, "budget");
 
-    // (180)
+    // Reference: 180 requests.
     public static readonly AmountRule RequestsWithoutLeader = Rule.AtMost(
         "pause-without-leader",
         "B",
@@ -261,7 +271,8 @@ internal static class Rules
         "Restore a state machine only from a snapshot that some server's state machine has created. Never restore a snapshot that is "
         + "older than the machine's current state.");
 
-    // 6.5840 allows the same at 600 bytes, and twice as much at 1,000. (612; 1,048; 2,036)
+    // 6.5840 allows the same for a logLimit of 600, and twice our limit for a logLimit of 1,000.
+    // Reference: 612, 1,048 and 2,036 bytes for the three values of logLimit in the text.
     public static readonly AmountRule LogSize = Rule.AtMost(
         "log-size",
         "C",
@@ -274,7 +285,7 @@ internal static class Rules
         LoosenedIn = "1.9.0",
     };
 
-    // 6.5840 allows the same. (88)
+    // The same limit as in 6.5840. Reference: 88 bytes.
     public static readonly AmountRule SnapshotSize = Rule.AtMost(
         "snapshot-size",
         "C",
@@ -285,7 +296,7 @@ internal static class Rules
         OnlyStaged = "the limit holds for two short keys and one clerk, and a search has more of both",
     };
 
-    // (3)
+    // Reference: 3 snapshots.
     public static readonly AmountRule FewSnapshots = Rule.AtMost(
         "few-snapshots",
         "C",
@@ -296,7 +307,7 @@ internal static class Rules
         OnlyStaged = "in a search, logLimit is so small that a snapshot after each command can be right",
     };
 
-    // (1)
+    // Reference: 1 entry.
     public static readonly AmountRule EntriesForGets = Rule.AtMost(
         "gets-without-log",
         "D",
@@ -305,13 +316,14 @@ internal static class Rules
         5,
         "budget");
 
-    /// <summary>The rule for the saved state if a snapshot is due at 1,000 bytes.</summary>
+    /// <summary><see cref="LogSize"/> for a scenario whose <c>logLimit</c> is 1,000 bytes.</summary>
     public static AmountRule LogSizeAt1000 => LogSize.Times(2);
 
-    /// <summary>The rule for the saved state if a snapshot is due at 2,000 bytes.</summary>
+    /// <summary><see cref="LogSize"/> for a scenario whose <c>logLimit</c> is 2,000 bytes.</summary>
     public static AmountRule LogSizeAt2000 => LogSize.Times(3);
 
-    /// <summary>Returns the rule that a check of the history belongs to.</summary>
+    /// <summary>Maps the name of a check on the clients' history of operations to the rule that its failure cites.</summary>
+    /// <remarks>The history checker, <c>VersionedHistory</c>, is shared between labs, so it knows its checks only by these names.</remarks>
     public static Rule OfHistory(string check) => check switch
     {
         "old-values" or "lost-keys" => NewestValue,

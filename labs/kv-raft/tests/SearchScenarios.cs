@@ -1,10 +1,13 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Searches for bugs that no other scenario was written for. <see cref="GroupSearch"/> has their faults.</summary>
+/// <summary>The searches: scenarios that choose operations and faults at random, to find bugs that no hand-written scenario
+/// anticipates.</summary>
+/// <remarks><see cref="GroupSearch"/> chooses the faults, and its subclasses add the workload and the checks. Each trial picks its number
+/// of servers from <c>ServersFrom</c>, where repeating a number makes it more likely. So most trials have three servers.</remarks>
 public sealed class SearchScenarios
 {
-    /// <summary>Each caller gets the answer to its own command, or null as soon as its server no longer leads, even if commands are
-    /// equal.</summary>
+    /// <summary>Each caller gets the answer to its own command, or null once its server no longer leads, even if several callers submit
+    /// identical commands.</summary>
     [Scenario(Part = "A", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 1], AddedIn = "1.2.0")]
     public async Task Search_in_the_state_machine(MachineCluster cluster)
     {
@@ -12,7 +15,8 @@ public sealed class SearchScenarios
         await new MachineSearch(cluster).RunAsync();
     }
 
-    /// <summary>Clients see one copy of the data, and a clerk claims neither more nor less than it can know, under any faults.</summary>
+    /// <summary>Under any faults, the clients' operations are linearizable, and the result that a clerk (the client library) reports for a
+    /// put is neither more nor less certain than it can know.</summary>
     [Scenario(Part = "B", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 1], AddedIn = "1.2.0")]
     public async Task Search_in_the_service(KvCluster cluster)
     {
@@ -28,6 +32,8 @@ public sealed class SearchScenarios
         await Search_in_the_state_machine(cluster);
         await cluster.PassAsync(Limits.InFlight);
         await cluster.CheckLogsSoonAsync(Rules.LogSize);
+
+        // The trial may have been too short for a snapshot. If so, submit commands until a server takes one or its log grows too long.
         await cluster.ForceSnapshotAsync(() => cluster.AnswerAsync(cluster.Servers));
     }
 
@@ -40,6 +46,7 @@ public sealed class SearchScenarios
         await cluster.ForceSnapshotAsync();
     }
 
+    // Picks the size of Raft's saved state, in bytes, at which a snapshot is due. With a limit of 1, a snapshot is due after every command.
     private static long DrawLogLimit(Cluster cluster, params ReadOnlySpan<long> limits) =>
         new Dice(cluster.World.RandomFor("log limit")).OneOf(limits);
 }

@@ -1,60 +1,65 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Part B, beyond 6.5840: old leaders, lost replies, clients that crash, clerks that must not give up, and many faults at
-/// once.</summary>
-/// <remarks>Every scenario also checks that the operations of all clients together are linearizable. At the end, it crashes two leaders,
-/// one after the other; their successors must have everything that the clients were told.</remarks>
+/// <summary>Part B: tests the key/value service with deposed leaders, lost replies, client crashes and many faults at once.</summary>
+/// <remarks>The <i>clerk</i> is the student's client library. <c>PatienceRule</c> sets the time limit for operations that start afterwards,
+/// and <c>Patience = null</c> lifts it. Each scenario ends with <see cref="KvCluster.ConcludeAsync"/>, directly or through
+/// <see cref="StressRun"/>. That method crashes two leaders in a row, reads all keys from each successor, and checks that the whole history
+/// is linearizable ("clients see one copy"). Numbers such as (5.3) are sections of the Raft paper.</remarks>
 public sealed class ServiceFaultScenarios
 {
-    private static readonly TimeSpan LateReplies = 2500.Milliseconds();
-    private static readonly TimeSpan LateRequest = 1500.Milliseconds();
+    private static readonly TimeSpan LateReplies = 2500.Milliseconds(); // From the followers to a leader that is about to be cut off.
+    private static readonly TimeSpan RequestDelay = 1500.Milliseconds(); // Long enough for most clerks to resend.
 
-    // By then, even the slowest clerk has asked the other servers, and has sent its request again.
-    private static readonly TimeSpan LatestRequest = Limits.SlowestResend + 300.Milliseconds();
+    // Long enough for even the slowest permitted clerk to try the other servers and resend its request.
+    private static readonly TimeSpan LongRequestDelay = Limits.SlowestResend + 300.Milliseconds();
 
+    // When the deposed leader is asked, relative to its followers' delayed replies. WithoutReplies: no such replies are in flight.
     private enum Asking { WithoutReplies, BeforeLateReplies, AfterLateReplies }
 
+    // How a put's reply is lost: the leader crashes just before sending it, or the link is cut. While it is cut, either a copy of an
+    // earlier put arrives (Late: after RequestDelay, Latest: after LongRequestDelay), or the leader is replaced.
     private enum Loss { ByCrash, WithLateCopy, WithLatestCopy, WithNewLeader }
 
-    /// <summary>A leader that is cut off from the other servers, but not from its client, never returns an old value (the paper's section
-    /// 8, 'read-only operations').</summary>
-    /// <remarks>Usual bugs: a leader, or any server, answers gets from its own copy; a get waits only for followers' replies to something
-    /// that began before the get; a lease begins when those replies arrive.</remarks>
+    /// <summary>A leader that is cut off from the other servers, but not from its client, never returns a stale value (8).</summary>
+    /// <remarks>In some rounds, replies that the followers sent before the cut reach the leader after it has been replaced, so it seems to
+    /// have a majority. Usual bugs: a leader, or any server, answers gets from its own copy; a get relies on followers' replies to
+    /// something that was sent before the get began; a lease is counted from the arrival of those replies.</remarks>
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.13.0")]
     public async Task A_deposed_leader_answers_no_get(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(4);
         var (asker, writer) = (clients[0], clients[1]);
         var found = await asker.GetAsync("k");
-        Asking[] askings =
+        Asking[] timings =
             [Asking.WithoutReplies, Asking.BeforeLateReplies, Asking.WithoutReplies, Asking.BeforeLateReplies, Asking.AfterLateReplies];
-        foreach (var (round, asking) in askings.Index())
+        foreach (var (round, timing) in timings.Index())
         {
             var leader = await cluster.LeaderAsync();
             var others = cluster.Except(leader);
             await asker.GetAsync("k");
-            using var story = cluster.World.Announce(asking switch
+            using var story = cluster.World.Announce(timing switch
             {
                 Asking.BeforeLateReplies => "a leader is cut off and replaced; a client asks it while its followers' replies are late",
                 Asking.AfterLateReplies => "a leader is cut off and replaced; a client asks it after its followers' late replies arrive",
                 _ => "a leader is cut off and replaced; a client asks it for a key that has a newer value",
             });
-            var withLateReplies = asking != Asking.WithoutReplies;
-            var earlier = withLateReplies ? await BeginAsync(cluster, leader, $"earlier {round}") : Task.CompletedTask;
+            var withLateReplies = timing != Asking.WithoutReplies;
+            var earlier = withLateReplies ? await StartWithDelayedRepliesAsync(cluster, leader, $"earlier {round}") : Task.CompletedTask;
             var cutAt = cluster.World.Now;
+            // Cut off the leader with the asker on its side, and let the writer change the key through the successor.
             cluster.ConnectOnly(others);
             asker.ReachOnly(leader);
             writer.ReachOnly(others);
             await cluster.PassAsync(Limits.InFlight);
             cluster.PatienceRule = Rules.AfterFaults;
-            // The old leader will put equal gets at the same indexes.
+            // The old leader will propose identical gets at these indexes. It must not pass on these results, which predate the put.
             for (var i = 0; i < 10; i++)
                 await writer.GetAsync("k");
             await writer.PutAsync("k", $"newer {round}", found.Version);
 
             cluster.Patience = null;
-            // The clerk's first request reaches this leader just before the late replies, or just after them.
-            var askAfter = LateReplies + (asking == Asking.AfterLateReplies ? 20.Milliseconds() : -100.Milliseconds());
+            // Time the get so that it reaches the old leader just before the delayed replies, or just after them.
+            var askAfter = LateReplies + (timing == Asking.AfterLateReplies ? 20.Milliseconds() : -100.Milliseconds());
             if (withLateReplies)
                 await cluster.PassUntilAsync(askAfter, () => cluster.World.Now - cutAt > askAfter);
             var get = asker.GetAsync("k");
@@ -70,8 +75,8 @@ public sealed class ServiceFaultScenarios
         await cluster.ConcludeAsync();
     }
 
-    // The followers' replies to these operations reach the leader when it has had a successor for a while.
-    private static async Task<Task> BeginAsync(KvCluster cluster, Server leader, string key)
+    // Starts a put and a get, and delays the followers' replies until the leader has been replaced. The inner task is the two operations.
+    private static async Task<Task> StartWithDelayedRepliesAsync(KvCluster cluster, Server leader, string key)
     {
         var clients = cluster.Clients.Skip(2).ToList();
         foreach (var client in clients)
@@ -85,12 +90,11 @@ public sealed class ServiceFaultScenarios
         return Task.WhenAll(put, get);
     }
 
-    /// <summary>If the answer to a committed put is lost, for example because the leader crashes, the clerk doesn't report that the put was
-    /// refused.</summary>
-    /// <remarks>Usual bugs: after a repeated request, the clerk returns the version mismatch, always or until it has asked every server;
-    /// it has sent another request, but still believes a refusal of the first one; the service executes the repeated request again; it
-    /// takes a late copy of an older request for a new one; the clerk waits for a server that has crashed; it returns Maybe for the next
-    /// put, too; it numbers its requests by the time of day.</remarks>
+    /// <summary>If the reply to a committed put is lost, the clerk doesn't report that the put was refused.</summary>
+    /// <remarks>A resent put finds the version that its first copy has raised. Usual bugs: the clerk returns that mismatch, always or until
+    /// it has asked every server; it has resent the put, but still trusts a refusal of its first request; the service executes the resent
+    /// put again; it mistakes a late copy of an older request for a new request; the clerk keeps waiting for a crashed server; it returns
+    /// Maybe for the next put, too; it numbers its requests by the time of day.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.13.0")]
     public async Task A_put_whose_answer_was_lost_is_not_refused(KvCluster cluster)
     {
@@ -108,10 +112,10 @@ public sealed class ServiceFaultScenarios
                 Loss.WithNewLeader => "the reply to a put is lost, and the leader crashes while the client is paused",
                 _ => "the first request of one put is very late, and the replies to the next put are lost for a while",
             });
-            // The next request is newer than the last one, whatever time the client's clock shows.
+            // Set the clock back, so that a request numbered by the time of day looks older than the previous request.
             client.Node.JumpClock(-10.Seconds());
             var hasLateCopy = loss is Loss.WithLateCopy or Loss.WithLatestCopy;
-            var delay = loss == Loss.WithLatestCopy ? LatestRequest : LateRequest;
+            var delay = loss == Loss.WithLatestCopy ? LongRequestDelay : RequestDelay;
             var arrival = hasLateCopy ? await PutWithALateCopyAsync(cluster, leader, client, $"early {round}", delay) : TimeSpan.Zero;
             if (loss == Loss.ByCrash)
                 leader.CrashAt(EffectKind.Reply, 1, Boundary.Before);
@@ -120,10 +124,10 @@ public sealed class ServiceFaultScenarios
             cluster.Patience = null;
             var put = client.PutAsync("k", $"round {round}", found.Version);
             if (loss == Loss.WithNewLeader)
-                await SucceedWhileItSleepsAsync(cluster, leader, client);
+                await ReplaceLeaderWhileClientIsPausedAsync(cluster, leader, client);
             else
                 await cluster.PassAsync(300.Milliseconds());
-            // The copy of the earlier put arrives only now.
+            // Keep losing the replies until the late copy of the earlier put has arrived, if there is one.
             if (cluster.World.Now <= arrival)
                 await cluster.PassAsync(arrival - cluster.World.Now + 10.Milliseconds());
             cluster.Network.Heal();
@@ -131,22 +135,21 @@ public sealed class ServiceFaultScenarios
             cluster.EndFaults();
             await client.GetsAsync("k", $"round {round}", found.Version + 1);
             cluster.World.Announce("after a put whose reply was lost, the client puts with an old version, without faults");
-            // The clerk sends this put only once, so it must be sure.
+            // The clerk sends this put only once, so it must not return Maybe.
             await client.PutsAsync("k", "outdated", found.Version, PutResult.VersionMismatch);
         }
 
         cluster.World.Announce("the first request of a put is very late, and the leader's replies are lost until it arrives");
-        // A fast clerk may no longer listen for its first reply when a slow one sends its second request.
+        // Try two delays: by the time a slow clerk resends, a fast clerk may have stopped listening for its first reply.
         await OvertakeTheFirstRequestAsync(cluster, client, "overtaken", 1310.Milliseconds());
-        await OvertakeTheFirstRequestAsync(cluster, client, "overtaken late", LatestRequest);
+        await OvertakeTheFirstRequestAsync(cluster, client, "overtaken late", LongRequestDelay);
 
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>A clerk that can reach no server for three seconds, or even for minutes, returns nothing until then, and afterwards
-    /// returns the right result.</summary>
-    /// <remarks>Usual bugs: the clerk gives up after some attempts or seconds; its pauses grow without a limit; it returns Maybe without
-    /// any answer, or for a missing key; it finds the value that it wanted to put, and takes another client's put for its own.</remarks>
+    /// <summary>A clerk that can reach no server, for seconds or even minutes, keeps trying and then returns the right result.</summary>
+    /// <remarks>Usual bugs: the clerk gives up after some attempts or seconds; its backoff grows without limit; it returns Maybe without
+    /// any reply, or for a missing key; it finds the value that it wanted to put, and mistakes another client's put for its own.</remarks>
     [Scenario(Part = "B")]
     public async Task A_clerk_never_gives_up(KvCluster cluster)
     {
@@ -160,14 +163,15 @@ public sealed class ServiceFaultScenarios
         var get = clients[1].GetAsync("greeting");
         var (tooEarly, tooLate) = (clients[2].PutAsync("no key", "too early", 2), clients[3].PutAsync("other", "equal", 0));
         await cluster.PassAsync(1.Seconds());
+        // The one connected client makes the same put as tooLate, and wins.
         await clients[4].PutsAsync("other", "equal", 0, PutResult.Ok);
         await cluster.PassAsync(2.Seconds());
-        Task[] underWay = [put, get, tooEarly, tooLate];
+        Task[] pending = [put, get, tooEarly, tooLate];
         Rules.NeedsMajority.Check(
-            !underWay.Any(operation => operation.IsCompleted),
+            !pending.Any(operation => operation.IsCompleted),
             $"an operation returned, but its client could reach no server: {cluster.History.LastAnswer([.. clients.Take(4)])}");
         cluster.EndFaults();
-        await cluster.RejoinAsync("four clients", Task.WhenAll(underWay));
+        await cluster.RejoinAsync("four clients", Task.WhenAll(pending));
         var result = await put;
         Rules.Maybe.Check(
             result == PutResult.Ok,
@@ -190,10 +194,10 @@ public sealed class ServiceFaultScenarios
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>When a leader is cut off from the other servers, its clients get answers from its successor within seconds, even though
-    /// they can still reach the old leader.</summary>
-    /// <remarks>6.5840 doesn't demand this: there, a call takes as long as the server works on it. Usual bugs: the clerk waits forever, or
-    /// for the ten seconds that a call takes by default; its timeout grows with each silent server, and never shrinks.</remarks>
+    /// <summary>Clients of a leader that is cut off from the other servers move to its successor within seconds, even though they can still
+    /// reach the old leader.</summary>
+    /// <remarks>MIT's course 6.5840 doesn't demand this: its calls last as long as the server works on them. Usual bugs: the clerk waits
+    /// forever, or for a call's default timeout of ten seconds; its timeout grows with each silent server, and never shrinks.</remarks>
     [Scenario(Part = "B", Servers = 5)]
     public async Task Clients_leave_a_leader_that_is_cut_off(KvCluster cluster)
     {
@@ -214,10 +218,9 @@ public sealed class ServiceFaultScenarios
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>While no server leads, and all of them say so immediately, the clerk asks them repeatedly, but with pauses. It does the
-    /// same while all of them are down, and calls return immediately.</summary>
-    /// <remarks>Usual bugs: the clerk asks without pauses, thousands of times a second, and leaves the servers no time for an election; it
-    /// pauses only after a reply.</remarks>
+    /// <summary>A clerk pauses between attempts, whether all servers refuse at once, or all are down and calls fail at once.</summary>
+    /// <remarks>Usual bugs: the clerk retries thousands of times a second, and leaves the servers no time for an election; it pauses only
+    /// after a reply, and not after a failed call.</remarks>
     [Scenario(Part = "B")]
     public async Task A_clerk_pauses_while_there_is_no_leader(KvCluster cluster)
     {
@@ -254,20 +257,20 @@ public sealed class ServiceFaultScenarios
     public async Task A_clerk_remembers_the_leader(KvCluster cluster)
     {
         var client = (await cluster.StartAsync(1))[0];
-        await CountAsync("puts with the right version", i => client.PutAsync("k", $"{i}", i));
-        await CountAsync("gets", _ => client.GetAsync("k"));
-        await CountAsync("puts with an old version", _ => client.PutAsync("k", "too late", 0));
-        await CountAsync("gets of a missing key", _ => client.GetAsync("missing"));
-        await CountAsync("puts of a missing key", _ => client.PutAsync("missing", "too early", 1));
+        await CheckRequestCountAsync("puts with the right version", i => client.PutAsync("k", $"{i}", i));
+        await CheckRequestCountAsync("gets", _ => client.GetAsync("k"));
+        await CheckRequestCountAsync("puts with an old version", _ => client.PutAsync("k", "too late", 0));
+        await CheckRequestCountAsync("gets of a missing key", _ => client.GetAsync("missing"));
+        await CheckRequestCountAsync("puts of a missing key", _ => client.PutAsync("missing", "too early", 1));
         await cluster.ConcludeAsync();
 
-        // The first operation finds a new leader, and doesn't count. It is of the same kind, because another kind could hide a bug.
-        async Task CountAsync(string operations, Func<int, Task> operation)
+        // Operation 0 finds the new leader and isn't counted. It is of the same kind as the rest, because another kind could hide a bug.
+        async Task CheckRequestCountAsync(string operations, Func<int, Task> operation)
         {
-            var old = await cluster.LeaderAsync();
+            var oldLeader = await cluster.LeaderAsync();
             using var story = cluster.World.Announce($"the leader crashes and restarts; then a client makes many {operations}");
-            old.Crash();
-            await cluster.LeaderAsync(cluster.Except(old));
+            oldLeader.Crash();
+            await cluster.LeaderAsync(cluster.Except(oldLeader));
             cluster.RestartAll();
             await cluster.LeaderAsync();
             cluster.PatienceRule = Rules.AfterFaults;
@@ -281,7 +284,7 @@ public sealed class ServiceFaultScenarios
         }
     }
 
-    /// <summary>Operations stay fast although two followers of four reply seconds late (5.3).</summary>
+    /// <summary>Operations stay fast although two of the four followers reply seconds late (5.3).</summary>
     /// <remarks>Usual bug: the server waits until all servers have executed a command.</remarks>
     [Scenario(Part = "B", Servers = 5)]
     public async Task A_slow_minority_does_not_slow_operations_down(KvCluster cluster)
@@ -290,7 +293,7 @@ public sealed class ServiceFaultScenarios
         var leader = await cluster.LeaderAsync();
         var slow = cluster.Draw(cluster.RandomFor(0), 3).Where(server => server != leader).Take(2).ToList();
         cluster.RequireMajority(cluster.Except(slow));
-        // They receive heartbeats in time, so they start no election. Only their replies are slow.
+        // Only the messages that these servers send are slow. They still receive heartbeats in time, so they start no election.
         foreach (var server in slow)
             cluster.SlowDown(server, 2.Seconds(), 4.Seconds());
 
@@ -300,9 +303,8 @@ public sealed class ServiceFaultScenarios
         await cluster.ConcludeAsync(load);
     }
 
-    /// <summary>A new clerk finds the leader although the replies of two followers are slow. It may wait for each of them, but doesn't
-    /// go back to one.</summary>
-    /// <remarks>Usual bug: after a failure, the clerk asks a random server, and so may wait for the same one again.</remarks>
+    /// <summary>A new clerk may wait once for each of two slow followers, but must try the leader before it asks either again.</summary>
+    /// <remarks>Usual bug: after a failure, the clerk asks a random server, and so may wait for the same slow server again.</remarks>
     [Scenario(Part = "B", Servers = 5, AddedIn = "1.4.0")]
     public async Task A_new_clerk_asks_the_servers_in_turn(KvCluster cluster)
     {
@@ -315,6 +317,7 @@ public sealed class ServiceFaultScenarios
             cluster.EndFaults();
             foreach (var server in slow)
                 cluster.Network.SetLatency(server.Node, client.Node, 2.Seconds(), 2.Seconds());
+            // The restart creates a new clerk, and the address of each of its requests is recorded in this list.
             var asked = cluster.Asked = [];
             client.Crash();
             client.Restart();
@@ -322,20 +325,20 @@ public sealed class ServiceFaultScenarios
             var start = cluster.World.Now;
             await client.GetAsync("greeting");
             var time = cluster.World.Now - start;
-            // A clerk may ask a server several times before it goes on.
+            // The servers asked before the leader. Consecutive requests to the same server are allowed, and count as one visit.
             var visited = asked.TakeWhile(address => address != leader.Node.Address)
                 .Where((address, i) => i == 0 || address != asked[i - 1]);
-            var again = slow.Find(server => visited.Count(address => address == server.Node.Address) > 1);
+            var revisited = slow.Find(server => visited.Count(address => address == server.Node.Address) > 1);
             Rules.Operation.Check(
-                time <= Rules.Operation.Limit || again is null,
-                $"a get of a new clerk took {(long)time.TotalMilliseconds} ms: it went back to the slow {again} before it had asked the leader, {leader}");
+                time <= Rules.Operation.Limit || revisited is null,
+                $"a get of a new clerk took {(long)time.TotalMilliseconds} ms: it went back to the slow {revisited} before it had asked the leader, {leader}");
         }
 
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>Clients see one copy of the data while bare majorities take turns, mostly without the last leader, and clients can still
-    /// reach all servers (5.4, 8).</summary>
+    /// <summary>Clients, which can reach all servers, see one copy of the data while the connected servers keep changing from one bare
+    /// majority to another, usually without the last leader (5.4, 8).</summary>
     /// <remarks>Usual bugs: a caller gets the answer to another caller's command; a deposed leader answers.</remarks>
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public Task Clients_see_one_copy_while_majorities_alternate(KvCluster cluster) => new StressRun(cluster)
@@ -350,10 +353,8 @@ public sealed class ServiceFaultScenarios
         },
     }.RunAsync();
 
-    /// <summary>Clients see one copy of the data while links fail in one direction, so that requests are executed and their answers are
-    /// lost, or the reverse.</summary>
-    /// <remarks>Most of these links are a leader's. Usual bug: a leader that receives no messages from other servers still
-    /// answers.</remarks>
+    /// <summary>Clients see one copy of the data while links fail in one direction, losing only requests or only replies.</summary>
+    /// <remarks>Most of these links are a leader's. Usual bug: a leader that hears from no other server still answers.</remarks>
     [Scenario(Part = "B", Servers = 5)]
     public Task Clients_see_one_copy_while_links_fail_one_way(KvCluster cluster) => new StressRun(cluster)
     {
@@ -364,15 +365,14 @@ public sealed class ServiceFaultScenarios
         {
             cluster.Network.Heal();
             var victim = cluster.Servers.FirstOrDefault(server => server.Leads && random.Next(4) > 0) ?? cluster.Draw(random, 1)[0];
-            var isDeaf = random.Next(2) == 0;
+            var isDeaf = random.Next(2) == 0; // Whether the victim can't receive. Otherwise, it can't send.
             cluster.CutOneWay(victim, isDeaf, cluster.Except(victim).Where(_ => random.Next(4) > 0));
             foreach (var client in cluster.Clients.Where(_ => random.Next(4) == 0))
                 cluster.Network.Cut(isDeaf ? client.Node : victim.Node, isDeaf ? victim.Node : client.Node);
         },
     }.RunAsync();
 
-    /// <summary>Clients see one copy of the data while paused leaders resume after their successors' election, and clocks run at different
-    /// speeds (8).</summary>
+    /// <summary>Clients see one copy of the data while clocks drift, and paused leaders resume after they have been replaced (8).</summary>
     /// <remarks>Usual bug: a leader relies on the time since it last heard from the others, and answers gets when it resumes.</remarks>
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public Task Clients_see_one_copy_while_leaders_pause(KvCluster cluster) => new StressRun(cluster)
@@ -385,20 +385,21 @@ public sealed class ServiceFaultScenarios
         {
             foreach (var server in cluster.Servers)
             {
-                server.ClockDrift = random.Next(-100_000, 100_001);
+                server.ClockDrift = random.Next(-100_000, 100_001); // Parts per million, so up to 10 %.
                 if (server.Node.IsPaused && random.Next(4) > 0)
                     server.Node.Resume();
             }
 
+            // Pause a leader only if that leaves a majority running.
             if (cluster.Servers.Count(server => server.Node.IsPaused) < 2)
                 cluster.Servers.FirstOrDefault(server => server.Leads && !server.Node.IsPaused)?.Node.Pause();
         },
     }.RunAsync();
 
-    /// <summary>Requests and replies that arrive twice, or seconds late, cause no second put and no old answer.</summary>
-    /// <remarks>The answer to the copy of a request may arrive before the answer to the first. Only a clerk whose service has a table of
-    /// requests could handle that, so VersionMismatch counts as Maybe here. For the same reason, a table that forgets requests too soon is
-    /// not noticed. Usual bugs: the service doesn't compare versions; a request that arrives twice causes an exception.</remarks>
+    /// <summary>Requests and replies that arrive twice, or seconds late, cause no repeated put and no stale answer.</summary>
+    /// <remarks>The reply to a duplicate may overtake the reply to the original. Only a service with a table of past requests could handle
+    /// that, so this scenario treats VersionMismatch like Maybe. It therefore doesn't notice a table that forgets requests too soon. Usual
+    /// bugs: the service doesn't compare versions; a request that arrives twice causes an exception.</remarks>
     [Scenario(Part = "B", Servers = 5)]
     public Task Duplicated_and_late_messages_execute_nothing_twice(KvCluster cluster) => new StressRun(cluster)
     {
@@ -408,7 +409,7 @@ public sealed class ServiceFaultScenarios
     }.RunAsync();
 
     /// <summary>If a client crashes during a put, the put is executed once or not at all, and the other clients aren't disturbed.</summary>
-    /// <remarks>Usual bug: the numbers that tell requests apart begin again after a client's restart.</remarks>
+    /// <remarks>Usual bug: the numbers that identify requests start over when a client restarts.</remarks>
     [Scenario(Part = "B")]
     public Task Puts_of_crashed_clients_are_executed_once_or_never(KvCluster cluster) => new StressRun(cluster)
     {
@@ -441,8 +442,8 @@ public sealed class ServiceFaultScenarios
         }.RunAsync();
     }
 
-    // The first request of this put is so late that most clerks send another one, and get its answer. Returns the time at which the first
-    // one arrives.
+    // Completes a put whose first request is delayed so long that most clerks resend it, which leaves a stale copy in flight. Returns the
+    // virtual time at which that copy reaches the leader.
     private static async Task<TimeSpan> PutWithALateCopyAsync(KvCluster cluster, Server leader, KvClient client, string key, TimeSpan delay)
     {
         var arrival = cluster.World.Now + delay;
@@ -454,23 +455,25 @@ public sealed class ServiceFaultScenarios
         return arrival;
     }
 
-    // The first request of this put arrives after others that were executed, but its reply is the first one that isn't lost.
+    // Delays a put's first request, so that a resent copy is executed before it. All of the leader's replies are lost until just before the
+    // first request arrives. So the first reply to get through may be a version mismatch that the put itself has caused.
     private static async Task OvertakeTheFirstRequestAsync(KvCluster cluster, KvClient client, string key, TimeSpan delayMin)
     {
         var leader = await cluster.LeaderAsync();
-        var late = cluster.RandomFor(8).Between(delayMin, delayMin + 80.Milliseconds());
-        cluster.Network.SetLatency(client.Node, leader.Node, late, late);
+        var delay = cluster.RandomFor(8).Between(delayMin, delayMin + 80.Milliseconds());
+        cluster.Network.SetLatency(client.Node, leader.Node, delay, delay);
         cluster.Patience = null;
         var put = client.PutAsync(key, "once", 0);
         await cluster.PassAsync(1.Milliseconds());
         cluster.Network.Heal();
         cluster.Network.Cut(leader.Node, client.Node);
-        await cluster.PassAsync(late - 6.Milliseconds());
+        await cluster.PassAsync(delay - 6.Milliseconds());
         cluster.Network.Heal();
         await IsNotRefusedAsync(cluster, client, put, "a put whose retry overtook its first request");
         await client.GetsAsync(key, "once", 1);
     }
 
+    // Waits for a put that has the right version and no rival. Its reply may have been lost, so Maybe is as acceptable as Ok.
     internal static async Task IsNotRefusedAsync(KvCluster cluster, KvClient client, Task<PutResult> put, string what)
     {
         cluster.PatienceRule = Rules.AfterFaults;
@@ -481,10 +484,10 @@ public sealed class ServiceFaultScenarios
             $"{what} returned {result}, but no other client puts this key: {cluster.History.LastAnswer(client)}");
     }
 
-    // When the clerk continues, there is another leader, which is one of the first servers that it asks.
-    private static async Task SucceedWhileItSleepsAsync(KvCluster cluster, Server leader, KvClient client)
+    // With the client paused during the election, its clerk finds the new leader among the first servers that it asks afterwards.
+    private static async Task ReplaceLeaderWhileClientIsPausedAsync(KvCluster cluster, Server leader, KvClient client)
     {
-        // The put is committed, and in most cases the clerk doesn't know yet that the reply is lost.
+        // Long enough to commit the put, but usually too short for the clerk to notice that the reply is lost.
         await cluster.PassAsync(10.Milliseconds());
         client.Node.Pause();
         leader.Crash();

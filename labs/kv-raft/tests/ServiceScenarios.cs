@@ -1,27 +1,37 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Part B: clients put and get values, as in 6.5840's tests of the service, but with faults while the clients work.</summary>
-/// <remarks>Every scenario also checks that the operations of all clients together are linearizable. At the end, it crashes two leaders,
-/// one after the other; their successors must have everything that the clients were told.</remarks>
+/// <summary>Part B: the basic tests of the key/value service, in which clients put and get values, first without faults and then with
+/// partitions, restarts and lost messages.</summary>
+/// <remarks>
+/// <para>Each scenario ends with <see cref="KvCluster.ConcludeAsync"/>, directly or through <see cref="StressRun"/>. That method crashes
+/// two leaders in a row, reads all keys from each successor, and checks that the history of all clients is linearizable, which is what "see
+/// one copy" means below.</para>
+/// <para>A client's <c>PutsAsync</c>, <c>GetsAsync</c> and <c>FindsNoKeyAsync</c> assert the expected result. The results of plain
+/// <c>PutAsync</c> and <c>GetAsync</c> are checked only against the history. A <see cref="StressRun"/> runs random operations under faults,
+/// and its <c>Least</c> is the number of operations that must complete before the faults end.</para>
+/// <para>The <i>clerk</i> is the student's client library. "6.5840:" names the matching test in that MIT course.</para>
+/// </remarks>
 public sealed class ServiceScenarios
 {
-    // The lower 32 bits of this version are 0.
+    // A version whose lower 32 bits are 0, so a service that truncates versions to an int mistakes it for 0.
     private const long FarAhead = 1L << 32;
 
-    // A late copy of a refused put would be executed if its key reached its version.
+    // A version that no key reaches in A_put_needs_the_right_version. Puts that are meant to be too far ahead use at least this version.
+    // Otherwise a late copy of such a refused put could rightly be executed, once the key has reached its version.
     private const long NeverReached = 6;
 
-    // Each character twice, because a separator can have two.
+    // Every ASCII character, to collide with whichever separator a solution uses. Each is doubled, to cover separators such as "||".
     internal static readonly string Ascii = string.Concat(Enumerable.Range(0, 128).Select(code => new string((char)code, 2)));
 
-    // The longest one has more than 255 bytes.
+    // Values that tend to break a home-made encoding. The longest has more than 255 bytes, so its length doesn't fit in one byte.
     private static readonly string[] OddValues =
         [" a|b,c:d;e/f\\g\"h'i=j&k%l#m\t", "\r\n\0", "null", "Größe \u00e9 \ud83d\ude00" + Ascii, "{\"value\":1}"];
 
-    /// <summary>The service executes a put only if its version equals the key's. Version 0 creates the key, and each executed put adds
-    /// 1.</summary>
+    /// <summary>The service executes a put only if the put's version equals the key's current version. Version 0 creates the key, and each
+    /// executed put adds 1 to the version.</summary>
     /// <remarks>6.5840: TestBasic4B. Usual bugs: the service doesn't compare versions; a refused put still changes something; any version
-    /// creates a missing key; a version is cut to 32 bits; the service takes a put for an equal one of another client.</remarks>
+    /// creates a missing key; a version is truncated to 32 bits; the service mistakes a put for an identical put of another
+    /// client.</remarks>
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.10.0")]
     public async Task A_put_needs_the_right_version(KvCluster cluster)
     {
@@ -33,9 +43,13 @@ public sealed class ServiceScenarios
             var (one, other) = random.Next(2) == 0 ? (clients[0], clients[1]) : (clients[1], clients[0]);
             var key = $"key {random.Next()}";
             await one.FindsNoKeyAsync(key);
+
+            // Only version 0 can create the key.
             await one.PutsAsync(key, "too early", Math.Max(NeverReached, random.NextInt64(1, 1000)), PutResult.NoKey);
             await one.PutsAsync(key, "far too early", FarAhead, PutResult.NoKey);
             await other.FindsNoKeyAsync(key);
+
+            // Once the key exists, only its current version is accepted. Repeating the successful put is a new operation, and must fail.
             await one.PutsAsync(key, "first", 0, PutResult.Ok);
             await one.PutsAsync(key, "first", 0, PutResult.VersionMismatch);
             await other.PutsAsync(key, "first", 0, PutResult.VersionMismatch);
@@ -49,10 +63,12 @@ public sealed class ServiceScenarios
             await one.PutsAsync(key, "third", 2, PutResult.Ok);
             await one.PutsAsync(key, "again", 0, PutResult.VersionMismatch);
             await other.GetsAsync(key, "third", 3);
+
+            // A put raises the version even if the value stays the same.
             await other.PutsAsync(key, "third", 3, PutResult.Ok);
             await one.GetsAsync(key, "third", 4);
             cluster.World.Announce("two clients put the same value with the same version at the same time");
-            await PutEqualAtOnceAsync(one, other, key, 4);
+            await RaceIdenticalPutsAsync(one, other, key, 4);
         }
 
         cluster.World.Announce("one client gets and puts values for five seconds, without faults");
@@ -89,9 +105,9 @@ public sealed class ServiceScenarios
         await cluster.ConcludeAsync();
     }
 
-    /// <summary>Each of two hundred puts of one client takes at most 33 ms on average.</summary>
-    /// <remarks>6.5840: TestSpeed4B. Usual bugs: a command waits for Raft's next heartbeat; the server polls whether a command was applied;
-    /// the clerk asks another server first.</remarks>
+    /// <summary>Two hundred consecutive puts of one client take at most 33 ms each on average.</summary>
+    /// <remarks>6.5840: TestSpeed4B. Usual bugs: a command waits for Raft's next heartbeat; the server polls to see whether a command has
+    /// been applied; the clerk asks another server before the leader.</remarks>
     [Scenario(Part = "B")]
     public async Task An_operation_takes_a_third_of_a_heartbeat(KvCluster cluster)
     {
@@ -114,8 +130,8 @@ public sealed class ServiceScenarios
 
     /// <summary>Fifty clients that get or put a value at the same time don't wait for each other, even if a round trip between servers
     /// takes 30 ms.</summary>
-    /// <remarks>Usual bug: a server's handler holds a lock while it waits for the answer, perhaps only for puts, or one for each
-    /// key.</remarks>
+    /// <remarks>Handled one at a time, fifty operations would exceed <see cref="Rules.Operation"/>. Usual bug: a server's handler holds a
+    /// lock while it waits for the answer, even if the lock is only for puts, or only for one key.</remarks>
     [Scenario(Part = "B")]
     public async Task Clients_do_not_wait_for_each_other(KvCluster cluster)
     {
@@ -124,7 +140,7 @@ public sealed class ServiceScenarios
         for (var round = 0; round < 3; round++)
         {
             await Task.WhenAll(clients.Select(client => client.GetAsync("greeting")));
-            // One of these puts succeeds.
+            // Exactly one of these puts succeeds, so the key's version always equals the round.
             await Task.WhenAll(clients.Select(client => client.PutAsync("k", $"{client.Id}.{round}", round)));
         }
         await cluster.ConcludeAsync();
@@ -137,11 +153,11 @@ public sealed class ServiceScenarios
     public Task Clients_see_one_copy_on_an_unreliable_network(KvCluster cluster) =>
         new StressRun(cluster) { IsUnreliable = true, Least = 25 }.RunAsync();
 
-    /// <summary>Clients that can reach only two servers of five get no answer until the servers are connected again, and then get it within
-    /// three seconds.</summary>
+    /// <summary>Clients that can reach only two of the five servers get no answer until the partition ends, and then get it within three
+    /// seconds.</summary>
     /// <remarks>6.5840: TestOnePartition4B, which doesn't wait for the get. The old leader is one of the two servers. Usual bugs: a server
-    /// answers a get, or refuses a put, by its own copy; the clerk gives up and returns Maybe; a deposed leader doesn't release its
-    /// callers.</remarks>
+    /// answers a get, or refuses a put, from its own copy of the data; the clerk gives up and returns Maybe; a deposed leader doesn't
+    /// release its callers.</remarks>
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public async Task A_minority_completes_no_operation(KvCluster cluster)
     {
@@ -159,29 +175,30 @@ public sealed class ServiceScenarios
         clients[3].ReachOnly(minority);
         await cluster.PassAsync(Limits.InFlight);
 
+        // Start two operations on the minority's side, with no time limit. Meanwhile the majority elects a leader and changes "k".
         cluster.Patience = null;
         var get = clients[0].GetAsync("k");
         var put = clients[1].PutAsync("other", "by a minority", 0);
         cluster.PatienceRule = Rules.AfterFaults;
         var found = await clients[2].GetAsync("k");
-        // Until the majority has executed something, the old leader's copy is still right, and a lease may prove that. Such an
-        // answer is allowed, but the client asks again afterwards.
-        var isEarly = get.IsCompleted;
+        // Until the majority has executed something, the old leader's copy is still up to date, and a lease may prove that. So the get may
+        // have returned by now. In that case, the client asks again once the value has changed.
+        var getReturnedEarly = get.IsCompleted;
         for (var i = 0; i < 10; i++)
             await clients[2].PutAsync("k", $"after {i}", found.Version + i);
         cluster.Patience = null;
-        if (isEarly)
+        if (getReturnedEarly)
             get = clients[0].GetAsync("k");
-        // This version is right, but the old leader's copy has another one.
-        var newest = clients[3].PutAsync("k", "newest", found.Version + 10);
+        // This put has the key's true version. An old leader that consults its stale copy would refuse it.
+        var upToDatePut = clients[3].PutAsync("k", "newest", found.Version + 10);
         await cluster.PassAsync(Limits.NoAnswer);
         Rules.NeedsMajority.Check(!get.IsCompleted, $"a get returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[0])}");
         Rules.NeedsMajority.Check(!put.IsCompleted, $"a put returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[1])}");
-        Rules.NeedsMajority.Check(!newest.IsCompleted, $"a put returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[3])}");
+        Rules.NeedsMajority.Check(!upToDatePut.IsCompleted, $"a put returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[3])}");
 
         cluster.World.Announce("the partition ends while three clients wait for their answers");
         cluster.EndFaults();
-        await cluster.RejoinAsync("three clients", Task.WhenAll(get, put, newest), leader);
+        await cluster.RejoinAsync("three clients", Task.WhenAll(get, put, upToDatePut), leader);
         await cluster.ConcludeAsync();
     }
 
@@ -242,7 +259,8 @@ public sealed class ServiceScenarios
         Least = 5,
     }.RunAsync();
 
-    private static async Task PutEqualAtOnceAsync(KvClient one, KvClient other, string key, long version)
+    // The two puts look the same, but they are separate operations, so exactly one of them must return Ok.
+    private static async Task RaceIdenticalPutsAsync(KvClient one, KvClient other, string key, long version)
     {
         var results = await Task.WhenAll(one.PutAsync(key, "equal", version), other.PutAsync(key, "equal", version));
         Rules.OneValue.Check(

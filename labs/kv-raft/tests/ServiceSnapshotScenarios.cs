@@ -1,22 +1,33 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Part C, with the key/value service: answers stay true through any number of snapshots.</summary>
-/// <remarks>Every scenario also checks that the operations of all clients together are linearizable. At the end, it crashes two leaders,
-/// one after the other; their successors must have everything that the clients were told. The same holds after all servers have restarted
-/// from their snapshots. Without faults, all logs must be short.</remarks>
+/// <summary>Part C, with the key/value service: snapshots keep the logs short, and lose nothing that clients depend on.</summary>
+/// <remarks>
+/// <para>Each scenario calls <see cref="KvCluster.ConcludeAsync"/>, directly or through <see cref="StressRun"/>. That method crashes two
+/// leaders in a row, reads all keys from each successor, and checks that the history of all clients is linearizable, which is what "see one
+/// copy" means below. Each scenario also checks that the logs are short, and most end by restarting all servers from their snapshots and
+/// reading all keys again.</para>
+/// <para>The <i>clerk</i> is the student's client library. A client's <c>PutsAsync</c> and <c>GetsAsync</c> assert the expected result.
+/// <c>PatienceRule</c> sets the time limit for operations that start afterwards, and <c>Patience = null</c> lifts it. The <c>Least</c> of a
+/// stress run is the number of operations that must complete before the faults end. "6.5840:" names the matching test in that MIT
+/// course.</para>
+/// </remarks>
 public sealed class ServiceSnapshotScenarios
 {
-    // This is 6.5840's value, which lets the log grow to eight times of it.
+    // The size of Raft's saved state, in bytes, at which a snapshot is due. 6.5840 uses the same value, and lets the log grow to eight
+    // times that size. The checks with Rules.LogSizeAt1000 depend on this value.
     private const long LogLimit = 1000;
 
+    // Separators, escapes and multi-byte characters, which tend to break a home-made snapshot format.
     private static readonly string OddValue = " a|b,c:d;e=f\n\"g\"\th\\i \u00e9\ud83d\ude00 " + ServiceScenarios.Ascii;
 
+    // What happens while a client whose reply was lost is cut off. Other clients put values in all three cases.
     private enum Meanwhile { MinutesPass, ClientRestarts, OthersPut }
 
-    /// <summary>A server that missed more than the others' logs contain gets a snapshot, and then serves all data from it.</summary>
-    /// <remarks>6.5840: TestSnapshotRPC4C. Usual bugs: the server doesn't restore its machine; a snapshot lacks the versions, or keys with
-    /// an empty value; a key or value that contains a separator, or letters of several bytes, breaks the format of the snapshot; JSON
-    /// options change the case of keys.</remarks>
+    /// <summary>A server that has missed entries which the others have already discarded gets a snapshot, and then serves all data from
+    /// it.</summary>
+    /// <remarks>6.5840: TestSnapshotRPC4C. Usual bugs: the server doesn't restore its machine; a snapshot omits the versions, or keys with
+    /// an empty value; a key or value that contains a separator or multi-byte characters breaks the snapshot's format; JSON options change
+    /// the case of keys.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task A_server_that_lagged_behind_serves_from_a_snapshot(KvCluster cluster)
     {
@@ -24,7 +35,7 @@ public sealed class ServiceSnapshotScenarios
         var client = (await cluster.StartAsync(1))[0];
         await client.PutsAsync("a", OddValue, 0, PutResult.Ok);
         await client.PutsAsync("A", "another key", 0, PutResult.Ok);
-        // A key can be as odd as a value, and a value can be empty.
+        // The snapshot must also preserve an odd key, and an empty value.
         await client.PutsAsync(OddValue, "", 0, PutResult.Ok);
         cluster.PatienceRule = Rules.AfterFaults;
         for (var round = 0; round < 3; round++)
@@ -33,14 +44,15 @@ public sealed class ServiceSnapshotScenarios
             var (lagging, other) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
             using var story = cluster.World.Announce("a follower is cut off while a client puts 50 values");
             cluster.ConnectOnly([leader, other]);
+            // Put 25 keys twice each, so that the snapshot must also preserve versions other than 1.
             for (var i = 0; i < 50; i++)
                 await client.PutsAsync($"{round}.{i % 25}", $"{i}", i / 25, PutResult.Ok);
             await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
-            var applied = leader.LastApplied;
+            var leaderApplied = leader.LastApplied;
             cluster.World.Announce("a follower that has missed 50 puts is connected again");
             cluster.EndFaults();
-            // The client continues to ask, because the leader may change. A new leader commits earlier puts only together with a command of
-            // its own term.
+            // Keep sending gets while waiting. The leader may change, and a new leader can commit entries of earlier terms only together
+            // with a command of its own term.
             await cluster.UntilAsync(
                 Rules.Agreement,
                 "a server to catch up",
@@ -49,8 +61,8 @@ public sealed class ServiceSnapshotScenarios
                     await client.GetAsync("a");
                     return lagging.LastApplied;
                 },
-                index => index >= applied,
-                index => $"{lagging} applied up to index {index} of {applied}");
+                index => index >= leaderApplied,
+                index => $"{lagging} applied up to index {index} of {leaderApplied}");
 
             cluster.World.Announce("the follower that lagged behind has caught up, and the other follower is cut off");
             cluster.ConnectOnly([lagging, leader]);
@@ -71,17 +83,17 @@ public sealed class ServiceSnapshotScenarios
         await RestartFromSnapshotsAsync(cluster);
     }
 
-    /// <summary>Hundreds of puts and gets of one key make neither the log nor the snapshot longer. The snapshots still have all data when
-    /// the servers restart from them.</summary>
-    /// <remarks>6.5840: TestSnapshotSize4C. Usual bug: a snapshot contains old values, an entry for every request, or keys that a client
-    /// has only asked for.</remarks>
+    /// <summary>Hundreds of puts and gets of one key make neither the log nor the snapshot grow without bound, and the snapshots still hold
+    /// all data when the servers restart from them.</summary>
+    /// <remarks>6.5840: TestSnapshotSize4C. Usual bug: a snapshot contains old values, an entry for every request, or missing keys that a
+    /// client has merely asked for.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task Snapshots_are_as_small_as_the_data(KvCluster cluster)
     {
         cluster.LogLimit = LogLimit;
         var client = (await cluster.StartAsync(1))[0];
         cluster.World.Announce("a client asks for 30 missing keys, and then puts and gets one key hundreds of times");
-        // Keys that don't exist need no space.
+        // Asking for a missing key must leave nothing behind in the snapshot.
         for (var i = 0; i < 30; i++)
             await client.FindsNoKeyAsync($"no key {i}");
         for (var version = 0; version < 200; version += 2)
@@ -92,7 +104,7 @@ public sealed class ServiceSnapshotScenarios
             await client.GetsAsync("x", "1", version + 2);
         }
 
-        // Gets don't change the data, but they make the log longer.
+        // Gets don't change the data, but if they go through the log, they must trigger snapshots too.
         for (var i = 0; i < 150; i++)
             await client.GetsAsync("x", "1", 200);
 
@@ -100,6 +112,7 @@ public sealed class ServiceSnapshotScenarios
         await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
         foreach (var server in cluster.Servers)
         {
+            // The two keys are "x" and "greeting", which StartAsync puts.
             Rules.SnapshotSize.CheckDisk(
                 server.Node, (_, snapshot) => snapshot, "bytes in a snapshot of two keys", $"look at the last save of {server}");
         }
@@ -108,9 +121,10 @@ public sealed class ServiceSnapshotScenarios
         await RestartFromSnapshotsAsync(cluster);
     }
 
-    /// <summary>Each of two hundred puts of one client takes at most 33 ms on average, even while servers create
-    /// snapshots. After a restart with a far higher limit for their logs, they create no more snapshots.</summary>
-    /// <remarks>6.5840: TestSpeed4C. Usual bug: a new leader refuses a put because its own copy has an older version.</remarks>
+    /// <summary>Two hundred consecutive puts of one client take at most 33 ms each on average, even while servers take snapshots. After a
+    /// restart with a far higher <c>logLimit</c>, the servers take no more snapshots.</summary>
+    /// <remarks>6.5840: TestSpeed4C. Usual bug: a new leader refuses a put because its own copy of the data still has an older
+    /// version.</remarks>
     [Scenario(Part = "C")]
     public async Task An_operation_takes_a_third_of_a_heartbeat_with_snapshots(KvCluster cluster)
     {
@@ -125,32 +139,32 @@ public sealed class ServiceSnapshotScenarios
             (long)(cluster.World.Now - start).TotalMilliseconds,
             "ms for 200 puts, one after the other",
             "check what a put waits for");
-        cluster.World.Announce("");
+        cluster.World.Announce(""); // Ends the phase, so that a later failure report doesn't quote it.
         await cluster.ConcludeAsync();
         await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
 
-        // The next leader has this put in its log, but mostly not in its machine.
+        // After the restart, the new leader has this put in its log, but usually hasn't applied it yet when the next put arrives.
         await client.PutAsync("k", "200", 200);
         cluster.World.Announce("right after a put, all servers restart with a far higher logLimit, and the client goes on");
         cluster.CrashAll();
         cluster.LogLimit = 100_000;
         cluster.EndFaults();
-        var before = cluster.Servers.Sum(server => server.Snapshots);
+        var snapshotsBefore = cluster.Servers.Sum(server => server.Snapshots);
         for (var version = 201; version < 300; version++)
             await client.PutAsync("k", $"{version}", version);
         await client.GetsAsync("k", "299", 300);
         Rules.EarlySnapshots.Check(
             cluster.World,
-            cluster.Servers.Sum(server => server.Snapshots) - before,
+            cluster.Servers.Sum(server => server.Snapshots) - snapshotsBefore,
             "snapshots taken while the logs were far below their size limit",
             "pass logLimit on to the replicated state machine");
     }
 
-    /// <summary>If the answer to a put is lost, and all servers restart from snapshots before the clerk asks again, the put is neither
-    /// repeated nor refused.</summary>
-    /// <remarks>Usual bugs: a snapshot lacks the versions, or the table of requests if there is one; the table forgets a client that waits
-    /// for long, or while many others put values; after the restart, a new client is taken for an old one; two clerks draw the same
-    /// number.</remarks>
+    /// <summary>If the reply to a put is lost, and all servers restart from snapshots before the clerk's retry gets through, the put is
+    /// neither executed again nor reported as refused.</summary>
+    /// <remarks>This is hardest for a service that detects duplicates with a table of each clerk's latest request. Usual bugs: a snapshot
+    /// omits the versions, or that table; the table forgets a client that is silent for long, or while many others put values; after the
+    /// restart, a new client is mistaken for an old one; two clerks pick the same id.</remarks>
     [Scenario(Part = "C", LimitSeconds = 1200)]
     public async Task A_retry_is_recognized_after_a_restart_from_snapshots(KvCluster cluster)
     {
@@ -165,19 +179,25 @@ public sealed class ServiceSnapshotScenarios
                 Meanwhile.ClientRestarts => "a put's reply is lost; its client stays cut off while another one restarts 200 times",
                 _ => "a put's reply is lost; its client stays cut off while others put 40 values",
             });
+
+            // Cut only the direction of the replies, so that the put is executed but its client doesn't learn that. Then cut the client
+            // off completely, so that its retries don't keep it fresh in the service's memory.
             foreach (var server in cluster.Servers)
                 cluster.Network.Cut(server.Node, clients[0].Node);
             cluster.Patience = null;
             var put = clients[0].PutAsync($"lost {round}", "once", 0);
             await cluster.PassAsync(200.Milliseconds());
             clients[0].ReachOnly();
+
+            // Give the service reasons to forget the put: time, many other clerks, and enough new entries for a snapshot.
             if (meanwhile == Meanwhile.MinutesPass)
-                await SleepAsync(cluster, [clients[0].Node, .. cluster.Servers.Select(server => server.Node)], 300.Seconds());
+                await PauseNodesAsync(cluster, [clients[0].Node, .. cluster.Servers.Select(server => server.Node)], 300.Seconds());
             cluster.PatienceRule = Rules.AfterFaults;
             if (meanwhile == Meanwhile.ClientRestarts)
-                await RestartOftenAsync(others[0]);
+                await CreateManyClerksAsync(others[0]);
             for (var i = 0; i < 40; i++)
                 await others[i % others.Count].PutAsync("other", $"{round}.{i}", (40 * round) + i);
+
             cluster.World.Announce("all servers restart, and a client whose put lost its reply, many puts ago, reaches them again");
             cluster.CrashAll();
             cluster.EndFaults();
@@ -196,9 +216,10 @@ public sealed class ServiceSnapshotScenarios
         await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
     }
 
-    /// <summary>A put waits at a leader that is replaced. That server gets a snapshot which contains the put, and the clerk doesn't report
-    /// that the put was refused.</summary>
-    /// <remarks>Usual bug: the server tells the callers whose indexes a snapshot covers that their commands were dropped.</remarks>
+    /// <summary>A put is waiting at a leader that gets replaced. The old leader then receives a snapshot that contains the put, and the
+    /// clerk must not report the put as refused.</summary>
+    /// <remarks>Usual bug: the server tells the callers whose indexes the snapshot covers that their commands were dropped, although they
+    /// may have been executed.</remarks>
     [Scenario(Part = "C", AddedIn = "1.9.0")]
     public async Task A_put_that_ends_up_in_a_snapshot_is_not_refused(KvCluster cluster)
     {
@@ -257,8 +278,8 @@ public sealed class ServiceSnapshotScenarios
         Least = 6,
     });
 
-    /// <summary>Clients see one copy of the data while bare majorities take turns, and returning servers lack entries that are no longer
-    /// in any log.</summary>
+    /// <summary>Clients see one copy of the data while the connected servers keep changing from one bare majority to another, so that
+    /// returning servers lack entries which the others have already discarded.</summary>
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.8.0")]
     public Task Alternating_majorities_serve_from_snapshots(KvCluster cluster) => RunAsync(cluster, new StressRun(cluster)
     {
@@ -268,6 +289,7 @@ public sealed class ServiceSnapshotScenarios
         StrikeText = "bare majorities take turns",
         Strike = random =>
         {
+            // The current leader may stay in the majority with a probability of one in two.
             cluster.ConnectBareMajority(random, odds: 2);
         },
     });
@@ -287,43 +309,47 @@ public sealed class ServiceSnapshotScenarios
         });
     }
 
-    // The followers get the put, but their leader hears nothing more until its successor sends a snapshot.
+    // Gets a put committed in such a way that the leader which proposed it sees the result only in its successor's snapshot.
     private static async Task PutBeforeSnapshotAsync(KvCluster cluster, KvClient asker, KvClient writer, int round)
     {
         string key = $"covered {round}";
         cluster.PatienceRule = Rules.AfterFaults;
-        var old = await cluster.LeaderAsync();
-        var others = cluster.Except(old);
+        var oldLeader = await cluster.LeaderAsync();
+        var others = cluster.Except(oldLeader);
         await asker.GetAsync(key);
 
         using var story = cluster.World.Announce(
             "a leader is cut off during a put, and returns after its successor has stored a long value");
-        cluster.CutOneWay(old, isDeaf: true, others);
+        // The followers receive the put, but the leader doesn't receive their acknowledgements.
+        cluster.CutOneWay(oldLeader, isDeaf: true, others);
         cluster.Patience = null;
-        // With its slow clock, even a clerk with a short timeout still waits for this request after the election.
+        // Run the client's clock at a fifth of its speed (the unit is parts per million) while the clerk starts its timeout. Then even a
+        // clerk with a short timeout is still waiting for this request after the election.
         asker.ClockDrift = -800_000;
         var put = asker.PutAsync(key, "once", 0);
         await cluster.PassAsync(Limits.InFlight);
         asker.ClockDrift = 0;
 
+        // The followers elect a successor. A value as long as the log limit then makes the successor take a snapshot that covers the put.
         cluster.ConnectOnly(others);
         writer.ReachOnly(others);
-        var next = await cluster.LeaderAsync(others);
-        int snapshots = next.Snapshots;
+        var successor = await cluster.LeaderAsync(others);
+        int snapshotsBefore = successor.Snapshots;
         cluster.PatienceRule = Rules.AfterFaults;
         await writer.PutAsync("long", new string('x', (int)LogLimit), round);
-        await cluster.PassUntilAsync(Rules.LogSizeSeconds.Seconds(), () => next.Snapshots > snapshots);
+        await cluster.PassUntilAsync(Rules.LogSizeSeconds.Seconds(), () => successor.Snapshots > snapshotsBefore);
 
-        // The old leader still can't send, so no reply tells it of the new term before the snapshot arrives.
-        cluster.Network.Join(next.Node, old.Node);
-        await cluster.PassUntilAsync(Rules.Release.Limit, () => !old.Leads);
+        // Restore only the link from the successor. The old leader still can't send, so no reply can tell it of the new term, and make it
+        // release its caller, before the snapshot arrives.
+        cluster.Network.Join(successor.Node, oldLeader.Node);
+        await cluster.PassUntilAsync(Rules.Release.Limit, () => !oldLeader.Leads);
         cluster.EndFaults();
         await ServiceFaultScenarios.IsNotRefusedAsync(cluster, asker, put, "a put whose leader was replaced");
         await writer.GetsAsync(key, "once", 1);
     }
 
-    // Time passes for these nodes, but costs no messages.
-    private static async Task SleepAsync(KvCluster cluster, IReadOnlyList<SimulatedNode> nodes, TimeSpan time)
+    // Lets a long time pass with these nodes paused, so that the simulator needn't run minutes of heartbeats and retries.
+    private static async Task PauseNodesAsync(KvCluster cluster, IReadOnlyList<SimulatedNode> nodes, TimeSpan time)
     {
         foreach (var node in nodes)
             node.Pause();
@@ -332,6 +358,7 @@ public sealed class ServiceSnapshotScenarios
             node.Resume();
     }
 
+    // Runs a stress test with snapshots enabled, and then checks the size of the logs and the contents of the snapshots.
     private static async Task RunAsync(KvCluster cluster, StressRun run)
     {
         cluster.LogLimit = LogLimit;
@@ -340,7 +367,8 @@ public sealed class ServiceSnapshotScenarios
         await RestartFromSnapshotsAsync(cluster);
     }
 
-    // The faults may have left too few operations for a snapshot, and a server that never restarts may never read its snapshot.
+    // Makes sure that a snapshot is both written and read: the faults may have left too few operations to trigger a snapshot, and a server
+    // that never restarts may never restore one. The history checks the result of each get.
     private static async Task RestartFromSnapshotsAsync(KvCluster cluster)
     {
         using var story = cluster.World.Announce("a client puts values until a server has created a snapshot", line: 0);
@@ -352,8 +380,9 @@ public sealed class ServiceSnapshotScenarios
             await cluster.Clients[0].GetAsync(key);
     }
 
-    // After each restart, the client has a new clerk, which must differ from all others.
-    private static async Task RestartOftenAsync(KvClient client)
+    // Each restart gives the client a new clerk, which the service must tell apart from all earlier clerks. If clerks pick their ids from a
+    // small range, two of these clerks may get the same id.
+    private static async Task CreateManyClerksAsync(KvClient client)
     {
         for (var times = 0; times < 200; times++)
         {

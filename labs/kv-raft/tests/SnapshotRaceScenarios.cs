@@ -1,11 +1,12 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Part C: a snapshot arrives while a machine may still be executing commands.</summary>
+/// <summary>Part C: tests a follower that receives a snapshot while its state machine may still be executing earlier commands.</summary>
 public sealed class SnapshotRaceScenarios
 {
-    /// <summary>After a server has restored a snapshot, its machine executes only the commands that follow it, even if earlier commands
-    /// arrived just before the snapshot (7).</summary>
-    /// <remarks>Usual bug: committed commands wait in a queue, and are executed after a newer snapshot has been restored.</remarks>
+    /// <summary>After a server has restored a snapshot, its state machine executes only the commands that follow the snapshot, even if
+    /// earlier commands arrived just before it (section 7 of the Raft paper).</summary>
+    /// <remarks>Usual bug: committed commands wait in a queue, and are executed after a newer snapshot has been restored. The race depends
+    /// on timing, so the scenario tries it several times.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task A_snapshot_between_commands_is_not_undone(MachineCluster cluster)
     {
@@ -15,16 +16,26 @@ public sealed class SnapshotRaceScenarios
         {
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync();
-            var away = cluster.Except(leader)[random.Next(2)];
-            cluster.ConnectOnly(cluster.Except(away));
+
+            // Cut off one follower while the other two servers commit a batch of commands.
+            var lagging = cluster.Except(leader)[random.Next(2)];
+            cluster.ConnectOnly(cluster.Except(lagging));
             await cluster.OverAsync(cluster.Submit(leader, random.Next(10, 20)), Rules.Agreement, "the leader");
-            var size = away.Node.PersistedSize;
+
+            // Reconnect the follower, but delay its messages so that it keeps trailing the leader. When the size of its saved state
+            // changes, it has begun to catch up.
+            var savedSizeBefore = lagging.Node.PersistedSize;
             cluster.EndFaults();
-            cluster.SlowDown(away, 10.Milliseconds(), 15.Milliseconds());
-            await cluster.PassUntilAsync(300.Milliseconds(), () => away.Node.PersistedSize != size);
+            cluster.SlowDown(lagging, 10.Milliseconds(), 15.Milliseconds());
+            await cluster.PassUntilAsync(300.Milliseconds(), () => lagging.Node.PersistedSize != savedSizeBefore);
+
+            // Now make the leader's log outgrow the limit. If the leader discards entries that the follower still lacks, the follower gets
+            // a snapshot right behind the commands that it has just received.
             var commands = cluster.Submit(leader, 40);
             await cluster.PassAsync(100.Milliseconds());
             cluster.EndFaults();
+
+            // All calls must return, and all servers must execute a new command. The cluster checks each command that a machine executes.
             await cluster.OverAsync(commands, Rules.Agreement, "the leader");
             await cluster.AgreeAsync(cluster.Servers);
         }

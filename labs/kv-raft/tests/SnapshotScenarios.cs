@@ -1,11 +1,17 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Part C, with the tests' own state machine: snapshots keep the logs short, and a machine can be restored from one.</summary>
-/// <remarks>Every scenario also checks each snapshot that a machine gets: another machine created it, its content is right, and it doesn't
-/// take the machine back to an older state.</remarks>
+/// <summary>Part C, with the tests' own state machine in place of the key/value store: snapshots keep Raft's log short, and a machine can
+/// be restored from a snapshot.</summary>
+/// <remarks>
+/// <para>Besides the checks that you see here, the cluster checks every snapshot that a machine is restored from: a machine must have
+/// created it, its content must be right, and it must not take the machine back to an older state.</para>
+/// <para><c>cluster.LogLimit</c> is the <c>logLimit</c> that servers get when they next start. <c>AgreeAsync</c> waits until the given
+/// servers have all executed a new command, and <c>OverAsync</c> until each call has returned (perhaps null) or its server has crashed.
+/// "(7)" refers to section 7 of the Raft paper, and "6.5840:" names the matching test in that MIT course.</para>
+/// </remarks>
 public sealed class SnapshotScenarios
 {
-    // 6.5840 has a limit of 1000 bytes, and lets the log grow to twice that size.
+    // The size of Raft's saved state, in bytes, at which a snapshot is due. 6.5840 uses 1,000 and lets the log grow to twice that size.
     private const long LogLimit = 600;
 
     /// <summary>Logs stay short while clients submit commands, and each machine has its old state after all servers have restarted
@@ -36,24 +42,24 @@ public sealed class SnapshotScenarios
             await cluster.AgreeAsync(cluster.Servers);
         }
 
-        // Three of these commands make the log too long.
-        var last = await cluster.LeaderAsync();
+        // Three of these long commands already reach logLimit, which catches a server that counts commands instead of bytes.
+        var finalLeader = await cluster.LeaderAsync();
         cluster.World.Announce("the leader gets 30 commands of about 200 bytes, one after the other");
         for (var i = 0; i < 30; i++)
         {
-            await cluster.AnsweredAsync(cluster.Submit(last, $"{i} {new string('x', 200)}"), "an answer without faults");
+            await cluster.AnsweredAsync(cluster.Submit(finalLeader, $"{i} {new string('x', 200)}"), "an answer without faults");
             await cluster.ExecutedAsync(cluster.Servers);
             await cluster.PassAsync(Limits.InFlight);
             await cluster.CheckLogsSoonAsync(Rules.LogSize);
         }
     }
 
-    /// <summary>A server creates a snapshot only when its log has become long. But then it must create one, even if commands are always
-    /// under way.</summary>
-    /// <remarks>A snapshot of a large machine is expensive, so a server must not create one for every command. Usual bugs: the server
-    /// creates one after each command, and then compares the size of the log; it waits until no caller is waiting; it adds the size of
-    /// the snapshot to that of the log; it creates no snapshot that is longer than the log, or none that leaves the log above its
-    /// limit.</remarks>
+    /// <summary>A server takes a snapshot only when its log has reached <c>logLimit</c>, and then does so even if commands are always in
+    /// progress.</summary>
+    /// <remarks>A snapshot of a large machine is expensive, so a server must not take one for every command. Usual bugs: the server
+    /// serializes its machine after each command, and only then checks the size of the log; it waits until no caller is waiting; it counts
+    /// the snapshot's size as part of the log's; it skips a snapshot that would be larger than the log, or that would leave the log above
+    /// its limit.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.10.0")]
     public async Task A_snapshot_is_created_only_when_the_log_is_long(MachineCluster cluster)
     {
@@ -68,17 +74,19 @@ public sealed class SnapshotScenarios
         await cluster.CheckLogsSoonAsync(Rules.LogSizeAt2000);
         Rules.FewSnapshots.Check(
             cluster.World,
+            // Calls of the machine's Snapshot count too, even if their result is never passed to Raft.
             Math.Max(cluster.MachineSnapshots, cluster.Servers.Sum(server => server.Snapshots)),
             "snapshots on three servers for 200 commands",
             "call the machine's Snapshot only when the saved state alone has reached logLimit, and let Raft save its shorter log at once");
 
+        // Each command arrives before the previous one commits, so a caller is always waiting. The load continues during the checks.
         cluster.World.Announce("the leader gets a command every 10 ms, while a round trip between servers takes 30 ms");
         cluster.SlowDown(14.Milliseconds(), 16.Milliseconds());
         var commands = new List<Command>();
         for (var i = 0; i < 600; i++)
         {
-            await SubmitAsync();
-            await cluster.CheckLogsSoonAsync(Rules.LogSizeAt2000, SubmitAsync);
+            await SubmitAndPauseAsync();
+            await cluster.CheckLogsSoonAsync(Rules.LogSizeAt2000, SubmitAndPauseAsync);
         }
 
         await cluster.OverAsync(commands, Rules.Answer, "the leader");
@@ -88,30 +96,30 @@ public sealed class SnapshotScenarios
         cluster.LogLimit = 100_000;
         cluster.EndFaults();
         await cluster.AgreeAsync(cluster.Servers);
-        var before = cluster.Servers.Sum(server => server.Snapshots);
+        var snapshotsBefore = cluster.Servers.Sum(server => server.Snapshots);
         leader = await cluster.LeaderAsync();
         foreach (var command in cluster.Submit(leader, 100))
             await cluster.AnsweredAsync(command, "the answers to a hundred commands");
         await cluster.ExecutedAsync(cluster.Servers);
         Rules.EarlySnapshots.Check(
             cluster.World,
-            cluster.Servers.Sum(server => server.Snapshots) - before,
+            cluster.Servers.Sum(server => server.Snapshots) - snapshotsBefore,
             "snapshots taken while the logs were far below their size limit",
             "compare the size of the saved state with logLimit");
         cluster.World.Announce("all servers restart with a logLimit of one command, and then commands are always under way");
         await KeepLogsShortUnderLoadAsync(cluster);
 
-        Task SubmitAsync()
+        Task SubmitAndPauseAsync()
         {
             commands.Add(cluster.Submit(leader));
             return cluster.PassAsync(10.Milliseconds());
         }
     }
 
-    /// <summary>A former leader that lacks entries which are no longer in the others' logs gets their snapshot, and returns null to all its
-    /// callers within a second (7).</summary>
-    /// <remarks>Usual bugs: the server doesn't restore its machine when Raft applies a snapshot; callers that wait for an index in the
-    /// snapshot wait forever; the commands after the snapshot are executed on the old machine.</remarks>
+    /// <summary>A former leader that lacks entries which the others have already discarded gets their snapshot, and returns null to all its
+    /// waiting callers within a second (7).</summary>
+    /// <remarks>Usual bugs: the server doesn't restore its machine when Raft delivers a snapshot; callers that wait for an index covered by
+    /// the snapshot wait forever; the commands after the snapshot are executed on the machine's old state.</remarks>
     [Scenario(Part = "C")]
     public async Task A_server_that_lags_behind_gets_a_snapshot(MachineCluster cluster)
     {
@@ -121,13 +129,19 @@ public sealed class SnapshotScenarios
         {
             var leader = await cluster.LeaderAsync();
             var others = cluster.Except(leader);
+
+            // Cut off the leader, and give it commands that it can never commit.
             cluster.ConnectOnly(others);
             await cluster.PassAsync(Limits.InFlight);
             var lost = cluster.Submit(leader, cluster.RandomFor(round).Next(1, 10));
-            var next = await cluster.LeaderAsync(others);
-            foreach (var command in cluster.Submit(next, 50))
+
+            // Its successor commits enough commands at those indexes and beyond to replace them with a snapshot.
+            var successor = await cluster.LeaderAsync(others);
+            foreach (var command in cluster.Submit(successor, 50))
                 await cluster.AnsweredAsync(command, "the answers to fifty commands");
             await cluster.ExecutedAsync(others);
+
+            // Raft never delivers those indexes to the old leader one by one, but its callers must still be released.
             cluster.EndFaults();
             await cluster.OverAsync(lost, Rules.Release, "the leader that was cut off");
             await cluster.AgreeAsync(cluster.Servers);
@@ -147,6 +161,8 @@ public sealed class SnapshotScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync();
             var victim = cluster.Draw(random, 1)[0];
+            // The victim will crash at one of its next saves, at one of its next callbacks (such as an apply), or at an effect of any kind
+            // (null). If it doesn't get that far in this round, EndFaults cancels the crash.
             EffectKind? kind = random.Next(3) switch { 0 => EffectKind.Save, 1 => EffectKind.Callback, _ => null };
             using var story = cluster.World.Announce("the leader gets many commands; one server may be cut off, or crash at a random step");
             victim.CrashAt(kind, random.Next(1, 60), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
@@ -163,10 +179,12 @@ public sealed class SnapshotScenarios
         await cluster.CheckLogsSoonAsync(Rules.LogSize);
     }
 
-    // The leader applies several entries in one step, and crashes after it has saved the first snapshot of them.
+    // Makes the leader commit many entries at once, and crashes it right after its next save, which should be the first snapshot among
+    // those entries. A snapshot that contains commands beyond its index shows after the restart, when they are executed again.
     private static async Task CrashAfterOneCommitOfManyEntriesAsync(MachineCluster cluster)
     {
-        // Commands that arrive together may share an entry. But no server can collect them for longer than a put may take.
+        // A solution may batch commands that arrive together into one entry. But it can't hold a batch open for longer than the average
+        // time allowed for a put, so batches that are this far apart become separate entries.
         var gap = TimeSpan.FromMilliseconds(Limits.Puts200 / 200);
         var leader = await cluster.LeaderAsync();
         using var story = cluster.World.Announce(
@@ -188,8 +206,9 @@ public sealed class SnapshotScenarios
         await cluster.AgreeAsync(cluster.Servers);
     }
 
-    // At least one command is always under way, and it alone reaches logLimit. But all that are under way are far shorter than the limit
-    // of the rule, in any encoding.
+    // Checks that servers take snapshots even if the log never gets below logLimit. At least one command is always uncommitted, and it
+    // alone reaches logLimit. The check is still fair, because all uncommitted commands together stay far below Rules.LogSize, in any
+    // encoding.
     private static async Task KeepLogsShortUnderLoadAsync(MachineCluster cluster)
     {
         const int CommandBytes = 40;
@@ -202,13 +221,13 @@ public sealed class SnapshotScenarios
         var commands = new List<Command>();
         while (commands.Count < 100)
         {
-            await SubmitAsync();
-            await cluster.CheckLogsSoonAsync(Rules.LogSize, SubmitAsync);
+            await SubmitAndPauseAsync();
+            await cluster.CheckLogsSoonAsync(Rules.LogSize, SubmitAndPauseAsync);
         }
 
         await cluster.OverAsync(commands, Rules.Answer, "the leader");
 
-        Task SubmitAsync()
+        Task SubmitAndPauseAsync()
         {
             commands.Add(cluster.Submit(leader, $"load {commands.Count} ".PadRight(CommandBytes, 'x')));
             return cluster.PassAsync(20.Milliseconds());

@@ -1,13 +1,19 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Part A, with more faults at once: each caller gets the answer to its own command or null, and no command is executed
-/// twice.</summary>
+/// <summary>Part A under crashes, partitions and lost messages: each caller of <c>SubmitAsync</c> gets the answer to its own command or
+/// null, and no command is executed twice.</summary>
+/// <remarks>
+/// <para>The cluster checks both properties on every answer and execution, so the scenarios only set up dangerous situations and wait for
+/// progress. <c>AnswerAsync</c> waits until a new command is answered, and <c>AgreeAsync</c> until the given servers have also executed it.
+/// <c>OverAsync</c> waits until each call has returned (perhaps null) or its server has crashed.</para>
+/// <para>Numbers such as (5.3) are sections of the Raft paper.</para>
+/// </remarks>
 public sealed class SubmitFaultScenarios
 {
-    /// <summary>No caller gets the answer to another caller's command if a leader's entries are replaced by those of its successor or, as
-    /// in the paper's figure 8, of its predecessor.</summary>
-    /// <remarks>Usual bug: a server finds waiting callers only by index, and doesn't compare the term, or checks only whether it is
-    /// newer.</remarks>
+    /// <summary>No caller gets the answer to another caller's command when a leader's entries are replaced, whether by its successor's
+    /// entries or, as in the paper's figure 8, by its predecessor's.</summary>
+    /// <remarks>Usual bug: a server finds a waiting caller by index alone, and either ignores the entry's term or checks only whether the
+    /// term is newer.</remarks>
     [Scenario(Part = "A")]
     public async Task An_answer_goes_to_the_caller_of_its_command(MachineCluster cluster)
     {
@@ -21,14 +27,16 @@ public sealed class SubmitFaultScenarios
                 "a leader is cut off and replaced; both leaders get commands, and are then connected again");
             cluster.ConnectOnly(others);
             await cluster.PassAsync(Limits.InFlight);
+            // Both leaders put commands at the same indexes, but only the new leader can commit them.
             var lost = cluster.Submit(leader, random.Next(1, 10));
-            var next = await cluster.LeaderAsync(others);
-            var kept = cluster.Submit(next, random.Next(1, 10));
+            var successor = await cluster.LeaderAsync(others);
+            var kept = cluster.Submit(successor, random.Next(1, 10));
             cluster.EndFaults();
             await cluster.OverAsync([.. lost, .. kept], Rules.Agreement, "both leaders");
             await cluster.AgreeAsync(cluster.Servers);
         }
 
+        // Now the reverse: entries of an older term win. The round numbers continue, so that each round has its own random numbers.
         for (var round = 4; round < 6; round++)
             await OlderEntriesWinAsync(cluster, cluster.RandomFor(round));
     }
@@ -46,7 +54,9 @@ public sealed class SubmitFaultScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync();
             var victim = random.Next(2) == 0 ? leader : cluster.Draw(random, 1)[0];
-            victim.CrashAt(EffectOf(random), random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
+            // Plan a crash just before or after one of the victim's next few effects. EndFaults restarts the victim, or cancels the crash
+            // if it hasn't happened by then.
+            victim.CrashAt(PickEffectKind(random), random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             var commands = cluster.Submit(leader, random.Next(1, 5));
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 20.Milliseconds()));
             cluster.EndFaults();
@@ -55,7 +65,7 @@ public sealed class SubmitFaultScenarios
         }
     }
 
-    /// <summary>Answers stay fast although two followers of four reply seconds late (5.3).</summary>
+    /// <summary>Answers stay fast although two of the four followers reply seconds late (5.3).</summary>
     /// <remarks>Usual bug: the server waits until all servers have executed a command.</remarks>
     [Scenario(Part = "A", Servers = 5)]
     public async Task A_slow_minority_does_not_slow_answers_down(MachineCluster cluster)
@@ -88,10 +98,12 @@ public sealed class SubmitFaultScenarios
         await RunAsync(cluster, 5, _ => { });
     }
 
-    /// <summary>Five clients get only right answers while bare majorities take turns, mostly without the last leader (5.4).</summary>
-    /// <remarks>Entries of old and new leaders compete for the same indexes, and a caller waits for each. Usual bugs: a caller still waits
-    /// when the leadership has ended; a new caller replaces an old one at the same index, and the old one gets no answer; a server
-    /// knows its commands by its own id or a counter, and not by their term, although it may have led before.</remarks>
+    /// <summary>Five clients get only right answers while the connected servers keep changing from one bare majority to another, which
+    /// usually excludes the last leader (5.4).</summary>
+    /// <remarks>Entries of old and new leaders compete for the same indexes, and a caller waits for each entry. Usual bugs: a caller keeps
+    /// waiting after its server has stopped leading; a new caller overwrites an old caller at the same index, whose call then never
+    /// returns; a server recognizes its commands by its own id or a counter instead of the term, and so confuses them with those from an
+    /// earlier time as leader.</remarks>
     [Scenario(Part = "A", Servers = 5, ChangedIn = "1.12.0")]
     public async Task Alternating_majorities_give_right_answers(MachineCluster cluster)
     {
@@ -106,18 +118,19 @@ public sealed class SubmitFaultScenarios
     }
 
     /// <summary>Clients get only right answers while links fail in one direction, mostly those of a leader (5.2).</summary>
-    /// <remarks>Usual bugs: a leader that receives no messages from other servers still answers; one that can only receive gives its
-    /// callers the answers to its successor's commands.</remarks>
+    /// <remarks>Usual bugs: a leader that receives no messages from other servers still answers; a leader that can receive but not send
+    /// gives its callers the answers to its successor's commands.</remarks>
     [Scenario(Part = "A", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Links_that_fail_one_way_do_not_mix_up_answers(MachineCluster cluster)
     {
         await cluster.AnswerAsync(cluster.Servers);
         cluster.World.Announce("a leader is cut off with three commands, and later hears its successor before it can reply");
-        await HearOnlyTheResultAsync(cluster);
+        await HideElectionFromOldLeaderAsync(cluster);
         cluster.World.Announce("five clients submit commands while links fail in one direction");
         await RunAsync(cluster, 10, random =>
         {
             cluster.Network.Heal();
+            // The victim is usually a leader. It either stops receiving from most other servers (isDeaf), or stops reaching them.
             var victim = cluster.Servers.FirstOrDefault(server => server.Leads && random.Next(4) > 0) ?? cluster.Draw(random, 1)[0];
             cluster.CutOneWay(victim, isDeaf: random.Next(2) == 0, cluster.Except(victim).Where(_ => random.Next(4) > 0));
         });
@@ -134,8 +147,9 @@ public sealed class SubmitFaultScenarios
         await RunAsync(cluster, 20, faults.Inject);
     }
 
-    // The first leader has entries that no other server has, and the second one has different entries at the same indexes. Then the first
-    // and the third server elect the first again, because its log is longer, and its entries replace the others.
+    // Makes entries of an older term replace entries of a newer term. Two leaders in a row are cut off, each with its own uncommitted
+    // entries at the same indexes. Then the first leader rejoins the third server, and is elected again because its log is longer than that
+    // server's. Its entries are committed, so the second leader's callers see an older term at their indexes.
     private static async Task OlderEntriesWinAsync(MachineCluster cluster, Random random)
     {
         var first = await cluster.LeaderAsync();
@@ -154,17 +168,18 @@ public sealed class SubmitFaultScenarios
         await cluster.AgreeAsync(cluster.Servers);
     }
 
-    // A leader can't send, and hears the others only when its successor has committed entries at its callers' indexes. If it heard the
-    // election, it would release its callers before that.
-    private static async Task HearOnlyTheResultAsync(MachineCluster cluster)
+    // Cuts off a leader with waiting callers, lets its successor commit other commands at their indexes, and then restores only the links
+    // toward the old leader. So the old leader learns of the new term and of those commits at about the same time. If it had heard the
+    // election, it would have released its callers before it could give them a wrong answer.
+    private static async Task HideElectionFromOldLeaderAsync(MachineCluster cluster)
     {
         var leader = await cluster.LeaderAsync();
         var others = cluster.Except(leader);
         cluster.ConnectOnly(others);
         await cluster.PassAsync(Limits.InFlight);
         var lost = cluster.Submit(leader, 3);
-        var next = await cluster.LeaderAsync(others);
-        await cluster.OverAsync(cluster.Submit(next, lost.Count), Rules.Agreement, "the next leader");
+        var successor = await cluster.LeaderAsync(others);
+        await cluster.OverAsync(cluster.Submit(successor, lost.Count), Rules.Agreement, "the next leader");
 
         foreach (var other in others)
             cluster.Network.Join(other.Node, leader.Node);
@@ -173,35 +188,38 @@ public sealed class SubmitFaultScenarios
         await cluster.OverAsync(lost, Rules.Agreement, "the leader that was cut off");
     }
 
-    // Runs five clients with faults, each of which lasts for a while. Then it ends the faults, and waits until all clients get answers.
-    private static async Task RunAsync(MachineCluster cluster, int rounds, Action<Random> strike)
+    // Runs five clients through several rounds, each of which injects a fault and lets it act for a random time. Then ends all faults, and
+    // checks that commands are answered again and that all machines catch up.
+    private static async Task RunAsync(MachineCluster cluster, int rounds, Action<Random> injectFault)
     {
         var clients = new Submitters(cluster, 5);
         clients.Start();
         for (var round = 1; round <= rounds; round++)
         {
             var random = cluster.RandomFor(round);
-            strike(random);
+            injectFault(random);
             await cluster.PassAsync(random.Between(100.Milliseconds(), 900.Milliseconds()));
         }
 
         using var story = cluster.World.Announce("all faults end, and five clients must get answers again", line: 0);
         cluster.EndFaults();
         await cluster.PassAsync(Limits.LateMessages);
-        var before = clients.Answered;
-        await cluster.UntilAsync(Rules.Agreement, "answers after the faults", "five clients", () => clients.Answered >= before + 10);
+        var answeredBefore = clients.Answered;
+        await cluster.UntilAsync(
+            Rules.Agreement, "answers after the faults", "five clients", () => clients.Answered >= answeredBefore + 10);
         await clients.EndAsync();
         await cluster.ConvergeAsync();
     }
 
     private static void SlowDown(MachineCluster cluster, IEnumerable<Server> slow)
     {
-        // They receive heartbeats in time, so they start no election. Only their replies are slow.
+        // Only the messages that these servers send are slow. They still receive heartbeats in time, so they start no election.
         foreach (var server in slow.ToList())
             cluster.SlowDown(server, 2.Seconds(), 4.Seconds());
     }
 
-    private static EffectKind? EffectOf(Random random) => random.Next(5) switch
+    // Picks the kind of effect at which a server crashes. Null stands for any kind.
+    private static EffectKind? PickEffectKind(Random random) => random.Next(5) switch
     {
         0 => EffectKind.Send,
         1 => EffectKind.Reply,
