@@ -73,7 +73,7 @@ internal sealed class ControllerStops
         // First sweep: the victim recovers a move that the successor has abandoned.
         await SweepAsync(() => AbandonMoveAsync(shard: 0), () => _changes.RecoverAsync(_victim), injectFault);
 
-        // Second sweep: the victim makes changes of its own. Their kind is chosen once, and is a move in two trials out of three.
+        // Second sweep: the victim makes changes of its own. Their kind is chosen once for the whole sweep.
         var nextChange = _dice.OneOf(() => MoveOf(shard: 0), () => MoveOf(shard: 0), JoinOrLeave);
         await SweepAsync(() => Task.CompletedTask, () => _changes.MakeAsync(_victim, nextChange()), injectFault);
     }

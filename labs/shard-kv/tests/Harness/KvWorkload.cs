@@ -2,7 +2,8 @@ using Labs.KvRaftLab;
 
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Background traffic for a scenario: clients keep getting and putting keys of all shards until the workload is stopped.</summary>
+/// <summary>Background traffic for a scenario: clients keep getting and putting keys, by default of all shards, until the
+/// workload is stopped.</summary>
 internal sealed class KvWorkload : VersionedWorkload<GetReply, PutResult>
 {
     public KvWorkload(ShardCluster cluster)

@@ -51,7 +51,7 @@ internal static class LateRelease
         cluster.EndFaults();
         await TransactionScenarios.UseLockedAsync(cluster, slow, transaction);
 
-        // Read all keys twice, so that whichever half of the transaction is missing, some read misses it after another has seen the rest.
+        // Half a transaction shows only if its applied put is read before its missing put. Two passes cover both orders.
         await TransactionScenarios.UseLockedAsync(cluster, other, log.ReadAsync(other, [.. keys, .. keys]));
         log.Check();
 

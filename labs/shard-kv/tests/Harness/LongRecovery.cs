@@ -1,6 +1,6 @@
 namespace Labs.ShardKvLab.Tests;
 
-/// <summary>Checks that a recovery never gives up, however long a group stays down.</summary>
+/// <summary>Checks that a recovery doesn't give up, even if a group stays down for minutes.</summary>
 /// <remarks>Moving a shard takes three steps: a freeze at the old owner, an install at the new owner, and a delete at the old owner. A
 /// controller crashes during a change, and the recovering controller then meets a long outage at each of these steps.</remarks>
 internal static class LongRecovery

@@ -51,7 +51,6 @@ internal static class RepeatedOrders
                 server.Restart();
             }
 
-            // Wait until all copies have arrived.
             await cluster.PassAsync(awayCopyDelay.Most);
             await cluster.FinishAsync($"{client}", delayedGet);
             // The client still believes in the temporary owner, which must refuse this get.

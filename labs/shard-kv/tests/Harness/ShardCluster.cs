@@ -34,7 +34,6 @@ public sealed class ShardCluster : Cluster
         PatienceRule = Rules.Operation;
         Store = World.AddGroup("store", 1, (node, self) => new StoreProgram(node, self))[0];
         History = new VersionedHistory(World, Rules.OfHistory);
-        // Tell reports how to show each server's state, and which shard a key belongs to.
         World.ShowState(node => _groups.SelectMany(group => group.Servers).FirstOrDefault(server => server.Node == node) is { } server
             ? ShownState.Of(server)
             : null);
@@ -217,8 +216,8 @@ public sealed class ShardCluster : Cluster
     public Task FinishAsync(string of, params IReadOnlyList<Task> underWay) =>
         WithinAsync(Rules.AfterFaults, "the pending operations after all faults", of, Task.WhenAll(underWay));
 
-    /// <summary>Whether a rule's time limit has run out since <paramref name="start"/>. This and the next two methods expose the base
-    /// class's timing to a check that runs outside a wait, such as <see cref="OperationWatch"/>.</summary>
+    /// <summary>Whether a rule's time limit has run out since <paramref name="start"/>. It is for a check that keeps the time itself,
+    /// outside any wait.</summary>
     internal bool IsLate(TimeRule rule, TimeSpan start) => IsPastLimit(rule, start);
 
     /// <summary>Creates the failure to throw when <see cref="IsLate"/> returns true.</summary>

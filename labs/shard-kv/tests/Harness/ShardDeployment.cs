@@ -58,7 +58,6 @@ public sealed class ShardDeployment : Deployment
 
     public override void StartCoordinator(Subject subject, INode node)
     {
-        // The store answers the clients over the network, and the controller calls it directly.
         var controller = subject.Create<IShardController>(node, new StoreProgram(node));
         node.Start(async () =>
         {
