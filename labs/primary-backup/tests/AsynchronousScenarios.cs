@@ -1,18 +1,28 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part C: the same service, but the primary answers before its backup has the operation. The checks of part B show which
-/// guarantees are lost and which remain.</summary>
+/// <summary>Part C: checks asynchronous mode, in which the primary answers a client before its backup has the operation.</summary>
+/// <remarks>
+/// <para>This mode is faster, but a failover can lose the latest writes, and a replaced primary can return old values. The first three
+/// scenarios run the same steps in both modes, and <i>require</i> these differences. The others check the guarantees that remain. To be
+/// sure that the backup has an operation, a scenario first waits for <see cref="Durations.Lag"/>, the longest replication lag allowed
+/// without faults.</para>
+/// <para><see cref="Service.SettleAsync"/> waits for a stable view whose primary and backup both have the data. <c>Network.Cut</c> cuts a
+/// link in one direction, and <c>service.Cut</c> in both. <c>EndFaults</c> repairs the network and restarts crashed nodes.
+/// <c>PatienceRule</c> sets the time limit for operations that begin from then on, and <c>Patience = null</c> removes the limit.
+/// <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that all operations were
+/// linearizable. The optional third argument of <c>GetsAsync</c> names the section of FAILURES.md for a wrong value.</para>
+/// </remarks>
 public sealed class AsynchronousScenarios
 {
-    private static readonly TimeSpan Way = Durations.SlowLink;
+    private static readonly TimeSpan OneWayDelay = Durations.SlowLink;
 
     /// <summary>An asynchronous append is faster than a synchronous one by the round trip to the backup.</summary>
     /// <remarks>Each message between primary and backup takes 45 ms. Usual bugs: the asynchronous primary waits for its backup; the
-    /// synchronous one doesn't, or has a timeout that is too short for a slow link.</remarks>
+    /// synchronous primary doesn't wait, or has a timeout that is too short for a slow link.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task Asynchronous_answers_save_a_round_trip(PbCluster cluster)
     {
-        var waits = new List<TimeSpan>();
+        var averageAppendTimes = new List<TimeSpan>();
         foreach (var mode in new[] { ReplicationMode.Synchronous, ReplicationMode.Asynchronous })
         {
             using var story = cluster.World.Announce($"{In(mode)}, a client appends while the link to the backup is slow");
@@ -20,22 +30,23 @@ public sealed class AsynchronousScenarios
             var client = (await service.StartAsync(servers: 2, clients: 1))[0];
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
-            cluster.Network.SetLatency(primary, backup, Way, Way + 1.Milliseconds());
-            cluster.Network.SetLatency(backup, primary, Way, Way + 1.Milliseconds());
+            cluster.Network.SetLatency(primary, backup, OneWayDelay, OneWayDelay + 1.Milliseconds());
+            cluster.Network.SetLatency(backup, primary, OneWayDelay, OneWayDelay + 1.Milliseconds());
+            // This get lets the clerk find the primary before the measurement starts.
             await client.GetAsync("k");
             var start = cluster.World.Now;
             for (var number = 1; number <= 20; number++)
                 await client.AppendAsync("k", Appends.Text(client.Id, number));
-            waits.Add((cluster.World.Now - start) / 20);
+            averageAppendTimes.Add((cluster.World.Now - start) / 20);
             service.CheckAppends("k", await client.GetAsync("k"));
             await service.ConcludeAsync();
         }
 
-        var (synchronous, asynchronous) = (waits[0], waits[1]);
+        var (synchronous, asynchronous) = (averageAppendTimes[0], averageAppendTimes[1]);
         cluster.World.Note($"an append takes {synchronous.TotalMilliseconds:0.0} ms synchronously and {asynchronous.TotalMilliseconds:0.0} ms asynchronously");
         Rules.Consent.Check(
-            synchronous >= 2 * Way,
-            $"a synchronous append returned after {synchronous.TotalMilliseconds:0.0} ms, but a round trip to the backup takes {2 * Way.TotalMilliseconds} ms");
+            synchronous >= 2 * OneWayDelay,
+            $"a synchronous append returned after {synchronous.TotalMilliseconds:0.0} ms, but a round trip to the backup takes {2 * OneWayDelay.TotalMilliseconds} ms");
         Rules.FastAppend.Check(
             cluster.World,
             (long)asynchronous.TotalMicroseconds,
@@ -45,7 +56,7 @@ public sealed class AsynchronousScenarios
 
     /// <summary>In asynchronous mode, an answered append is lost if the primary crashes before its backup has it; in synchronous mode,
     /// nothing is lost.</summary>
-    /// <remarks>The scenario passes only if the asynchronous append is really lost, and the earlier ones are not. Usual bug: the
+    /// <remarks>The scenario passes only if the asynchronous append is really lost, and the earlier appends are not. Usual bug: the
     /// asynchronous primary waits for its backup before it answers.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task An_asynchronous_primary_can_lose_answered_appends(PbCluster cluster)
@@ -61,13 +72,14 @@ public sealed class AsynchronousScenarios
                 await writer.AppendAsync("before", Appends.Text(writer.Id, number));
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
-            var before = await writer.GetAsync("before");
+            var valueBefore = await writer.GetAsync("before");
             await cluster.PassAsync(Durations.Lag + random.Between(TimeSpan.Zero, 200.Milliseconds()));
             cluster.World.Announce($"{In(mode)}, a client appends while the primary can't reach its backup");
             cluster.Network.Cut(primary, backup);
             var isAsynchronous = mode == ReplicationMode.Asynchronous;
             cluster.PatienceRule = isAsynchronous ? Rules.Operation : null;
             var write = writer.AppendAsync("k", Appends.Text(writer.Id, 1));
+            // An asynchronous primary must answer promptly. A synchronous primary must not answer, so its client retries after the crash.
             if (isAsynchronous)
                 await write;
             else
@@ -86,10 +98,11 @@ public sealed class AsynchronousScenarios
                 continue;
             }
 
+            // The answered append must be gone, which makes the history non-linearizable.
             Rules.OnlyLatestLost.WithHints("nothing-lost").Check(
                 value.Length == 0 && !service.IsLinearizable(),
                 $"the new primary returns \"{value}\", although the old primary could not have sent it that append");
-            await reader.GetsAsync("before", before, "hole");
+            await reader.GetsAsync("before", valueBefore, "hole");
         }
     }
 
@@ -105,21 +118,22 @@ public sealed class AsynchronousScenarios
             var random = cluster.RandomFor(0);
             var service = cluster.NewService(mode);
             var clients = await service.StartAsync(servers: 3, clients: 2);
-            var (asker, writer) = (clients[0], clients[1]);
+            var (staleClient, writer) = (clients[0], clients[1]);
             await writer.PutAsync("k", "old");
             var view = await service.SettleAsync();
-            await asker.GetsAsync("k", "old");
+            await staleClient.GetsAsync("k", "old");
             await cluster.PassAsync(Durations.Lag);
-            var old = service.Node(view.Primary);
+            var oldPrimary = service.Node(view.Primary);
             cluster.World.Announce($"{In(mode)}, the primary loses the view service, and one client reaches only that server");
-            service.Cut(old, service.ViewService);
-            asker.ReachOnly(old);
-            cluster.Network.Cut(service.ViewService, asker.Node);
+            // The stale client gets no replies from the view service either, so it never hears of the new primary.
+            service.Cut(oldPrimary, service.ViewService);
+            staleClient.ReachOnly(oldPrimary);
+            cluster.Network.Cut(service.ViewService, staleClient.Node);
             // In asynchronous mode, no other server may tell the old primary that it was replaced.
             if (mode == ReplicationMode.Asynchronous)
-                service.Cut(old, service.Except(old));
+                service.Cut(oldPrimary, service.Except(oldPrimary));
             else if (random.Next(2) == 0)
-                service.Cut(old, service.Node(view.Backup));
+                service.Cut(oldPrimary, service.Node(view.Backup));
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             writer.ReachOnly(service.Node(view.Backup));
             cluster.PatienceRule = Rules.Failover;
@@ -128,25 +142,26 @@ public sealed class AsynchronousScenarios
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 500.Milliseconds()));
             if (mode == ReplicationMode.Asynchronous)
             {
-                // However long it hears nothing, it believes that it is the primary.
+                // However long the old primary hears from no other server, it must keep answering.
                 await cluster.PassAsync(10.Seconds());
                 cluster.PatienceRule = Rules.Operation;
-                var value = await asker.GetAsync("k");
+                var value = await staleClient.GetAsync("k");
                 Rules.OnlyLatestLost.WithHints("nothing-lost").Check(
                     value == "old" && !service.IsLinearizable(),
                     $"a deposed primary returned \"{value}\", but it can only have \"old\"");
                 cluster.World.Announce("in asynchronous mode, all links are repaired, and the old primary's client asks again");
                 cluster.EndFaults();
-                // Now it learns that it is idle, and refuses.
+                // Give the old primary time to learn that it is idle. From then on, it must refuse clients.
                 await cluster.PassAsync(3 * Pace.Ping);
                 cluster.PatienceRule = Rules.Failover;
-                await asker.GetsAsync("k", "new", "old-primary");
+                await staleClient.GetsAsync("k", "new", "old-primary");
                 continue;
             }
 
+            // In synchronous mode, the old primary can't get its backup's consent, so the get must wait for the repair.
             cluster.Patience = null;
-            var get = asker.GetAsync("k");
-            await service.StaysOpenAsync(get, "its client could reach only an old primary", asker);
+            var get = staleClient.GetAsync("k");
+            await service.StaysOpenAsync(get, "its client could reach only an old primary", staleClient);
             cluster.World.Announce("in synchronous mode, all links are repaired while the old primary's client waits for a get");
             cluster.EndFaults();
             await service.FinishAsync(get);
@@ -154,18 +169,23 @@ public sealed class AsynchronousScenarios
         }
     }
 
-    /// <summary>If an asynchronous primary crashes, only the last appends can be lost: the rest are there in order, without a gap, and each
-    /// only once.</summary>
-    /// <remarks>Usual bugs: messages to the backup arrive in the wrong order; the primary doesn't repeat a lost message, and sends the next
-    /// one; the backup executes a repeated message again; a new backup gets all data, and then again operations that they
-    /// contain; the backup gets operations without their clients' numbers, or only the last one for each key, or nothing until no client
-    /// asks.</remarks>
+    /// <summary>If an asynchronous primary crashes, only its latest appends can be lost: the new primary has a prefix of the appends,
+    /// without a gap or a duplicate.</summary>
+    /// <remarks>
+    /// <para>In each round, a client appends while messages to the backup are reordered, and sometimes lost. Then the primary crashes,
+    /// often before the last appends have arrived, and sometimes after another server has replaced the backup. A round is skipped if the
+    /// view has changed unexpectedly, or has no live backup. Three special cases follow the rounds.</para>
+    /// <para>Usual bugs: messages to the backup arrive in the wrong order; the primary doesn't resend a lost message, and sends the next
+    /// one; the backup executes a repeated message again; a new backup gets all the data, and then operations that the data already
+    /// includes; the backup gets operations without their request numbers, or only the last operation for each key, or nothing until the
+    /// clients pause.</para>
+    /// </remarks>
     [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task Only_the_last_appends_can_be_lost(PbCluster cluster)
     {
         var service = cluster.NewService(ReplicationMode.Asynchronous);
         var client = (await service.StartAsync(servers: 3, clients: 1))[0];
-        var (number, isShown) = (0, false);
+        var (number, hasCheckedARound) = (0, false);
         for (var round = 0; round < 4; round++)
         {
             var random = cluster.RandomFor(round);
@@ -181,7 +201,7 @@ public sealed class AsynchronousScenarios
             if (isUnreliable)
                 cluster.Profile = cluster.Unreliable;
             cluster.PatienceRule = Rules.UnreliableOperation;
-            var first = number + 1;
+            var firstNumber = number + 1;
             var count = random.Next(5, 25);
             for (var append = 0; append < count; append++)
                 await client.AppendAsync(key, Appends.Text(client.Id, ++number));
@@ -194,7 +214,7 @@ public sealed class AsynchronousScenarios
                     continue;
             }
 
-            // Sometimes the last appends have not arrived, and sometimes another server has become the backup.
+            // Sometimes replace the backup first, so that the successor gets the appends through a state transfer.
             if (random.Next(3) == 0)
             {
                 cluster.World.Announce("the backup crashes after a client's appends, so that the idle server can replace it");
@@ -205,24 +225,24 @@ public sealed class AsynchronousScenarios
                 await cluster.PassAsync(5 * Pace.Ping);
             }
 
-            var last = await service.ViewAsync();
-            if (last.Primary != view.Primary || last.Backup is null || !service.Node(last.Backup).IsUp)
+            var viewAtCrash = await service.ViewAsync();
+            if (viewAtCrash.Primary != view.Primary || viewAtCrash.Backup is null || !service.Node(viewAtCrash.Backup).IsUp)
                 continue;
-            isShown = true;
-            await service.AcknowledgedAsync(last);
+            hasCheckedARound = true;
+            await service.AcknowledgedAsync(viewAtCrash);
             cluster.World.Announce("the primary crashes after a client's appends, and the client reads them at its successor");
             primary.Crash();
-            await service.ViewAsync("the backup to become the primary", now => now.Primary == last.Backup);
+            await service.ViewAsync("the backup to become the primary", now => now.Primary == viewAtCrash.Backup);
             cluster.PatienceRule = Rules.Failover;
-            var told = await client.GetAsync(key);
-            var all = string.Concat(Enumerable.Range(first, count).Select(n => Appends.Text(client.Id, n)));
+            var actual = await client.GetAsync(key);
+            var allAppends = string.Concat(Enumerable.Range(firstNumber, count).Select(n => Appends.Text(client.Id, n)));
             Rules.OnlyLatestLost.Check(
-                all.StartsWith(told, StringComparison.Ordinal),
+                allAppends.StartsWith(actual, StringComparison.Ordinal),
                 $"after a failover, the appends of {client} have a gap, a repetition or a wrong order: "
-                + $"\"{key}\" is {TraceText.Difference(told, all)}");
+                + $"\"{key}\" is {TraceText.Difference(actual, allAppends)}");
         }
 
-        if (!isShown)
+        if (!hasCheckedARound)
             throw new InconclusiveException("an unexpected server was the primary in every round");
         cluster.World.Announce("the answer to an append is lost, and its client can ask again only after the primary's crash");
         await AsynchronousFailovers.RepeatAtTheNextPrimaryAsync(cluster);
@@ -231,8 +251,8 @@ public sealed class AsynchronousScenarios
         await AsynchronousFailovers.CrashUnderLoadAsync(cluster);
     }
 
-    // Before one server crashes, the view service must hear from the other. Otherwise it could remove the only server with the data.
-    // The cut keeps the backup from catching up meanwhile.
+    // Makes the network reliable again, and returns the view once pings have got through. Before one server crashes, the view service must
+    // hear from the other, or it could remove the only server with the data. The cut keeps the backup from catching up meanwhile.
     private static async Task<View> EndLossesAsync(Service service, View view)
     {
         service.Cut(service.Node(view.Primary), service.Node(view.Backup));
@@ -243,14 +263,18 @@ public sealed class AsynchronousScenarios
 
     /// <summary>Appends that only a replaced primary had are lost, and don't come back when that server becomes the backup and then the
     /// primary again.</summary>
-    /// <remarks>Usual bugs: a server that becomes the primary again sends messages that were left from its earlier time as primary; a
-    /// former primary keeps its own data, or the numbers of its clients' operations, when it becomes the backup.</remarks>
+    /// <remarks>
+    /// <para>The writer's last appends are answered by a primary that is cut off, so they are lost. The retrier's append is lost in the
+    /// same way, but was never answered, so its retry must be executed like a new operation.</para>
+    /// <para>Usual bugs: a server that becomes the primary again sends messages that were left over from its earlier time as primary; a
+    /// former primary keeps its own data, or its clients' request numbers, when it becomes the backup.</para>
+    /// </remarks>
     [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task Lost_appends_do_not_come_back(PbCluster cluster)
     {
         var service = cluster.NewService(ReplicationMode.Asynchronous);
         var clients = await service.StartAsync(servers: 2, clients: 3);
-        var (writer, reader, waiting) = (clients[0], clients[1], clients[2]);
+        var (writer, reader, retrier) = (clients[0], clients[1], clients[2]);
         var number = 0;
         // A client may have to find the new primary first.
         cluster.PatienceRule = Rules.Failover;
@@ -259,33 +283,33 @@ public sealed class AsynchronousScenarios
             cluster.World.Announce("both servers are up and connected, and a client appends to a new key");
             var key = $"key {round}";
             var view = await service.SettleAsync();
-            var (old, successor) = (service.Node(view.Primary), service.Node(view.Backup));
+            var (oldPrimary, successor) = (service.Node(view.Primary), service.Node(view.Backup));
             var kept = Appends.Text(writer.Id, ++number);
             await writer.AppendAsync(key, kept);
-            await waiting.GetAsync(key);
+            await retrier.GetAsync(key);
             await cluster.PassAsync(Durations.Lag);
 
             cluster.World.Announce("clients write at a primary that is cut off from its backup and the view service");
-            service.Cut(old, [service.ViewService, successor]);
-            writer.ReachOnly(old);
+            service.Cut(oldPrimary, [service.ViewService, successor]);
+            writer.ReachOnly(oldPrimary);
             service.Cut(writer.Node, service.ViewService);
-            // The request of another client arrives, but no reply does.
-            cluster.Network.Cut(old, waiting.Node);
+            // The retrier's append reaches the old primary, but the reply is lost. Then the retrier is cut off, so that it can't retry.
+            cluster.Network.Cut(oldPrimary, retrier.Node);
             cluster.Patience = null;
-            var repeated = waiting.AppendAsync($"repeated {round}", "once");
+            var retriedAppend = retrier.AppendAsync($"repeated {round}", "once");
             await cluster.PassAsync(10.Milliseconds());
-            service.Cut(waiting.Node, [service.ViewService, .. service.Servers]);
+            service.Cut(retrier.Node, [service.ViewService, .. service.Servers]);
             cluster.PatienceRule = Rules.Failover;
             for (var lost = cluster.RandomFor(round).Next(1, 5); lost > 0; lost--)
                 await writer.AppendAsync(key, Appends.Text(writer.Id, ++number));
-            // The other server never has this key.
+            // The successor never has this key, so a transfer that is merged into the old data would leave it in place.
             await writer.PutAsync($"lost {round}", "lost");
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
-            // A backup that doesn't know the new view yet would rightly accept the remaining messages of the old primary.
+            // Give the backup time to learn the new view. Until then, it would rightly accept the old primary's remaining messages.
             await cluster.PassAsync(3 * Pace.Ping);
             cluster.World.Announce("a replaced primary, whose last writes reached no backup, is connected again");
             cluster.EndFaults();
-            service.Cut(waiting.Node, [service.ViewService, .. service.Servers]);
+            service.Cut(retrier.Node, [service.ViewService, .. service.Servers]);
             await service.SettleAsync();
             await reader.GetsAsync(key, kept, "hole");
 
@@ -297,14 +321,14 @@ public sealed class AsynchronousScenarios
             await reader.GetsAsync(key, kept, "hole");
             await reader.GetsAsync($"lost {round}", "", "hole");
             cluster.World.Announce("a client whose append reached the primary while that was cut off can now ask again");
-            // The first primary has executed this append before, but without the backup, so the effect is lost.
+            // The first primary once executed this append, but the effect was lost, so it must not dismiss the retry as a duplicate.
             cluster.EndFaults();
-            await service.FinishAsync(repeated);
+            await service.FinishAsync(retriedAppend);
             await reader.GetsAsync($"repeated {round}", "once", "lost");
             cluster.World.Announce("the primary crashes and restarts at once, and a client reads");
-            // The reader asks the restarted server first, which is empty.
-            old.Crash();
-            old.Start();
+            // The reader's clerk first asks the restarted server, which is empty, and must not answer.
+            oldPrimary.Crash();
+            oldPrimary.Start();
             await reader.GetsAsync(key, kept, "hole");
             cluster.EndFaults();
         }
@@ -313,15 +337,17 @@ public sealed class AsynchronousScenarios
         await ReturningPrimary.RunAsync(cluster);
     }
 
-    /// <summary>As long as the primary stays in office, operations are linearizable in asynchronous mode, too. The backup soon has all
-    /// data, even after a long cut or a large transfer, so a later failover loses nothing.</summary>
-    /// <remarks>Usual bugs: the backup executes a repeated message again; it is not brought up to date; operations during the transfer
-    /// never reach a new backup; the primary keeps waiting for a dead backup; it drops operations if too many of them wait for its backup;
-    /// a server doesn't wait long enough for the answer to a ping.</remarks>
+    /// <summary>As long as the primary stays the same, operations are linearizable in asynchronous mode, too.</summary>
+    /// <remarks>
+    /// <para>The backup must also catch up soon, even after a long cut or a large transfer, so that a later failover loses nothing.</para>
+    /// <para>Usual bugs: the backup executes a repeated message again; it is not brought up to date; operations during the transfer never
+    /// reach a new backup; the primary keeps waiting for a dead backup; it drops operations if too many of them wait for its backup; a
+    /// server doesn't wait long enough for the reply to a ping.</para>
+    /// </remarks>
     [Scenario(Part = "C", ChangedIn = "1.18.0")]
     public async Task Nothing_is_lost_while_the_primary_stays_the_same(PbCluster cluster)
     {
-        var isShown = false;
+        var hasCheckedARound = false;
         for (var round = 0; round < 3; round++)
         {
             var random = cluster.RandomFor(round);
@@ -348,7 +374,7 @@ public sealed class AsynchronousScenarios
             else
             {
                 cluster.World.Announce("the backup has crashed, and clients work while the link to the next one is slow");
-                cluster.Network.SetLatency(primary, service.Except(primary, backup)[0], Way, Way + 1.Milliseconds());
+                cluster.Network.SetLatency(primary, service.Except(primary, backup)[0], OneWayDelay, OneWayDelay + 1.Milliseconds());
             }
 
             await cluster.PassAsync(random.Between(1.Seconds(), 2.Seconds()));
@@ -356,17 +382,17 @@ public sealed class AsynchronousScenarios
             cluster.EndFaults();
             await load.FinishAsync();
             await appends.FinishAsync();
-            // After faults, the primary has this long to send all that its backup lacks.
+            // After faults, the primary is allowed this much time to send everything that its backup lacks.
             await cluster.PassAsync(Rules.Settled.Limit);
 
-            // If the view service missed five pings in a row, the primary was replaced, and some operations may be lost.
+            // If lost pings got the primary replaced, operations may rightly be lost, so this round proves nothing.
             if ((await service.ViewAsync()).Primary != view.Primary)
                 continue;
-            isShown = true;
+            hasCheckedARound = true;
             await service.ConcludeAsync();
         }
 
-        if (!isShown)
+        if (!hasCheckedARound)
             throw new InconclusiveException("the primary was replaced in every round");
         cluster.World.Announce("a client appends 600 times while the backup is cut off; after the repair, the primary crashes");
         await AsynchronousFailovers.AppendWithoutTheBackupAsync(cluster);
@@ -378,13 +404,14 @@ public sealed class AsynchronousScenarios
 
     private static string In(ReplicationMode mode) => mode == ReplicationMode.Synchronous ? "in synchronous mode" : "in asynchronous mode";
 
-    // A view service that looks for dead servers only now and then needs more time, but not more than the limit.
+    // Waits for a view with a different backup, which takes longer if the view service looks for dead servers only now and then. If the
+    // rule's time limit passes first, this returns without failing.
     private static async Task WaitForAnotherBackupAsync(Service service, ServerId? backup)
     {
         var world = service.Cluster.World;
         for (var end = world.Now + Rules.NextViewAfterStep.Limit; world.Now < end; await service.Cluster.PassAsync(Pace.Ping))
         {
-            if ((await service.ViewAsync()).Backup is { } now && now != backup)
+            if ((await service.ViewAsync()).Backup is { } currentBackup && currentBackup != backup)
                 return;
         }
     }

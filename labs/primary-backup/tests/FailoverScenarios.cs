@@ -1,35 +1,46 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part B: servers crash, others take their place, and no answered operation is lost.</summary>
-/// <remarks>Every scenario also checks that the operations of all clients together are linearizable.</remarks>
+/// <summary>Part B: checks that no answered operation is lost or repeated when servers crash and others take their place.</summary>
+/// <remarks>
+/// <para>A server has no disk, so it is empty after a restart. Even a correct service therefore stops forever if the primary crashes before
+/// it has acknowledged that its backup has the data. To avoid that, a round begins with <see cref="Service.SettleAsync"/>, which waits for
+/// a stable view whose primary and backup both have the data.</para>
+/// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>EndFaults</c> repairs the network and restarts
+/// crashed nodes. <c>PatienceRule</c> sets the time limit for operations that begin from then on, and <c>Patience = null</c> removes the
+/// limit. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that all
+/// operations were linearizable.</para>
+/// </remarks>
 public sealed class FailoverScenarios
 {
     /// <summary>When the primary crashes, its backup takes over with all answered operations and everything that a client has read, five
     /// times in a row.</summary>
-    /// <remarks>When the client reads, another client's append has reached only the primary. Usual bugs: the primary answers before the
-    /// backup has the operation; it executes a write first, and a get returns the new value before the backup has it; the clerk keeps
-    /// asking a dead server.</remarks>
+    /// <remarks>A client reads while another client's append has reached only the primary. If the read shows that append, it must survive
+    /// the crash. Usual bugs: the primary answers before the backup has the operation; it executes a write first, and a get returns the new
+    /// value before the backup has it; the clerk keeps asking a dead server.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task The_backup_takes_over_with_all_answered_operations(PbCluster cluster)
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 3, clients: 2);
-        var (client, other) = (clients[0], clients[1]);
+        var (client, otherClient) = (clients[0], clients[1]);
         for (var round = 1; round <= 5; round++)
         {
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
-            await other.GetAsync("k");
+            // This get lets the clerk find the primary, so that its append below goes straight there.
+            await otherClient.GetAsync("k");
             await client.AppendAsync("k", Appends.Text(client.Id, round));
+            // The other client's append reaches the primary, which can't forward it.
             cluster.Network.Cut(primary, backup);
             cluster.Patience = null;
-            var append = other.AppendAsync("k", Appends.Text(other.Id, round));
+            var append = otherClient.AppendAsync("k", Appends.Text(otherClient.Id, round));
             await cluster.PassAsync(cluster.RandomFor(round).Between(1.Milliseconds(), 10.Milliseconds()));
-            // The other client can't repeat its request until the end of the round.
-            other.ReachOnly();
-            service.Cut(other.Node, service.ViewService);
+            // Cut that client off from all servers and the view service, so that it can't resend the append until the end of the round.
+            otherClient.ReachOnly();
+            service.Cut(otherClient.Node, service.ViewService);
             cluster.Network.Join(primary, backup);
             cluster.PatienceRule = Rules.Failover;
+            // Whatever this get sees must still be there after the crash.
             await client.GetAsync("k");
             primary.Crash();
             service.CheckAppends("k", await client.GetAsync("k"));
@@ -42,8 +53,8 @@ public sealed class FailoverScenarios
     }
 
     /// <summary>When primary and backup have both crashed, no server answers, because no server has the data.</summary>
-    /// <remarks>Usual bugs: an empty server, new or restarted, answers clients; a clerk doesn't pause between its requests, perhaps only as
-    /// long as no server has ever pinged.</remarks>
+    /// <remarks>The waiting clients must not flood the network either. Usual bugs: an empty server, new or restarted, answers clients; a
+    /// clerk doesn't pause between its requests, perhaps only while the view has no primary at all.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task No_server_answers_when_all_data_are_lost(PbCluster cluster)
     {
@@ -62,22 +73,23 @@ public sealed class FailoverScenarios
         foreach (var node in nodes)
             node.Start();
         cluster.World.Announce("clients ask two services: one has lost both servers with its data, and one never had a server");
-        var empty = cluster.NewService();
-        empty.AddClients(1);
+        var serviceWithoutServers = cluster.NewService();
+        // The only client of this service is its Operator, the extra client that every service has for the tests' own requests.
+        serviceWithoutServers.AddClients(1);
         cluster.Patience = null;
-        _ = empty.Operator.GetAsync("k");
-        var (get, before) = (clients[0].GetAsync("k"), clients[1].Node.Calls);
+        _ = serviceWithoutServers.Operator.GetAsync("k");
+        var (get, callsBefore) = (clients[0].GetAsync("k"), clients[1].Node.Calls);
         var append = clients[1].AppendAsync("k", "more");
         await cluster.PassAsync(10.Seconds());
         Rules.Consent.WithHints("answer-without-data").Check(
             !get.IsCompleted && !append.IsCompleted,
             $"an operation returned, but both servers with the data had crashed: {service.History.LastAnswer(clients)}");
-        foreach (var calls in new[] { clients[1].Node.Calls - before, empty.Operator.Node.Calls })
+        foreach (var calls in new[] { clients[1].Node.Calls - callsBefore, serviceWithoutServers.Operator.Node.Calls })
             Rules.RequestsWithoutPrimary.Check(cluster.World, calls, "requests from a client in 10 s without a primary");
         service.CheckHistory();
     }
 
-    /// <summary>An operation that begins when a server has just crashed is executed within the limit.</summary>
+    /// <summary>An operation that begins just after a server has crashed returns within the time limit for a failover.</summary>
     /// <remarks>Usual bugs: the primary waits forever for a dead backup; the clerk gives up, or waits ten seconds for a dead
     /// server.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
@@ -90,6 +102,7 @@ public sealed class FailoverScenarios
             var random = cluster.RandomFor(round);
             var view = await service.SettleAsync();
             service.Node(random.Next(2) == 0 ? view.Primary : view.Backup).Crash();
+            // The operations begin either before or shortly after the server counts as dead.
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 600.Milliseconds()));
             cluster.PatienceRule = Rules.Failover;
             await Task.WhenAll(clients[0].PutAsync("k", $"{round}"), clients[1].AppendAsync("l", Appends.Text(clients[1].Id, round + 1)));
@@ -107,27 +120,27 @@ public sealed class FailoverScenarios
     /// <remarks>Usual bugs: the primary answers before the backup has the operation; the backup doesn't remember the client's operation,
     /// and executes a repeated request again.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
-    public Task A_primary_can_crash_at_any_step(PbCluster cluster) => SweepAsync(cluster, isPrimary: true);
+    public Task A_primary_can_crash_at_any_step(PbCluster cluster) => CrashAroundMessagesAsync(cluster, crashesPrimary: true);
 
     /// <summary>No answered append is lost and none is executed twice if the backup crashes just before or after a request or reply that it
     /// sends.</summary>
     /// <remarks>Usual bug: the primary executes an operation twice when the backup is replaced.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
-    public Task A_backup_can_crash_at_any_step(PbCluster cluster) => SweepAsync(cluster, isPrimary: false);
+    public Task A_backup_can_crash_at_any_step(PbCluster cluster) => CrashAroundMessagesAsync(cluster, crashesPrimary: false);
 
     /// <summary>The service recovers each time the primary or the backup crashes and returns empty, while clients work.</summary>
-    /// <remarks>Usual bugs: all those of this part.</remarks>
+    /// <remarks>Any bug of part B can show up here.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public Task The_service_survives_repeated_crashes(PbCluster cluster) => CrashRepeatedlyAsync(cluster, isUnreliable: false);
 
-    /// <summary>The service recovers from repeated crashes of the primary or the backup. After each, messages are lost once the crashed
-    /// server has left the view.</summary>
-    /// <remarks>Usual bugs: all those of this part.</remarks>
+    /// <summary>The service recovers from repeated crashes of the primary or the backup, each followed by a period in which messages are
+    /// lost.</summary>
+    /// <remarks>Any bug of part B can show up here.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.13.0")]
     public Task The_service_survives_crashes_on_an_unreliable_network(PbCluster cluster) =>
         CrashRepeatedlyAsync(cluster, isUnreliable: true);
 
-    /// <summary>A server that restarts within milliseconds counts as a new one, because it is empty even if it missed no ping.</summary>
+    /// <summary>A server that restarts within milliseconds counts as a new server, because it is empty even if it missed no ping.</summary>
     /// <remarks>Usual bugs: a restarted backup accepts operations without having the data; a restarted primary continues as the
     /// primary.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
@@ -153,32 +166,36 @@ public sealed class FailoverScenarios
         await service.ConcludeAsync();
     }
 
-    private static async Task SweepAsync(PbCluster cluster, bool isPrimary)
+    // While two clients append, crashes a server just before or after one of its next few requests or replies. Each round picks that point
+    // at random, so that the crashes hit different steps of the protocol.
+    private static async Task CrashAroundMessagesAsync(PbCluster cluster, bool crashesPrimary)
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 3, clients: 2);
         cluster.Patience = null;
         var appends = new Appends(service, "k");
-        var underWay = new List<Task>();
+        var pendingAppends = new List<Task>();
         for (var round = 0; round < 10; round++)
         {
             var random = cluster.RandomFor(round);
             var view = await service.SettleAsync();
-            var victim = service.Node(isPrimary ? view.Primary : view.Backup);
+            var victim = service.Node(crashesPrimary ? view.Primary : view.Backup);
             var kind = random.Next(2) == 0 ? EffectKind.Send : EffectKind.Reply;
             var crash = victim.CrashAtEffect(kind, random.Next(1, 5), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
-            await Task.WhenAll(underWay);
-            underWay = [.. clients.Select(client => cluster.RunAsync(async () =>
+            // A client runs one operation at a time, so its appends from the previous round must return first.
+            await Task.WhenAll(pendingAppends);
+            pendingAppends = [.. clients.Select(client => cluster.RunAsync(async () =>
             {
                 for (var times = 0; times < 4; times++)
                     await appends.NextAsync(client);
             }))];
+            // The wait is limited, because the server may never send enough messages of this kind to trigger the crash.
             await Task.WhenAny(crash, cluster.PassAsync(1.Seconds()));
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 1.Seconds()));
             cluster.EndFaults();
         }
 
-        await service.FinishAsync(underWay);
+        await service.FinishAsync(pendingAppends);
         service.CheckAppends("k", await clients[0].GetAsync("k"));
         await service.ConcludeAsync();
     }
@@ -198,10 +215,13 @@ public sealed class FailoverScenarios
             var member = random.Next(2) == 0 ? view.Primary : view.Backup;
             var victim = service.Node(member);
             var crash = Task.CompletedTask;
+            // Crash now, or at one of the next few effects of any kind (null), such as sending a request or a reply.
             if (random.Next(2) == 0)
                 victim.Crash();
             else
                 crash = victim.CrashAtEffect(null, random.Next(1, 10), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
+            // Messages may be lost only once the crashed server has left the view. Otherwise lost pings could make the view service remove
+            // the survivor, which has the only copy of the data, and even a correct service would stop forever.
             if (isUnreliable)
             {
                 await Task.WhenAny(crash, cluster.PassAsync(1.Seconds()));

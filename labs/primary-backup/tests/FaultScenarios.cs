@@ -1,15 +1,19 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part B: links that fail in one direction, messages that arrive twice or late or are lost without notice, clients that crash,
-/// and all of it together.</summary>
-/// <remarks>Every scenario also checks that the operations of all clients together are linearizable. At the end, it crashes two primaries,
-/// one after the other; each backup must have everything that the clients were told.</remarks>
+/// <summary>Part B: checks that the service stays correct under random faults: one-way link failures, duplicated, late or silently lost
+/// messages, client crashes, and all of these together.</summary>
+/// <remarks>
+/// <para>Each scenario keeps several clients busy in the background while it injects faults. Operations have no time limit meanwhile
+/// (<c>Patience = null</c>), because even a correct service may be unable to answer. Once the faults end, all pending operations must
+/// return.</para>
+/// <para>Finally, <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that all
+/// operations were linearizable. This shows whether each backup had everything that the clients were told.</para>
+/// </remarks>
 public sealed class FaultScenarios
 {
-    /// <summary>Operations stay linearizable while links between primary, backup and view service fail, each direction
-    /// separately.</summary>
-    /// <remarks>Usual bug: a primary continues without a backup although the view service can't hear it, or although it can't hear the view
-    /// service.</remarks>
+    /// <summary>Operations stay linearizable while links among the servers and the view service fail, each direction separately.</summary>
+    /// <remarks>Usual bug: a primary carries on without its backup while the view service can't hear the primary, or the primary can't hear
+    /// the view service.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task Operations_stay_linearizable_while_links_fail_one_way(PbCluster cluster)
     {
@@ -23,9 +27,10 @@ public sealed class FaultScenarios
             var random = cluster.RandomFor(round);
             var view = await service.ViewAsync();
             List<SimulatedNode> nodes = [service.ViewService, .. service.Servers];
+            // Cut up to three links, each in one direction. Cuts can accumulate, because only about half of the rounds end with a repair.
             for (var cut = random.Next(1, 4); cut > 0; cut--)
             {
-                // Prefers links of the primary.
+                // Prefer links of the primary.
                 var one = view.Primary is { } primary && random.Next(2) == 0 ? service.Node(primary) : nodes[random.Next(nodes.Count)];
                 var other = nodes[random.Next(nodes.Count)];
                 if (one == other)
@@ -46,10 +51,9 @@ public sealed class FaultScenarios
         await service.ConcludeAsync();
     }
 
-    /// <summary>No append is executed twice although messages arrive twice or late, even in a later view, while servers are
-    /// replaced.</summary>
-    /// <remarks>Usual bugs: a server executes an old operation again; it takes a late reply of an earlier view for one of the current
-    /// view.</remarks>
+    /// <summary>No append is executed twice while servers are replaced and messages arrive twice or late, even in a later view.</summary>
+    /// <remarks>Usual bugs: a server executes an old operation again; it mistakes a late reply from an earlier view for a reply in the
+    /// current view.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task Duplicated_and_late_messages_execute_nothing_twice(PbCluster cluster)
     {
@@ -72,6 +76,7 @@ public sealed class FaultScenarios
             var random = cluster.RandomFor(round);
             await cluster.PassAsync(random.Between(500.Milliseconds(), 2.Seconds()));
             var view = await service.ViewAsync();
+            // Cut the primary or the backup off from the view service, usually for long enough to count as dead.
             service.Cut(service.Node(random.Next(2) == 0 ? view.Primary : view.Backup ?? view.Primary), service.ViewService);
             await cluster.PassAsync(random.Between(500.Milliseconds(), 1500.Milliseconds()));
             cluster.Network.Heal();
@@ -82,14 +87,16 @@ public sealed class FaultScenarios
         await service.FinishAsync(loops);
         cluster.PatienceRule = Rules.AfterFaults;
         service.CheckAppends("k", await clients[0].GetAsync("k"));
+        // Check again once the last delayed message has arrived, because it could still repeat an append.
         await cluster.PassAsync(Durations.LateMessages);
         service.CheckAppends("k", await clients[1].GetAsync("k"));
         await service.ConcludeAsync();
     }
 
-    /// <summary>Clients get answers although messages are lost and callers learn it only by a timeout.</summary>
-    /// <remarks>Usual bugs: a server pings only after the reply to its last ping, and counts as dead; the primary or the clerk waits ten
-    /// seconds, or forever, for a lost message.</remarks>
+    /// <summary>Clients still get answers when lost messages go unreported, so that a caller notices a loss only by its own
+    /// timeout.</summary>
+    /// <remarks>Usual bugs: a server sends a ping only after the reply to its previous ping, and so counts as dead; the primary or the
+    /// clerk waits ten seconds, or forever, for a lost message.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task Lost_messages_are_noticed_by_a_timeout(PbCluster cluster)
     {
@@ -99,9 +106,11 @@ public sealed class FaultScenarios
         cluster.Patience = null;
         var load = new KvWorkload(service, "a", "b") { PauseMax = 50.Milliseconds() };
         load.Start(clients);
-        var usual = 20.Seconds();
-        await cluster.PassAsync(usual);
-        await cluster.PassUntilAsync(Durations.SilentLosses - usual, () => load.Done >= Rules.SilentLosses.Limit);
+        // The usual duration is nearly always enough for the required number of operations. An unlucky trial goes on until it reaches that
+        // number, or until the time that the rule allows is over.
+        var usualDuration = 20.Seconds();
+        await cluster.PassAsync(usualDuration);
+        await cluster.PassUntilAsync(Durations.SilentLosses - usualDuration, () => load.Done >= Rules.SilentLosses.Limit);
         Rules.SilentLosses.Check(cluster.World, load.Done, "operations in 30 s");
         cluster.EndFaults();
         await load.FinishAsync();
@@ -110,8 +119,8 @@ public sealed class FaultScenarios
 
     /// <summary>If a client crashes during an operation, the operation is executed once or not at all, and the client's operations after
     /// its restart are all executed.</summary>
-    /// <remarks>Usual bug: the numbers of a client's operations begin again after its restart, so the servers take new operations for old
-    /// ones.</remarks>
+    /// <remarks>Usual bug: a restarted clerk numbers its operations from the beginning again, so the servers mistake new operations for
+    /// retries.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task Restarted_clients_continue_correctly(PbCluster cluster)
     {
@@ -136,7 +145,8 @@ public sealed class FaultScenarios
 
     /// <summary>The service recovers each time after a random mix of cut links, one-way cuts, pauses, drifting clocks, bad networks and a
     /// crash.</summary>
-    /// <remarks>A server crashes only when two have the data. Usual bugs: all those of this part.</remarks>
+    /// <remarks>Losing the only copy of the data would stop even a correct service. So a server crashes only at the start of an epoch, when
+    /// two servers have the data, and the other faults come afterwards. Any bug of part B can show up here.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task The_service_survives_a_storm(PbCluster cluster)
     {
@@ -155,6 +165,7 @@ public sealed class FaultScenarios
         }
 
         await load.FinishAsync();
+        // Let the last delayed messages arrive, so that the final check sees any harm they do.
         await cluster.PassAsync(Durations.LateMessages);
         await service.ConcludeAsync();
     }

@@ -1,12 +1,25 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part B: a primary that doesn't know that it was replaced.</summary>
-/// <remarks>Every scenario also checks that the operations of all clients together are linearizable.</remarks>
+/// <summary>Part B: checks that a primary never answers without its backup's consent, so that a primary that doesn't know it was replaced
+/// can't return stale values or accept writes (a split brain).</summary>
+/// <remarks>
+/// <para>Most scenarios follow one pattern. The primary is cut off from the view service, which promotes the backup. A client called
+/// <c>writer</c> changes a value at the new primary. A client called <c>staleClient</c> can reach only the old primary, and hears nothing
+/// from the view service. Its operation must stay unanswered until the links are repaired, and must then return.</para>
+/// <para><see cref="Service.SettleAsync"/> waits for a stable view whose primary and backup both have the data.
+/// <see cref="Service.StaysOpenAsync"/> waits a few seconds, and fails if an operation has returned. <c>Network.Cut</c> cuts a link in one
+/// direction, and <c>service.Cut</c> in both. <c>PatienceRule</c> sets the time limit for operations that begin from then on, and
+/// <c>Patience = null</c> removes the limit. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each
+/// crash, and checks that all operations were linearizable.</para>
+/// </remarks>
 public sealed class OldPrimaryScenarios
 {
-    // In this time, even the slowest server that the README allows asks 25 times.
+    // Long enough to expose a primary that gives up on its backup after several attempts: even with the longest timeout and pause that the
+    // README allows, a server asks 25 times in this period.
     private static readonly TimeSpan LongSilence = 15.Seconds();
 
+    // The writer's clerk remembers the old primary, and tries it first. Unless that link is cut, its request stays pending there, and the
+    // old primary has to cope with it.
     private enum Writer
     {
         AvoidsOldPrimary,
@@ -15,53 +28,55 @@ public sealed class OldPrimaryScenarios
 
     /// <summary>A primary that is cut off from the view service answers no client, not even a get, once its backup has become the
     /// primary.</summary>
-    /// <remarks>The former backup must refuse its operations. Usual bugs: the primary answers gets from its own copy; the backup accepts
-    /// operations without checking the view; a primary accepts operations from another server; a refused primary asks again without a
-    /// pause.</remarks>
+    /// <remarks>The two servers can still reach each other, so the former backup must refuse what the old primary forwards. Usual bugs: the
+    /// primary answers gets from its own copy; the backup accepts operations without checking the view; a primary accepts operations from
+    /// another server; a refused primary asks again without a pause.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_promoted_backup_refuses_its_old_primary(PbCluster cluster)
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 3, clients: 2);
-        var (asker, writer) = (clients[0], clients[1]);
-        Writer[] writers = [Writer.AvoidsOldPrimary, Writer.KeepsOldPrimaryBusy, Writer.AvoidsOldPrimary, Writer.KeepsOldPrimaryBusy];
-        foreach (var (round, kind) in writers.Index())
+        var (staleClient, writer) = (clients[0], clients[1]);
+        Writer[] writerKinds = [Writer.AvoidsOldPrimary, Writer.KeepsOldPrimaryBusy, Writer.AvoidsOldPrimary, Writer.KeepsOldPrimaryBusy];
+        foreach (var (round, kind) in writerKinds.Index())
         {
             var view = await service.SettleAsync();
-            var old = service.Node(view.Primary);
-            await asker.GetAsync("k");
+            var oldPrimary = service.Node(view.Primary);
+            await staleClient.GetAsync("k");
             await writer.PutAsync("k", $"old {round}");
             using var story = cluster.World.Announce("the primary is cut off from the view service, but not from its backup");
-            service.Cut(old, service.ViewService);
-            asker.ReachOnly(old);
-            cluster.Network.Cut(service.ViewService, asker.Node);
+            service.Cut(oldPrimary, service.ViewService);
+            staleClient.ReachOnly(oldPrimary);
+            cluster.Network.Cut(service.ViewService, staleClient.Node);
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
-            // A backup that doesn't know the new view yet still accepts operations of the old primary, which does no harm.
+            // Give the backup time to learn the new view. Until then, it may still accept the old primary's operations, which does no harm.
             await cluster.PassAsync(3 * Pace.Ping);
             cluster.World.Announce(kind == Writer.AvoidsOldPrimary
                 ? "one client reaches only the replaced primary; another, which can't reach that server, puts a value"
                 : "one client reaches only the replaced primary; another, which reaches all servers, puts a value");
             if (kind == Writer.AvoidsOldPrimary)
-                service.Cut(writer.Node, old);
+                service.Cut(writer.Node, oldPrimary);
             cluster.PatienceRule = Rules.Failover;
             await writer.PutAsync("k", $"new {round}");
 
             cluster.Patience = null;
-            var asked = cluster.RandomFor(round).Next(3) switch
+            var pending = cluster.RandomFor(round).Next(3) switch
             {
-                // The old primary has this value, but the new one doesn't.
-                0 => asker.PutAsync("k", $"old {round}"),
-                1 => asker.AppendAsync("k", $"[late {round}]"),
-                _ => asker.GetAsync("k"),
+                // This put looks like a no-op to the old primary, which has that value already. But the new primary has another value.
+                0 => staleClient.PutAsync("k", $"old {round}"),
+                1 => staleClient.AppendAsync("k", $"[late {round}]"),
+                _ => staleClient.GetAsync("k"),
             };
-            var before = old.Calls;
-            await service.StaysOpenAsync(asked, "its client could reach only an old primary", asker);
+            var callsBefore = oldPrimary.Calls;
+            await service.StaysOpenAsync(pending, "its client could reach only an old primary", staleClient);
             Rules.ReplacedPrimaryRequests.Check(
-                cluster.World, old.Calls - before, "requests from a replaced primary in 3 s, while its former backup refuses them");
+                cluster.World,
+                oldPrimary.Calls - callsBefore,
+                "requests from a replaced primary in 3 s, while its former backup refuses them");
             await writer.GetsAsync("k", $"new {round}", "old-primary");
             cluster.World.Announce("all links are repaired while a client waits for the replaced primary");
             cluster.EndFaults();
-            await service.FinishAsync(asked);
+            await service.FinishAsync(pending);
             cluster.PatienceRule = Rules.Operation;
         }
 
@@ -69,86 +84,90 @@ public sealed class OldPrimaryScenarios
     }
 
     /// <summary>A get that arrives late at a replaced primary doesn't return an old value.</summary>
-    /// <remarks>Usual bug: the primary answers a get without asking its backup.</remarks>
+    /// <remarks>The get is sent while the server is still the primary, but is delayed until after the failover. Usual bug: the primary
+    /// answers a get without asking its backup.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_late_get_at_an_old_primary_returns_no_old_value(PbCluster cluster)
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 2, clients: 3);
-        var (asker, writer) = (clients[0], clients[1]);
+        var (staleClient, writer) = (clients[0], clients[1]);
         for (var round = 0; round < 3; round++)
         {
             var view = await service.SettleAsync();
-            var (old, successor) = (service.Node(view.Primary), service.Node(view.Backup));
-            await asker.GetAsync("k");
+            var (oldPrimary, successor) = (service.Node(view.Primary), service.Node(view.Backup));
+            await staleClient.GetAsync("k");
             await writer.PutAsync("k", $"old {round}");
             using var story = cluster.World.Announce("a get takes seconds to reach the primary, which loses the view service meanwhile");
             // The clerk's first request takes two or three seconds, and the clerk can reach no other server.
             var delayMin = 2.Seconds();
             var earliestArrival = cluster.World.Now + delayMin;
-            cluster.Network.SetLatency(asker.Node, old, delayMin, 3.Seconds());
-            service.Cut(asker.Node, successor, service.ViewService);
+            cluster.Network.SetLatency(staleClient.Node, oldPrimary, delayMin, 3.Seconds());
+            service.Cut(staleClient.Node, successor, service.ViewService);
             cluster.Patience = null;
-            var get = asker.GetAsync("k");
+            var get = staleClient.GetAsync("k");
             await cluster.PassAsync(cluster.RandomFor(round).Between(1.Milliseconds(), 20.Milliseconds()));
-            service.Cut(old, service.ViewService);
+            service.Cut(oldPrimary, service.ViewService);
             if (cluster.RandomFor(round).Next(2) == 0)
-                service.Cut(old, successor);
+                service.Cut(oldPrimary, successor);
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
-            // Its request would keep the old primary busy, and the get would wait behind it.
-            service.Cut(writer.Node, old);
+            // Keep the writer away from the old primary. Its put would keep that server busy, and the delayed get would just queue behind
+            // it.
+            service.Cut(writer.Node, oldPrimary);
             cluster.PatienceRule = Rules.Failover;
             await writer.PutAsync("k", $"new {round}");
             cluster.Patience = null;
-            await WatchDelayedGetAsync(service, asker, get, earliestArrival);
+            await CheckDelayedGetAsync(service, staleClient, get, earliestArrival);
             cluster.World.Announce("all links are repaired while a get waits for the replaced primary");
             cluster.EndFaults();
             await service.FinishAsync(get);
             cluster.PatienceRule = Rules.Operation;
         }
 
-        await AskDuringAConfirmationAsync(cluster, service, clients);
+        await GetDuringSlowConfirmationAsync(cluster, service, clients);
         await service.ConcludeAsync();
     }
 
-    // The new primary has just answered, so it refuses its consent from now on. If the failover was slow, the get may have arrived earlier,
-    // and the old primary may rightly answer it.
-    private static async Task WatchDelayedGetAsync(Service service, KvClient asker, Task get, TimeSpan earliestArrival)
+    // Checks that the delayed get stays unanswered. The new primary has just answered a put, so from now on it refuses to consent. But if
+    // the failover was slow, the get may have arrived earlier, when the old primary could rightly answer it, so the check is skipped.
+    private static async Task CheckDelayedGetAsync(Service service, KvClient staleClient, Task get, TimeSpan earliestArrival)
     {
         var arrivesAfterFailover = service.Cluster.World.Now <= earliestArrival;
         await service.Cluster.PassAsync(Durations.NoAnswer);
         if (arrivesAfterFailover)
-            service.CheckOpen(get, "its client could reach only an old primary", asker);
+            service.CheckOpen(get, "its client could reach only an old primary", staleClient);
     }
 
-    // The former backup's last confirmation reaches the old primary only after the next write. It says nothing about a get that begins
-    // meanwhile.
-    private static async Task AskDuringAConfirmationAsync(PbCluster cluster, Service service, IReadOnlyList<KvClient> clients)
+    // A third client keeps the old primary busy, and the backup's replies are slow. So the backup's last confirmation can still be in
+    // flight when the backup, by then the primary, executes a put. A get that begins after that put must not be answered on the strength of
+    // that confirmation, which belongs to an earlier operation.
+    private static async Task GetDuringSlowConfirmationAsync(PbCluster cluster, Service service, IReadOnlyList<KvClient> clients)
     {
-        var (asker, writer, busy) = (clients[0], clients[1], clients[2]);
+        var (staleClient, writer, busyClient) = (clients[0], clients[1], clients[2]);
         var appends = new Appends(service, "busy");
         for (var round = 0; round < 3; round++)
         {
             var view = await service.SettleAsync();
-            var (old, successor) = (service.Node(view.Primary), service.Node(view.Backup));
-            await asker.PutAsync("k", $"before {round}");
+            var (oldPrimary, successor) = (service.Node(view.Primary), service.Node(view.Backup));
+            await staleClient.PutAsync("k", $"before {round}");
             using var story = cluster.World.Announce("a busy primary, whose backup replies slowly, is cut off from the view service");
-            cluster.Network.SetLatency(successor, old, 80.Milliseconds(), 90.Milliseconds());
-            service.Cut(old, service.ViewService);
-            asker.ReachOnly(old);
-            cluster.Network.Cut(service.ViewService, asker.Node);
+            cluster.Network.SetLatency(successor, oldPrimary, 80.Milliseconds(), 90.Milliseconds());
+            service.Cut(oldPrimary, service.ViewService);
+            staleClient.ReachOnly(oldPrimary);
+            cluster.Network.Cut(service.ViewService, staleClient.Node);
             cluster.Patience = null;
             var isOver = false;
             var load = cluster.RunAsync(async () =>
             {
                 while (!isOver)
                 {
-                    await appends.NextAsync(busy);
+                    await appends.NextAsync(busyClient);
                     await cluster.PassAsync(1.Milliseconds());
                 }
             });
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
-            // After its restart, the client asks the view service first, so it doesn't wait for the old primary.
+            // A restart makes the writer's clerk forget the old primary, so its put goes to the new one without first waiting for a
+            // timeout.
             writer.Crash();
             writer.Restart();
             cluster.PatienceRule = Rules.Failover;
@@ -156,11 +175,11 @@ public sealed class OldPrimaryScenarios
             isOver = true;
             cluster.Patience = null;
             cluster.World.Announce("right after a put at the new primary, a client asks the old one, whose backup replies slowly");
-            var late = asker.GetAsync("k");
-            await service.StaysOpenAsync(late, "its client could reach only an old primary", asker);
+            var lateGet = staleClient.GetAsync("k");
+            await service.StaysOpenAsync(lateGet, "its client could reach only an old primary", staleClient);
             cluster.World.Announce("all links are repaired while a get waits for the replaced primary");
             cluster.EndFaults();
-            await service.FinishAsync(late, load);
+            await service.FinishAsync(lateGet, load);
             cluster.PatienceRule = Rules.Operation;
         }
     }
@@ -174,52 +193,60 @@ public sealed class OldPrimaryScenarios
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 3, clients: 3);
-        var (asker, writer, latecomer) = (clients[0], clients[1], clients[2]);
-        var offset = cluster.RandomFor(0).Next(2);
+        var (staleClient, writer, latecomer) = (clients[0], clients[1], clients[2]);
+        var roundOffset = cluster.RandomFor(0).Next(2);
         OperationKind[] firstOperations = [OperationKind.Get, OperationKind.Append, OperationKind.Get];
         foreach (var (round, firstOperation) in firstOperations.Index())
         {
             var view = await service.SettleAsync();
-            var (first, second) = (service.Node(view.Primary), service.Node(view.Backup));
-            await asker.AppendAsync("k", $"[a{round}]");
+            var (firstPrimary, secondPrimary) = (service.Node(view.Primary), service.Node(view.Backup));
+            await staleClient.AppendAsync("k", $"[a{round}]");
+            // The latecomer's clerk learns who the primary is. It asks again only after two failovers.
             await latecomer.GetAsync("k");
             using var story = cluster.World.Announce("a client asks a primary that is cut off from all servers and the view service");
-            service.Cut(first, [service.ViewService, .. service.Except(first)]);
-            foreach (var client in new[] { asker, latecomer })
+            service.Cut(firstPrimary, [service.ViewService, .. service.Except(firstPrimary)]);
+            foreach (var client in new[] { staleClient, latecomer })
             {
-                client.ReachOnly(first);
+                client.ReachOnly(firstPrimary);
                 cluster.Network.Cut(service.ViewService, client.Node);
             }
 
             cluster.Patience = null;
-            var asked = firstOperation == OperationKind.Get ? asker.GetAsync("k") : asker.AppendAsync("k", $"[late{round}]");
-            var next = await service.ViewAsync(
+            var pending = firstOperation == OperationKind.Get ? staleClient.GetAsync("k") : staleClient.AppendAsync("k", $"[late{round}]");
+            var nextView = await service.ViewAsync(
                 "the second server as primary, and the third as backup",
-                now => now.Primary == view.Backup && now.Backup is { } backup && service.Node(backup) != first);
+                now => now.Primary == view.Backup && now.Backup is { } backup && service.Node(backup) != firstPrimary);
             cluster.PatienceRule = Rules.Failover;
             await writer.AppendAsync("k", $"[b{round}]");
             await cluster.PassAsync(3 * Pace.Ping);
             cluster.World.Announce("the first primary is still cut off, and its former backup, now the primary, crashes");
-            second.Crash();
-            await service.ViewAsync("the third server to become the primary", now => now.Primary == next.Backup);
+            secondPrimary.Crash();
+            await service.ViewAsync("the third server to become the primary", now => now.Primary == nextView.Backup);
             await writer.AppendAsync("k", $"[c{round}]");
-            var missesViews = (round + offset) % 2 == 0;
+            // In alternate rounds, the restarted server never learns a view, or becomes the third server's backup. Either way, it must not
+            // confirm anything for the first primary.
+            var missesViews = (round + roundOffset) % 2 == 0;
             cluster.World.Announce(missesViews
                 ? "clients ask a replaced primary whose former backup has restarted, and can't reach the view service"
                 : "clients ask a replaced primary whose former backup has restarted, and can be reached again");
             if (missesViews)
-                service.Cut(second, service.ViewService);
-            second.Start();
-            cluster.Network.Join(first, second);
-            cluster.Network.Join(second, first);
+                service.Cut(secondPrimary, service.ViewService);
+            secondPrimary.Start();
+            cluster.Network.Join(firstPrimary, secondPrimary);
+            cluster.Network.Join(secondPrimary, firstPrimary);
             await cluster.PassAsync(10.Milliseconds());
             cluster.Patience = null;
-            var last = firstOperation == OperationKind.Get ? latecomer.AppendAsync("k", $"[last{round}]") : latecomer.GetAsync("k");
+            var secondPending = firstOperation == OperationKind.Get
+                ? latecomer.AppendAsync("k", $"[last{round}]")
+                : latecomer.GetAsync("k");
             await service.StaysOpenAsync(
-                Task.WhenAny(asked, last), "its client could reach only a primary that was cut off and replaced", asker, latecomer);
+                Task.WhenAny(pending, secondPending),
+                "its client could reach only a primary that was cut off and replaced",
+                staleClient,
+                latecomer);
             cluster.World.Announce("all links are repaired while two clients wait for the replaced primary");
             cluster.EndFaults();
-            await service.FinishAsync(asked, last);
+            await service.FinishAsync(pending, secondPending);
             cluster.PatienceRule = Rules.Operation;
         }
 
@@ -227,48 +254,51 @@ public sealed class OldPrimaryScenarios
     }
 
     /// <summary>A server that knows that it isn't the primary answers no client, even if the client can reach no other server.</summary>
-    /// <remarks>The client remembers it as the primary, but it has become the backup and was then cut off. Usual bug: a backup answers gets
-    /// because it has all data.</remarks>
+    /// <remarks>The client remembers the server as the primary, but the server has since become the backup, and was then cut off. Usual
+    /// bug: a backup answers gets because it has all the data.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_backup_answers_no_client(PbCluster cluster)
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 2, clients: 2);
-        var (asker, writer) = (clients[0], clients[1]);
+        var (staleClient, writer) = (clients[0], clients[1]);
         for (var round = 0; round < 3; round++)
         {
             var view = await service.SettleAsync();
-            var (old, successor) = (service.Node(view.Primary), service.Node(view.Backup));
-            await asker.AppendAsync("k", $"[a{round}]");
+            var (oldPrimary, successor) = (service.Node(view.Primary), service.Node(view.Backup));
+            await staleClient.AppendAsync("k", $"[a{round}]");
             using var story = cluster.World.Announce("the primary is cut off from the view service, and returns once it is replaced");
-            service.Cut(old, service.ViewService);
+            service.Cut(oldPrimary, service.ViewService);
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             cluster.EndFaults();
             await service.SettleAsync();
             cluster.World.Announce("the former primary, now the backup, is cut off, and one client reaches only that server");
-            // The server is the backup now and knows it, but doesn't learn that it is removed from the view.
-            service.Cut(old, [service.ViewService, successor]);
-            asker.ReachOnly(old);
-            service.Cut(asker.Node, service.ViewService);
+            // The old primary knows that it is the backup, but won't learn that it is removed from the view, so its data becomes stale.
+            service.Cut(oldPrimary, [service.ViewService, successor]);
+            staleClient.ReachOnly(oldPrimary);
+            service.Cut(staleClient.Node, service.ViewService);
             await service.ViewAsync("a primary without a backup", now => now.Primary == view.Backup && now.Backup is null);
             cluster.PatienceRule = Rules.Failover;
             await writer.AppendAsync("k", $"[b{round}]");
             cluster.Patience = null;
-            var asked = cluster.RandomFor(round).Next(3) == 0 ? asker.AppendAsync("k", $"[late{round}]") : asker.GetAsync("k");
-            await service.StaysOpenAsync(asked, "its client could reach only a backup that was removed from the view", asker);
+            var pending = cluster.RandomFor(round).Next(3) == 0
+                ? staleClient.AppendAsync("k", $"[late{round}]")
+                : staleClient.GetAsync("k");
+            await service.StaysOpenAsync(pending, "its client could reach only a backup that was removed from the view", staleClient);
             cluster.World.Announce("all links are repaired while a client waits for the removed backup");
             cluster.EndFaults();
-            await service.FinishAsync(asked);
+            await service.FinishAsync(pending);
             cluster.PatienceRule = Rules.Operation;
         }
 
         await service.ConcludeAsync();
     }
 
-    /// <summary>A primary that can't reach its backup answers no client until the link is repaired, although the view doesn't
-    /// change. After the repair, both servers have the waiting appends in the same order.</summary>
-    /// <remarks>Both servers can reach the view service. Usual bugs: the primary takes a missing reply for a confirmation; it decides by
-    /// itself to continue without a backup; it gives up on an operation that the backup may have executed.</remarks>
+    /// <summary>A primary that can't reach its backup answers no client until the link is repaired. Afterwards, both servers have executed
+    /// the waiting appends in the same order.</summary>
+    /// <remarks>Both servers can reach the view service, so the view doesn't change. Usual bugs: the primary takes a missing reply for a
+    /// confirmation; it decides by itself to continue without a backup; it gives up on an operation that the backup may have
+    /// executed.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.13.0")]
     public async Task A_primary_that_cannot_reach_its_backup_answers_no_client(PbCluster cluster)
     {
@@ -280,6 +310,7 @@ public sealed class OldPrimaryScenarios
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
             using var story = cluster.World.Announce("three clients ask while the link between primary and backup is cut");
+            // Lose the primary's messages, the backup's, or both. The primary can't tell these cases apart.
             switch (random.Next(3))
             {
                 case 0:
@@ -294,11 +325,11 @@ public sealed class OldPrimaryScenarios
             }
 
             cluster.Patience = null;
-            Task[] asked = [clients[0].GetAsync("k"), clients[1].PutAsync("k", $"{round}"), clients[2].AppendAsync("k", $"[{round}]")];
-            // However long the backup is silent, only the view service decides that it is dead.
+            Task[] pending = [clients[0].GetAsync("k"), clients[1].PutAsync("k", $"{round}"), clients[2].AppendAsync("k", $"[{round}]")];
+            // However long the backup is silent, only the view service may declare it dead.
             if (round == 0)
                 await cluster.PassAsync(LongSilence);
-            await service.StaysOpenAsync(Task.WhenAny(asked), "the primary can't know whether its backup has it", clients);
+            await service.StaysOpenAsync(Task.WhenAny(pending), "the primary can't know whether its backup has it", clients);
             var crashes = random.Next(2) == 0;
             cluster.World.Announce(crashes
                 ? "while three clients wait, the primary crashes and restarts, and its link to the backup is repaired"
@@ -306,7 +337,7 @@ public sealed class OldPrimaryScenarios
             if (crashes)
                 primary.Crash();
             cluster.EndFaults();
-            await service.FinishAsync(asked);
+            await service.FinishAsync(pending);
             cluster.PatienceRule = Rules.Operation;
         }
 
@@ -316,8 +347,8 @@ public sealed class OldPrimaryScenarios
     }
 
     /// <summary>A primary that is paused, replaced and resumed does no harm, even if it was in the middle of a request.</summary>
-    /// <remarks>Usual bugs: after an await, the server doesn't check again what it knew before; it answers the requests that have arrived
-    /// meanwhile without its backup's consent.</remarks>
+    /// <remarks>Usual bugs: the server doesn't check its view and role again after an await; it answers the requests that arrived during
+    /// the pause without its backup's consent.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.8.0")]
     public async Task A_replaced_primary_that_resumes_does_no_harm(PbCluster cluster)
     {
@@ -340,53 +371,57 @@ public sealed class OldPrimaryScenarios
 
         await load.FinishAsync();
         cluster.World.Announce("a paused primary is replaced, and resumes with a waiting get, cut off from the view service");
-        await AskDuringAPauseAsync(cluster, service, asker: clients[0], writer: clients[1]);
+        await GetFromPausedPrimaryAsync(cluster, service, staleClient: clients[0], writer: clients[1]);
         await service.ConcludeAsync();
     }
 
-    // A primary that resumes usually learns the new view at once. This one can't, and finds a get that began after a newer put.
-    private static async Task AskDuringAPauseAsync(PbCluster cluster, Service service, KvClient asker, KvClient writer)
+    // A primary that resumes usually learns the new view at once, which can hide a bug. Here it is cut off from the view service, and wakes
+    // up to a get that began after a put at the new primary.
+    private static async Task GetFromPausedPrimaryAsync(PbCluster cluster, Service service, KvClient staleClient, KvClient writer)
     {
         var view = await service.SettleAsync();
-        var old = service.Node(view.Primary);
+        var oldPrimary = service.Node(view.Primary);
         cluster.PatienceRule = Rules.Failover;
-        await asker.PutAsync("paused", "old");
-        old.Pause();
-        service.Cut(old, service.ViewService, writer.Node);
-        asker.ReachOnly(old);
-        cluster.Network.Cut(service.ViewService, asker.Node);
+        await staleClient.PutAsync("paused", "old");
+        oldPrimary.Pause();
+        service.Cut(oldPrimary, service.ViewService, writer.Node);
+        staleClient.ReachOnly(oldPrimary);
+        cluster.Network.Cut(service.ViewService, staleClient.Node);
         await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
         await writer.PutAsync("paused", "new");
 
         cluster.Patience = null;
-        var get = asker.GetAsync("paused");
+        var get = staleClient.GetAsync("paused");
         await cluster.PassAsync(10.Milliseconds());
-        old.Resume();
-        await service.StaysOpenAsync(get, "its client could reach only a primary that was paused and replaced", asker);
+        oldPrimary.Resume();
+        await service.StaysOpenAsync(get, "its client could reach only a primary that was paused and replaced", staleClient);
         cluster.World.Announce("all links are repaired while a get waits for the replaced primary");
         cluster.EndFaults();
         await service.FinishAsync(get);
     }
 
-    // The backup executes an append, but can't confirm it. Another append arrives before the first client asks again.
-    private static async Task OvertakeUnconfirmedAppendAsync(PbCluster cluster, Service service, KvClient early, KvClient late)
+    // The backup executes an append, but its confirmations are lost. After the repair, a second append arrives before the first is resent.
+    // A primary that has given up on the first append executes the two in a different order than its backup.
+    private static async Task OvertakeUnconfirmedAppendAsync(
+        PbCluster cluster, Service service, KvClient firstClient, KvClient secondClient)
     {
         cluster.Patience = null;
         var view = await service.SettleAsync();
         // Both clerks learn who the primary is.
-        await service.FinishAsync(early.GetAsync("k"), late.GetAsync("k"));
+        await service.FinishAsync(firstClient.GetAsync("k"), secondClient.GetAsync("k"));
         cluster.Network.Cut(service.Node(view.Backup), service.Node(view.Primary));
-        var first = early.AppendAsync("k", "[first]");
+        var firstAppend = firstClient.AppendAsync("k", "[first]");
         await cluster.PassAsync(Rules.Operation.Limit);
-        early.Node.Pause();
+        // Keep the first client from resending, and give the primary ample time to give up.
+        firstClient.Node.Pause();
         await cluster.PassAsync(LongSilence);
 
         cluster.Network.Heal();
-        var second = late.AppendAsync("k", "[second]");
-        await cluster.PassUntilAsync(Rules.Failover.Limit, () => second.IsCompleted);
+        var secondAppend = secondClient.AppendAsync("k", "[second]");
+        await cluster.PassUntilAsync(Rules.Failover.Limit, () => secondAppend.IsCompleted);
         cluster.EndFaults();
-        await service.FinishAsync(first, second);
-        // This get shows the primary's order. Those after the next failover show the backup's.
-        await service.FinishAsync(late.GetAsync("k"));
+        await service.FinishAsync(firstAppend, secondAppend);
+        // This get records the primary's order. The caller then crashes the primary, and reads the backup's order.
+        await service.FinishAsync(secondClient.GetAsync("k"));
     }
 }

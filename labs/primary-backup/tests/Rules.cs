@@ -1,7 +1,15 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The rules of the handout. The comments give the worst value of correct solutions in the staged scenarios. Most limits are
-/// at least three times that value.</summary>
+/// <summary>The requirements that this lab's tests enforce, each defined once for the checks, the failure reports and the README.</summary>
+/// <remarks>
+/// <para>A rule's arguments are its ID, the part of the lab, its sentence, its limit if it has one, and the section of FAILURES.md with its
+/// usual causes (by default, the ID). <c>{}</c> in the sentence stands for the limit. The README's tables are generated from the rules, so
+/// run <c>labs rules --write</c> after a change here.</para>
+/// <para><c>LoosenedIn</c> is the last release that relaxed a rule's check, which the grader needs to know when it verifies older
+/// results.</para>
+/// <para>A comment that begins with "Measured" shows how much room a limit leaves. It gives the worst value that correct solutions reached
+/// in the hand-written scenarios. Most limits are at least three times that value.</para>
+/// </remarks>
 internal static class Rules
 {
     // ---- Part A --------------------------------------------------------------------------------------------------------------
@@ -50,7 +58,7 @@ internal static class Rules
         + "no idle server may take the backup's place.",
         "not-acknowledged");
 
-    // 0.61 s; 4.36 s with late pings
+    // Measured: 0.61 s, or 4.36 s when pings are delayed.
     public static readonly TimeRule NextView = Rule.Within(
         "next-view",
         "A",
@@ -91,7 +99,7 @@ internal static class Rules
         + "its pings arrive.",
         "no-view");
 
-    // 0.14 s
+    // Measured: 0.14 s.
     public static readonly TimeRule Operation = Rule.Within(
         "operation",
         "B",
@@ -101,7 +109,7 @@ internal static class Rules
         1.Seconds(),
         "no-answer");
 
-    // 0.82 s
+    // Measured: 0.82 s.
     public static readonly TimeRule UnreliableOperation = Rule.Within(
         "unreliable-operation",
         "B",
@@ -109,7 +117,7 @@ internal static class Rules
         15.Seconds(),
         "no-answer");
 
-    // 1.05 s
+    // Measured: 1.05 s.
     public static readonly TimeRule Failover = Rule.Within(
         "failover",
         "B",
@@ -117,7 +125,7 @@ internal static class Rules
         8.Seconds(),
         "no-answer");
 
-    // 1.54 s
+    // Measured: 1.54 s.
     public static readonly TimeRule AfterFaults = Rule.Within(
         "after-faults",
         "B",
@@ -126,7 +134,7 @@ internal static class Rules
         20.Seconds(),
         "no-answer");
 
-    // 3.06 s
+    // Measured: 3.06 s.
     public static readonly TimeRule Settled = Rule.Within(
         "settled",
         "B",
@@ -135,7 +143,8 @@ internal static class Rules
         15.Seconds(),
         "no-view");
 
-    // The count depends on luck. With the longest timeouts, about one trial in 10,000 needs more than 20 s.
+    // The number of operations depends on which messages happen to be lost. With the longest timeouts that the README allows, about one
+    // trial in 10,000 needs more than 20 s to reach the required number.
     public static readonly AmountRule SilentLosses = Rule.AtLeast(
         "silent-losses",
         "B",
@@ -158,7 +167,7 @@ internal static class Rules
         IsAdvice = true,
     };
 
-    // 0
+    // Measured: no extra requests.
     public static readonly AmountRule ClientRequests = Rule.AtMost(
         "client-requests",
         "B",
@@ -167,11 +176,11 @@ internal static class Rules
         10,
         "budget");
 
-    // 399
+    // Measured: 399 requests.
     public static readonly AmountRule RequestsWithoutPrimary = Rule.AtMost(
         "requests-without-primary", "B", "While there is no primary, a client sends at most {} requests in 10 s.", 2000, "budget");
 
-    // 100. The limit allows three for each ping interval.
+    // Measured: 100 requests, or one per ping interval. The limit allows three per interval.
     public static readonly AmountRule ServerRequests = Rule.AtMost(
         "server-requests",
         "B",
@@ -180,7 +189,8 @@ internal static class Rules
         300,
         "budget");
 
-    // 330. A primary may retry each resent request by itself. With the shortest timeouts and pauses, it sends up to 2,500.
+    // Measured: 330 requests. But a correct primary may run a separate retry loop for each copy of a request that a client resends. With
+    // the shortest timeouts and pauses that the README allows, such a primary sends up to 2,500.
     public static readonly AmountRule ReplacedPrimaryRequests = Rule.AtMost(
         "replaced-primary-requests",
         "B",
@@ -192,7 +202,7 @@ internal static class Rules
         LoosenedIn = "1.15.0",
     };
 
-    // 0
+    // Measured: no extra events.
     public static readonly AmountRule ViewServiceWork = Rule.AtMost(
         "view-service-work",
         "B",
@@ -203,7 +213,7 @@ internal static class Rules
 
     // ---- Part C --------------------------------------------------------------------------------------------------------------
 
-    // 775. A round trip to the backup takes 90,000.
+    // Measured: 775 microseconds. Waiting for the backup would take 90,000 on the slow link that the tests use.
     public static readonly AmountRule FastAppend = Rule.AtMost(
         "fast-append",
         "C",
@@ -229,6 +239,8 @@ internal static class Rules
         + "time is 1 s from the primary's answer. After faults, it is 15 s from their end.",
         "not-linearizable");
 
-    /// <summary>The time for a new view from a step of a scenario. First a server must count as dead, or a ping must arrive.</summary>
+    /// <summary><see cref="NextView"/> for a wait that starts at a scenario's action, such as crashing a server.</summary>
+    /// <remarks>The rule's own time starts only when the server counts as dead, or when a ping arrives, so this adds the time that can pass
+    /// until then.</remarks>
     public static TimeRule NextViewAfterStep => NextView.Plus(Pace.Death);
 }

@@ -1,8 +1,15 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part B: the basic operations of the service, on reliable and unreliable networks.</summary>
-/// <remarks>Every scenario also checks that the operations of all clients together are linearizable. Most of them crash a primary at the
-/// end, whose backup must have everything that the clients were told.</remarks>
+/// <summary>Part B: checks the basics of the replicated key/value service. Gets, puts and appends must take effect exactly once, and in the
+/// same order at the primary and the backup, on reliable and unreliable networks.</summary>
+/// <remarks>
+/// <para>Every scenario also checks that the operations of all clients together are linearizable. The tests can't look inside a backup, so
+/// they check its data by crashing the primary and reading from its successor. <see cref="Service.ConcludeAsync"/> does this twice in a
+/// row, for every key.</para>
+/// <para><see cref="Service.SettleAsync"/> waits for a stable view whose primary and backup both have the data. <c>EndFaults</c> repairs
+/// the network and restarts crashed nodes. <c>PatienceRule</c> sets the time limit for operations that begin from then on. The optional
+/// third argument of <c>GetsAsync</c> names the section of FAILURES.md for a wrong value.</para>
+/// </remarks>
 public sealed class ServiceScenarios
 {
     /// <summary>A single server executes gets, puts and appends correctly.</summary>
@@ -19,7 +26,7 @@ public sealed class ServiceScenarios
         await clients[0].GetsAsync("a", "12");
         await clients[0].AppendAsync("b", "3");
         await clients[1].GetsAsync("b", "3");
-        // An equal operation is not a repeated one.
+        // The same client appends the same text again. This is a new operation, and must not be mistaken for a retry.
         await clients[0].AppendAsync("b", "3");
         await clients[1].GetsAsync("b", "33");
         service.CheckHistory();
@@ -35,8 +42,8 @@ public sealed class ServiceScenarios
         service.CheckHistory();
     }
 
-    /// <summary>Keys and values can be empty, and keys can differ only in case. A client's time of day can go back.</summary>
-    /// <remarks>Usual bugs: an empty value counts as a get; an operation's number is the time of day.</remarks>
+    /// <summary>Keys and values can be empty, keys can differ only in case, and a client's clock can be set back.</summary>
+    /// <remarks>Usual bugs: a put of an empty value is treated as a get; the clerk numbers its operations by the time of day.</remarks>
     [Scenario(Part = "B", AddedIn = "1.5.0")]
     public async Task Keys_and_values_can_be_any_strings_and_clocks_can_jump(PbCluster cluster)
     {
@@ -54,9 +61,9 @@ public sealed class ServiceScenarios
         service.CheckHistory();
     }
 
-    /// <summary>A new backup gets all existing data, and has them when the primary crashes.</summary>
-    /// <remarks>Usual bugs: a new backup gets only new operations; it gets the data only with the next operation; the primary pauses longer
-    /// and longer if the backup doesn't answer; it keeps what its previous backup has confirmed, and so sees nothing to send or to
+    /// <summary>A new backup gets all existing data, and can take over with it when the primary crashes.</summary>
+    /// <remarks>Usual bugs: a new backup gets only new operations; it gets the data only with the next operation; the primary's pause
+    /// between retries grows without limit; the primary remembers what its previous backup confirmed, and so sees nothing to send or to
     /// acknowledge.</remarks>
     [Scenario(Part = "B", LimitSeconds = 1200, ChangedIn = "1.19.0")]
     public async Task A_new_backup_gets_all_data(PbCluster cluster)
@@ -64,6 +71,7 @@ public sealed class ServiceScenarios
         var service = cluster.NewService();
         var client = (await service.StartAsync(servers: 1, clients: 1))[0];
         cluster.World.Announce("in each of three rounds, a client writes, a new backup joins, and the primary crashes");
+        // Each round begins and ends with a single live server, so the data survives only if every transfer is complete.
         for (var round = 0; round < 3; round++)
         {
             var random = cluster.RandomFor(round);
@@ -72,6 +80,7 @@ public sealed class ServiceScenarios
             service.AddServers(1);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 300.Milliseconds()));
             cluster.PatienceRule = Rules.Failover;
+            // This put may come before, during or after the transfer.
             await client.PutAsync("while it comes", $"{round}");
             var view = await service.SettleAsync();
             service.Node(view.Primary).Crash();
@@ -83,6 +92,7 @@ public sealed class ServiceScenarios
 
         cluster.World.Announce("a new backup joins while no client sends anything; then the primary crashes");
         service.AddServers(1);
+        // SettleAsync is avoided here, because it sends a put, which could prompt the primary to transfer the data.
         var last = await service.ViewAsync("a new backup", now => now.Backup is not null);
         await cluster.PassAsync(2.Seconds());
         await service.AcknowledgedAsync(last);
@@ -94,11 +104,13 @@ public sealed class ServiceScenarios
         await CutOffNewBackupAsync(cluster, service);
         await client.GetsAsync("while it comes", "2", "lost");
 
+        // More ways in which a primary gets a new backup while the clients are silent.
         await new SilentViewChanges(service, client).RunAsync();
         service.CheckHistory();
     }
 
-    // However long the primary can't reach a new backup, it sends the data soon after the link is repaired.
+    // However long the primary has failed to reach a new backup, it must send the data soon after the link is repaired. This ends by
+    // crashing the primary, so that the caller can check what the backup got.
     private static async Task CutOffNewBackupAsync(PbCluster cluster, Service service)
     {
         var view = await service.ViewAsync("a primary without a backup", now => now.Backup is null);
@@ -111,7 +123,7 @@ public sealed class ServiceScenarios
         service.Node(view.Primary).Crash();
     }
 
-    /// <summary>Clerks ask the view service only if something is wrong, and servers only ping it.</summary>
+    /// <summary>Clerks contact the view service only if something is wrong, and servers only to ping it.</summary>
     /// <remarks>Usual bugs: the clerk asks for the view before each operation; a server does the same, to make sure that it is still the
     /// primary; a server tries forever to send its data to the backup of an old view.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.9.0")]
@@ -120,14 +132,15 @@ public sealed class ServiceScenarios
         var service = cluster.NewService();
         var client = (await service.StartAsync(servers: 3, clients: 1))[0];
         cluster.World.Announce("in each of five rounds, the backup crashes, and so does the next before the primary can reach it");
-        // What a server does for a view must end with it, even if the view's backup dies before it has the data.
+        // First create views whose transfer can never finish: the primary is cut off from the idle server, which becomes the backup and
+        // then crashes. Any retry loop that outlives its view adds to the requests that are counted below.
         for (var round = 0; round < 5; round++)
         {
-            var old = await service.SettleAsync();
-            var (primary, backup) = (service.Node(old.Primary), service.Node(old.Backup));
+            var oldView = await service.SettleAsync();
+            var (primary, backup) = (service.Node(oldView.Primary), service.Node(oldView.Backup));
             service.Cut(primary, service.Servers.Except([primary, backup]));
             backup.Crash();
-            var next = await service.ViewAsync("another server as the backup", now => now.Backup is { } other && other != old.Backup);
+            var next = await service.ViewAsync("another server as the backup", now => now.Backup is { } other && other != oldView.Backup);
             await cluster.PassAsync(2 * Pace.Ping);
             service.Node(next.Backup).Crash();
             cluster.EndFaults();
@@ -156,7 +169,7 @@ public sealed class ServiceScenarios
     }
 
     /// <summary>Primary and backup have the same values after several clients have written the same keys at the same time.</summary>
-    /// <remarks>Usual bug: concurrent operations reach the backup in another order than the primary has executed them in.</remarks>
+    /// <remarks>Usual bug: the backup executes concurrent operations in a different order than the primary.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task Primary_and_backup_execute_operations_in_the_same_order(PbCluster cluster)
     {
@@ -175,19 +188,20 @@ public sealed class ServiceScenarios
         }
     }
 
-    /// <summary>The value contains each of 90 concurrent appends exactly once, and those of each client in order, at the primary and at its
-    /// backup.</summary>
-    /// <remarks>Usual bugs: those of the previous scenario; an append is a get and a put, with another operation between them.</remarks>
+    /// <summary>After 90 concurrent appends to one key, both the primary and its backup have each appended text exactly once, and each
+    /// client's texts in order.</summary>
+    /// <remarks>Usual bugs: the backup executes the appends in a different order; an append is implemented as a get and a put, so another
+    /// operation can come between them.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
-    public Task Concurrent_appends_are_all_there(PbCluster cluster) => AppendAtOnceAsync(cluster, isUnreliable: false);
+    public Task Concurrent_appends_are_all_there(PbCluster cluster) => AppendConcurrentlyAsync(cluster, isUnreliable: false);
 
     /// <summary>The value contains each of 90 concurrent appends exactly once although messages are lost.</summary>
     /// <remarks>Usual bugs: those of the two previous scenarios; the primary executes an operation that its backup didn't get.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.9.0")]
     public Task Concurrent_appends_are_all_there_on_an_unreliable_network(PbCluster cluster) =>
-        AppendAtOnceAsync(cluster, isUnreliable: true);
+        AppendConcurrentlyAsync(cluster, isUnreliable: true);
 
-    private static async Task AppendAtOnceAsync(PbCluster cluster, bool isUnreliable)
+    private static async Task AppendConcurrentlyAsync(PbCluster cluster, bool isUnreliable)
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 2, clients: 3);

@@ -1,9 +1,19 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part B: the transfer of the data to a new backup, with everything that can interrupt it.</summary>
-/// <remarks>Every scenario also checks that the operations of all clients together are linearizable.</remarks>
+/// <summary>Part B: checks the state transfer, in which a primary copies all its data to a new backup, under crashes, late messages and
+/// concurrent operations.</summary>
+/// <remarks>
+/// <para>The tests can't look inside a backup. So a scenario disturbs a transfer, lets it finish, and then crashes the primary to see what
+/// the backup has. The crash usually follows <see cref="Service.SettleAsync"/>, which waits for a stable view whose two servers both have
+/// the data. A crash before the primary has acknowledged the view would stop even a correct service.</para>
+/// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>EndFaults</c> repairs the network and restarts
+/// crashed nodes. <c>PatienceRule</c> sets the time limit for operations that begin from then on, and <c>Patience = null</c> removes the
+/// limit. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that all
+/// operations were linearizable.</para>
+/// </remarks>
 public sealed class TransferScenarios
 {
+    // When the clients whose replies were lost get to resend their requests.
     private enum Retry
     {
         AtOnce,
@@ -11,6 +21,7 @@ public sealed class TransferScenarios
         AfterManyClients,
     }
 
+    // The link from the primary to its new backup. A random index picks the value, so reordering these changes the trials.
     private enum BackupLink
     {
         Cut,
@@ -18,10 +29,13 @@ public sealed class TransferScenarios
         Fast,
     }
 
-    /// <summary>An append whose answer was lost is not executed again by a new backup that has since become the primary.</summary>
-    /// <remarks>A get whose answer was lost is repeated, too. Usual bugs: a new backup gets the data, but not the numbers of the clients'
-    /// last operations, or not the answers that belong to them; the servers forget a client after some time, or if many others come; two
-    /// clients have the same number.</remarks>
+    /// <summary>An append whose reply was lost is not executed again by a new backup that has since become the primary.</summary>
+    /// <remarks>
+    /// <para>Both servers that executed the append crash before its client can retry, so their successor knows of it only through the
+    /// transfer. A get whose reply was lost is retried, too.</para>
+    /// <para>Usual bugs: a new backup gets the data, but not the numbers of the clients' last operations, or not the results of those
+    /// operations; the servers forget a client after some time, or if many others come; two clients have the same ID.</para>
+    /// </remarks>
     [Scenario(Part = "B", LimitSeconds = 1200, ChangedIn = "1.9.0")]
     public async Task A_new_backup_recognizes_a_retry(PbCluster cluster)
     {
@@ -31,6 +45,7 @@ public sealed class TransferScenarios
         {
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
+            // Clients 0 and 2 will lose their replies, so let their clerks find the primary first. Client 1 watches the value.
             await clients[0].GetAsync("k");
             await clients[2].GetAsync("k");
             using var story = cluster.World.Announce("two clients begin an append and a get, and the servers' replies are lost");
@@ -48,21 +63,22 @@ public sealed class TransferScenarios
                 "the request of an append to arrive",
                 () => clients[1].GetAsync("k"),
                 value => value.Contains(Appends.Text(clients[0].Id, round), StringComparison.Ordinal));
-            // By now the get has been executed, too. Neither client can reach the new server.
+            // Give the get time to be executed, too.
             await cluster.PassAsync(10.Milliseconds());
             cluster.World.Announce("while two clients lack their answers, the backup crashes and is replaced; then the primary crashes");
             service.AddServers(1);
+            // Cut both clients off from all servers, including the new one, so that no retry arrives early.
             clients[0].ReachOnly();
             clients[2].ReachOnly();
             backup.Crash();
-            var next = await service.SettleAsync();
+            var nextView = await service.SettleAsync();
             primary.Crash();
-            await service.ViewAsync("the new backup to become the primary", now => now.Primary == next.Backup);
-            cluster.World.Announce(StoryOf(retry));
-            // Even after this time, a clerk must not pause for long.
+            await service.ViewAsync("the new backup to become the primary", now => now.Primary == nextView.Backup);
+            cluster.World.Announce(DescribePhase(retry));
+            // Even after failing for this long, a clerk must retry promptly.
             if (retry == Retry.AfterLongCut)
                 await cluster.PassAsync(45.Seconds());
-            // An operation stays the same, however long its client was cut off, and however many clients came meanwhile.
+            // A retry must still be recognized, however long its client was cut off, and however many clients came meanwhile.
             if (retry == Retry.AfterManyClients)
             {
                 await RestartOftenAsync(clients[1], new Appends(service, "k"));
@@ -110,7 +126,7 @@ public sealed class TransferScenarios
 
     /// <summary>A new backup that crashes at any step of the transfer is removed, and can become the backup again after its
     /// restart.</summary>
-    /// <remarks>Usual bugs: the primary waits for its backup, and doesn't learn of newer views meanwhile; it doesn't repeat the messages
+    /// <remarks>Usual bugs: the primary waits for its backup, and doesn't learn of newer views meanwhile; it doesn't resend the messages
     /// that it sent to the crashed server.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_new_backup_can_crash_at_any_step_of_the_transfer(PbCluster cluster)
@@ -124,10 +140,12 @@ public sealed class TransferScenarios
         {
             var random = cluster.RandomFor(round);
             var backup = service.Node((await service.SettleAsync()).Backup);
+            // Restart the backup, so that it rejoins empty and needs a transfer.
             backup.Crash();
             await service.ViewAsync("a primary without a backup", now => now.Backup is null);
             await cluster.PassAsync(3 * Pace.Ping);
             backup.Start();
+            // Crash it again just before or after one of its first few requests or replies.
             var kind = random.Next(3) == 0 ? EffectKind.Send : EffectKind.Reply;
             var crash = backup.CrashAtEffect(kind, random.Next(1, 5), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             await Task.WhenAny(crash, cluster.PassAsync(2.Seconds()));
@@ -139,10 +157,10 @@ public sealed class TransferScenarios
         await service.ConcludeAsync();
     }
 
-    /// <summary>If the primary crashes during the transfer, the new backup takes over only if it has all data; otherwise, no server
+    /// <summary>If the primary crashes during the transfer, the new backup takes over only if it has all the data; otherwise, no server
     /// answers.</summary>
-    /// <remarks>Each round has a new service. Usual bugs: the primary acknowledges the view before the data have arrived, so an empty
-    /// server takes over; a backup accepts operations before it has the data.</remarks>
+    /// <remarks>The crash can stop a service forever, so each round starts a new service. Usual bugs: the primary acknowledges the view
+    /// before the data has arrived, so an empty server takes over; a backup accepts operations before it has the data.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_primary_that_crashes_during_the_transfer_loses_nothing(PbCluster cluster)
     {
@@ -151,7 +169,7 @@ public sealed class TransferScenarios
             using var story = cluster.World.Announce("a client appends three times, and another server starts");
             var random = cluster.RandomFor(round);
             var service = cluster.NewService();
-            // In every second round, the primary is promoted first, and gets its backup in the same view.
+            // In every second round, the sender of the data is a backup that was just promoted, and gets its own backup in that same view.
             var isPromoted = round % 2 == 1;
             var client = (await service.StartAsync(servers: isPromoted ? 2 : 1, clients: 1))[0];
             for (var number = 1; number <= 3; number++)
@@ -169,11 +187,12 @@ public sealed class TransferScenarios
 
             cluster.Patience = null;
             var link = (BackupLink)random.Next(3);
-            cluster.World.Announce(StoryOf(link, isPromoted ? "a promoted primary" : "the first primary"));
-            var crash = CrashInTransfer(cluster, service, primary, link, random);
-            var underWay = cluster.RunAsync(async () =>
+            cluster.World.Announce(DescribePhase(link, isPromoted ? "a promoted primary" : "the first primary"));
+            var crash = CrashInTransferAsync(cluster, service, primary, link, random);
+            var clientWork = cluster.RunAsync(async () =>
             {
-                // The transfer begins with this view. A slow view service may never get there, because the primary crashes first.
+                // Wait for a view with a backup, which starts the transfer. With a slow view service, the primary may crash first, and that
+                // view may never come.
                 while ((await service.ViewAsync()).Backup is null)
                     await cluster.PassAsync(10.Milliseconds());
                 for (var number = 4; number <= 6; number++)
@@ -181,24 +200,25 @@ public sealed class TransferScenarios
                 service.CheckAppends("k", await client.GetAsync("k"));
             });
             await Task.WhenAny(crash, cluster.PassAsync(2.Seconds()));
-            // By now the new backup has taken over, or it never will.
+            // After this wait, the new backup has either taken over, or it never will.
             await cluster.PassAsync(4.Seconds());
             cluster.Network.Heal();
             var view = await service.ViewAsync();
+            // If another server has taken over, it must answer, and must have every append. Otherwise the service may stay silent.
             if (view.Primary is not null && service.Node(view.Primary) != primary)
             {
-                await service.FinishAsync(underWay);
-                var last = client.GetAsync("k");
-                await service.FinishAsync(last);
-                service.CheckAppends("k", await last);
+                await service.FinishAsync(clientWork);
+                var finalGet = client.GetAsync("k");
+                await service.FinishAsync(finalGet);
+                service.CheckAppends("k", await finalGet);
             }
 
             service.CheckHistory();
         }
     }
 
-    /// <summary>Data that arrive at the backup twice or late, even in a later view, don't overwrite newer operations.</summary>
-    /// <remarks>Usual bug: a second copy of the data overwrites operations that the backup has executed since.</remarks>
+    /// <summary>A transfer that arrives at the backup twice or late, even in a later view, doesn't overwrite newer operations.</summary>
+    /// <remarks>Usual bug: a second copy of the data overwrites operations that the backup has executed since the first.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.13.0")]
     public async Task Late_data_overwrite_nothing(PbCluster cluster)
     {
@@ -212,15 +232,19 @@ public sealed class TransferScenarios
             var random = cluster.RandomFor(round);
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
+            // Make the backup leave the view, so that its return needs a transfer.
             if (random.Next(2) == 0)
                 service.Cut(backup, service.ViewService);
             else
                 backup.Crash();
+            // A crashed server must have left the view before pings may be delayed. Otherwise the view service could remove the other
+            // server instead, which has the only copy of the data.
             if (!backup.IsUp)
                 await service.RemovedAsync(view.Backup);
             cluster.Profile = Networks.TwiceAndLate;
             await service.ViewAsync("a primary without a backup", now => now.Backup is null, Durations.LateView);
             await cluster.PassAsync(random.Between(200.Milliseconds(), 500.Milliseconds()));
+            // The backup returns, and gets the data while messages are duplicated and delayed.
             if (!backup.IsUp)
                 backup.Start();
             cluster.Network.Heal();
@@ -228,7 +252,7 @@ public sealed class TransferScenarios
             await cluster.PassAsync(random.Between(500.Milliseconds(), 2.Seconds()));
             cluster.Profile = cluster.Reliable;
             await service.SettleAsync();
-            // Late messages arrive while the backup is the primary.
+            // Sometimes promote the backup, so that the remaining late messages reach it as the primary.
             if (random.Next(2) == 0)
                 primary.Crash();
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 2.Seconds()));
@@ -240,9 +264,9 @@ public sealed class TransferScenarios
         await service.ConcludeAsync();
     }
 
-    /// <summary>A backup refuses data that were sent in an earlier view, and accepts those of the current one.</summary>
-    /// <remarks>The server was removed while the data were under way, and is the backup again when they arrive. Usual bug: a backup accepts
-    /// any data, and then ignores the right ones because it expects data only once in a view.</remarks>
+    /// <summary>A backup refuses data that was sent in an earlier view, and accepts the data of the current view.</summary>
+    /// <remarks>The backup is removed while a transfer is in flight, and is the backup again when that outdated transfer arrives. Usual
+    /// bug: a backup accepts any transfer, and then ignores the right one because it expects only one per view.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_backup_refuses_data_of_an_earlier_view(PbCluster cluster)
     {
@@ -254,17 +278,19 @@ public sealed class TransferScenarios
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
             await client.AppendAsync("k", Appends.Text(client.Id, (2 * round) + 1));
-            await TakeOutAsync(service, backup, random);
+            // Start a transfer that takes seconds to arrive.
+            await RemoveBackupAsync(service, backup, random);
             cluster.Network.SetLatency(primary, backup, 2.Seconds(), 3500.Milliseconds());
-            await TakeInAsync(service, backup);
-            // The primary learns of the view, and sends the data.
+            await RejoinAsBackupAsync(service, backup);
+            // Give the primary time to learn of the view and send the data.
             await cluster.PassAsync(random.Between(200.Milliseconds(), 400.Milliseconds()));
-            await TakeOutAsync(service, backup, random);
+            // Remove the backup again, and append, which makes the data in flight outdated.
+            await RemoveBackupAsync(service, backup, random);
             cluster.PatienceRule = Rules.Failover;
             await client.AppendAsync("k", Appends.Text(client.Id, (2 * round) + 2));
-            // Messages under way still arrive, but no new ones.
+            // Messages in flight still arrive, but new ones don't. So the outdated transfer can arrive before the current one.
             cluster.Network.Cut(primary, backup);
-            await TakeInAsync(service, backup);
+            await RejoinAsBackupAsync(service, backup);
             await cluster.PassAsync(random.Between(500.Milliseconds(), 4.Seconds()));
             cluster.EndFaults();
             await service.SettleAsync();
@@ -277,49 +303,50 @@ public sealed class TransferScenarios
         await service.ConcludeAsync();
     }
 
-    /// <summary>Operations that clients do during a slow or large transfer, or while another server replaces the backup, are not lost when
-    /// the primary crashes. Nor is any key, if a transfer without operations loses a chunk or the reply to it.</summary>
-    /// <remarks>Usual bugs: an operation during the transfer is neither part of the data nor sent after them; the primary counts the
-    /// confirmation of a former backup, although the new one got the data without the operation; a lost chunk of the data is not
-    /// sent again, or a repeated one counts twice.</remarks>
+    /// <summary>Operations during a slow or large transfer, or while another server replaces the backup, are not lost when the primary
+    /// crashes. Nor is any key lost if the network drops a chunk of a transfer, or the reply to a chunk.</summary>
+    /// <remarks>Usual bugs: an operation during the transfer is neither part of the data nor sent after it; the primary counts the
+    /// confirmation of a former backup, although the new backup got the data without that operation; a lost chunk is not sent again, or a
+    /// repeated chunk counts twice.</remarks>
     [Scenario(Part = "B", LimitSeconds = 1200, ChangedIn = "1.13.0")]
     public async Task Operations_during_the_transfer_are_not_lost(PbCluster cluster)
     {
         cluster.World.Announce("clients append while the backup leaves, and returns over a slow link; then the primary crashes");
-        await TakeInUnderLoadAsync(
+        await RejoinUnderLoadAsync(
             cluster,
-            (view, primary, backup) => cluster.Network.SetLatency(primary, backup, 10.Milliseconds(), 90.Milliseconds()));
+            (viewService, primary, backup) => cluster.Network.SetLatency(primary, backup, 10.Milliseconds(), 90.Milliseconds()));
         cluster.World.Announce("clients append while another server replaces the backup; then the primary crashes");
-        await ChangeUnderLoadAsync(cluster, servers: 3, ReplaceAsync);
+        await ChangeBackupUnderLoadAsync(cluster, servers: 3, ReplaceBackupAsync);
         cluster.World.Announce("a client appends while a new backup gets 300 keys; then the primary crashes");
         await LargeTransfer.RunAsync(cluster, ReplicationMode.Synchronous);
         cluster.World.Announce("300 keys pass through two transfers: one loses its first chunk, and the other the reply to it");
         await LargeTransfer.LoseMessagesAsync(cluster);
     }
 
-    /// <summary>A primary that learns of its new backup doesn't return to an older view when a late reply to an earlier ping
+    /// <summary>A primary that has learned of its new backup doesn't return to an older view when a late reply to an earlier ping
     /// arrives.</summary>
-    /// <remarks>Usual bug: the server takes the view that arrived last for the newest.</remarks>
+    /// <remarks>The view service's replies to the primary overtake each other. A primary that goes back to the view without a backup would
+    /// stop forwarding operations. Usual bug: the server assumes that the view that arrived last is the newest.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
-    public Task A_primary_does_not_return_to_an_older_view(PbCluster cluster) => TakeInUnderLoadAsync(
+    public Task A_primary_does_not_return_to_an_older_view(PbCluster cluster) => RejoinUnderLoadAsync(
         cluster,
-        (view, primary, backup) => cluster.Network.SetLatency(view, primary, 1.Milliseconds(), 450.Milliseconds()));
+        (viewService, primary, backup) => cluster.Network.SetLatency(viewService, primary, 1.Milliseconds(), 450.Milliseconds()));
 
-    private static string StoryOf(Retry retry) => retry switch
+    private static string DescribePhase(Retry retry) => retry switch
     {
         Retry.AtOnce => "two clients whose answers were lost can ask again, now that a new backup has taken over",
         Retry.AfterLongCut => "two clients whose answers were lost stay cut off for 45 s, and then reach the new primary",
         _ => "a client restarts and appends 400 times; then two whose answers were lost reach the new primary",
     };
 
-    private static string StoryOf(BackupLink link, string primary) => link switch
+    private static string DescribePhase(BackupLink link, string primary) => link switch
     {
         BackupLink.Cut => $"{primary} is cut off from its new backup, and then crashes",
         BackupLink.Slow => $"a new backup joins over a slow link, and {primary} crashes at one of its next requests",
         _ => $"a new backup joins, and {primary} crashes at one of its next requests",
     };
 
-    // After each restart, the client counts as a new one, and its number must differ from all others.
+    // A restarted clerk counts as a new client, so this shows the servers hundreds of clients, whose IDs must all differ.
     private static async Task RestartOftenAsync(KvClient client, Appends appends)
     {
         for (var times = 0; times < 400; times++)
@@ -330,8 +357,9 @@ public sealed class TransferScenarios
         }
     }
 
-    // The backup crashes, or is alive but can't be heard. In neither case does it learn that it was removed.
-    private static async Task TakeOutAsync(Service service, SimulatedNode backup, Random random)
+    // Makes the backup leave the view, by crashing it or by cutting it off from the view service. In neither case does it learn that it was
+    // removed.
+    private static async Task RemoveBackupAsync(Service service, SimulatedNode backup, Random random)
     {
         if (random.Next(2) == 0)
             backup.Crash();
@@ -340,7 +368,7 @@ public sealed class TransferScenarios
         await service.ViewAsync("a primary without a backup", now => now.Backup is null);
     }
 
-    private static async Task TakeInAsync(Service service, SimulatedNode backup)
+    private static async Task RejoinAsBackupAsync(Service service, SimulatedNode backup)
     {
         if (!backup.IsUp)
             backup.Start();
@@ -349,9 +377,9 @@ public sealed class TransferScenarios
         await service.ViewAsync("a new backup", now => now.Backup is not null);
     }
 
-    // The view service doesn't hear the backup, but the primary does. Its last confirmation is often under way when the new backup has the
-    // data.
-    private static async Task ReplaceAsync(Service service, View view, Random random)
+    // Makes an idle server replace the backup, which is cut off from the view service but still replies, slowly, to the primary. So the old
+    // backup's last confirmation is often still in flight when the new backup already has the data.
+    private static async Task ReplaceBackupAsync(Service service, View view, Random random)
     {
         var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
         service.Cluster.Network.SetLatency(backup, primary, 10.Milliseconds(), 100.Milliseconds());
@@ -359,18 +387,22 @@ public sealed class TransferScenarios
         await service.ViewAsync("another server as the backup", now => now.Backup is not null && now.Backup != view.Backup);
     }
 
-    private static Task TakeInUnderLoadAsync(PbCluster cluster, Action<SimulatedNode, SimulatedNode, SimulatedNode> slowDown) =>
-        ChangeUnderLoadAsync(cluster, servers: 2, async (service, view, random) =>
+    // The backup leaves the view and returns while clients append. Before it returns, slowDown is called with the view service, the primary
+    // and the backup, to delay a link between them.
+    private static Task RejoinUnderLoadAsync(PbCluster cluster, Action<SimulatedNode, SimulatedNode, SimulatedNode> slowDown) =>
+        ChangeBackupUnderLoadAsync(cluster, servers: 2, async (service, view, random) =>
         {
             var backup = service.Node(view.Backup);
-            await TakeOutAsync(service, backup, random);
+            await RemoveBackupAsync(service, backup, random);
             await cluster.PassAsync(3 * Pace.Ping);
             slowDown(service.ViewService, service.Node(view.Primary), backup);
             await cluster.PassAsync(500.Milliseconds());
-            await TakeInAsync(service, backup);
+            await RejoinAsBackupAsync(service, backup);
         });
 
-    private static async Task ChangeUnderLoadAsync(PbCluster cluster, int servers, Func<Service, View, Random, Task> change)
+    // While three clients keep appending, lets changeBackup bring about a view with a new backup. Then crashes the primary, and checks that
+    // the new backup has every append.
+    private static async Task ChangeBackupUnderLoadAsync(PbCluster cluster, int servers, Func<Service, View, Random, Task> changeBackup)
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers, clients: 3);
@@ -389,9 +421,10 @@ public sealed class TransferScenarios
                     await cluster.PassAsync(15.Milliseconds());
                 }
             }))];
-            await change(service, view, random);
+            await changeBackup(service, view, random);
             await cluster.PassAsync(random.Between(500.Milliseconds(), 1.Seconds()));
-            // If the primary crashed before it acknowledged the view, the backup would rightly not succeed it.
+            // Let the primary acknowledge the view before it crashes. Otherwise the view service would rightly refuse to promote the
+            // backup.
             cluster.Network.Heal();
             await service.SettleAsync();
             service.Node(view.Primary).Crash();
@@ -406,8 +439,10 @@ public sealed class TransferScenarios
         await service.ConcludeAsync();
     }
 
-    // The data arrive quickly, slowly, or never, however long the primary keeps pinging.
-    private static async Task CrashInTransfer(PbCluster cluster, Service service, SimulatedNode primary, BackupLink link, Random random)
+    // Crashes the primary around the transfer to the newest server. If the link is cut, the data never arrives, however long the primary
+    // keeps pinging. Otherwise the crash comes just before or after one of the primary's next few requests.
+    private static async Task CrashInTransferAsync(
+        PbCluster cluster, Service service, SimulatedNode primary, BackupLink link, Random random)
     {
         var added = service.Servers[service.Servers.Count - 1];
         if (link == BackupLink.Cut)
