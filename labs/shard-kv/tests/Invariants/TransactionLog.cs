@@ -123,7 +123,7 @@ internal sealed class TransactionLog
         foreach (var transaction in anomaly.Transactions.OrderBy(transaction => transaction == reader))
             Mark(transaction, key, anomaly.Summary);
 
-        // No fault excuses this failure. So use Fail, which, unlike Check, also counts in a shrunk run whose faults were removed.
+        // No fault excuses this failure. So use Fail, which, unlike Rule.Check, also counts in a shrunk run whose faults were removed.
         var details = anomaly.Tell(time: TimeOf).Append($"Only the reads up to {TimeOf(first.Time)} count here.");
         throw Rules.Serializable.Fail(_cluster.World, anomaly.Summary, string.Join('\n', details));
 

@@ -7,8 +7,8 @@ namespace Labs.ShardKvLab.Tests;
 /// for a change as an <see cref="Attempt"/>. The result of a query is right if some sequence of the changes that were under way leads to it
 /// from the last known configuration. A change may occur in that sequence more than once, because its controller repeats it if another
 /// controller has undone it.</para>
-/// <para>The class also acts as a careful operator, who asks only for what the lab's README allows. For example, it silently skips a change
-/// that contradicts one under way, or that might remove the last group.</para>
+/// <para>The class also acts as a careful operator, who asks only for what the lab's contract allows. For example, it silently skips a
+/// change that contradicts one under way, or that might remove the last group.</para>
 /// </remarks>
 /// <param name="start">The configuration before the first of these changes; by default, the empty one.</param>
 internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start = null)
@@ -201,8 +201,8 @@ internal sealed class ChangeHistory(ShardCluster cluster, Configuration? start =
     private static bool GivesOrTakes(Group group, Configuration from, Configuration to) => from.Owners.Zip(to.Owners)
         .Any(owners => owners.First != owners.Second && (owners.First == group.Id || owners.Second == group.Id));
 
-    // The README promises that concurrent changes never contradict each other, that the last group never leaves, and that shards move only
-    // to members.
+    // The README and IShardController promise that concurrent changes never contradict each other, that the last group never leaves, and
+    // that shards move only to members.
     private bool Allows(Change change) => change switch
     {
         _ when _attempts.Exists(other => other.EndedAt == Never && other.Change.Contradicts(change)) => false,

@@ -75,8 +75,8 @@ internal sealed class KeyHistory
         string text = $"puts at one instant {string.Join(", ", puts.Select(Write))}";
         var transaction = Begin(client, puts, text, Claim.Either, isTransaction: true);
         bool isDone = await client.PutAllAsync(puts);
-        // Another operation on one of the keys is an obstacle if it overlaps in time. A transaction is one even if it returned long ago,
-        // because a late copy of its request can lock a key again.
+        // Another operation on one of the keys is an obstacle if it overlaps in time. Another transaction is an obstacle even if it
+        // returned long ago, because a late copy of its request can lock a key again.
         bool hadNoObstacle = !wasHindered() && !_operations.Exists(other => other != transaction
             && (other.IsTransaction || other.Returned > transaction.Called) && puts.Exists(put => other.Uses(put.Key)));
         End(transaction, isDone ? Claim.Executed : hadNoObstacle ? Claim.Refused : null, isDone ? "true" : "false");

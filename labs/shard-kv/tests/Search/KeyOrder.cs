@@ -26,7 +26,7 @@ internal sealed class KeyOrder
 
     private KeyOrder(IReadOnlyList<KeyOperation> operations) => (_operations, _isPlaced) = (operations, new bool[operations.Count]);
 
-    /// <summary>The partial order that got furthest: the one whose due operation returned latest, and among those the longest.</summary>
+    /// <summary>The incomplete order that got furthest: the one whose due operation returned latest, and among those the longest.</summary>
     public IReadOnlyList<KeyOperation> Longest { get; private set; } = [];
 
     /// <summary>The operation that is due after <see cref="Longest"/>, but can't be placed; <see langword="null"/> if the check has

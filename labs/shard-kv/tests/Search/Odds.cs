@@ -6,7 +6,7 @@ namespace Labs.ShardKvLab.Tests;
 /// <para>A single number is a percentage, unless it is named or described as a count, a weight or a time. From an array, the search picks
 /// one entry at random, so a repeated entry is more likely. Changing a value changes the test that a seed generates.</para>
 /// <para>A test, or <i>plan</i>, has a few <i>rounds</i> of random <i>actions</i>, such as a write or a change of the configuration. The
-/// search often <i>interrupts</i> an operation at one of its messages, and runs other actions <i>meanwhile</i>. Note that "move" in a name
+/// search often <i>interrupts</i> an operation at one of its messages, and runs other actions <i>meanwhile</i>. The word "move" in a name
 /// means an action, except where the comment speaks of moving a shard.</para>
 /// </remarks>
 /// <param name="hasRecovery">Whether controllers crash (parts B and C).</param>
@@ -106,8 +106,8 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------
 
-    // A fault of a server usually hits the leader, and usually cuts it off from its group. This finds a leader that answers without its
-    // group's agreement.
+    // In a group of three, a server's fault usually hits the leader, and usually cuts it off from its group. This finds a leader that
+    // answers without its group's agreement.
     public const int HarmLeader = 70;
     public const int CrashInsteadOfCut = 20;
 
@@ -218,8 +218,8 @@ internal sealed class Odds(bool hasRecovery, bool hasRivals, bool hasTransaction
     // The chance of waiting ShortWait, and not just an Instant, for a caller that may be blocked.
     public int ShortWaitWhileBlocked => hasTransactions ? 50 : 20;
 
-    // How an interruption stops a caller that may crash. Part B mostly crashes it, because its single controller leaves nothing to recover
-    // if it only pauses.
+    // The chance that an interruption crashes a caller instead of pausing it, if the caller may crash. It is high in part B, whose single
+    // controller leaves nothing to recover if it only pauses.
     public int CrashInsteadOfPause => hasRecovery && !hasRivals ? 80 : 22;
 
     // The chance that a write in part D is a plain put. A put finds locks that only transactions respect, so it is more likely during an

@@ -27,7 +27,6 @@ internal sealed class ShardEndings(
     /// old locks, the loss of a leader, or the cost of a move.</summary>
     public async Task CheckHealthyAsync()
     {
-        // Make sure that two groups are members and have leaders, and time a put.
         _plannedKeys = [.. history.Keys];
         string[] keys = NewKeys("last");
         var (client, key) = (cluster.Clients[0], keys[0]);
@@ -51,7 +50,6 @@ internal sealed class ShardEndings(
             }
         }
 
-        // Move the shard back while its first owner is down. Then run the checks that suit this trial.
         await MoveToDownGroupAsync(key, first, Array.Find(keys, other => other != key && OwnerOf(other) == second));
         if (hasTransactions)
             await CheckOldLockAsync(client, cluster.Clients[1]);

@@ -65,7 +65,7 @@ internal sealed class ShardSearch(ShardCluster cluster, char part) : ShardSteps(
             DeliverOldRequests();
     }
 
-    // Called wherever a fault could be injected. The countdown counts the caller's messages with groups, and a controller's with the store.
+    // Called wherever a fault could be injected. A countdown counts the caller's messages, except those between a client and the store.
     protected override void DrawAt(SearchPoint point)
     {
         if (point is not { IsIdle: false, Message: { } message } || LastOperationOf(message.Caller) is not { } operation)

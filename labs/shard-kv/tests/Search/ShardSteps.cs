@@ -7,10 +7,9 @@ namespace Labs.ShardKvLab.Tests;
 /// <remarks>
 /// <para>Each property whose name ends in <c>Step</c> is a delegate that records a line of text in the trial's <i>plan</i>, and then runs
 /// the action. Plans are saved, replayed and shrunk. So a step's text and effect must stay stable, and a step must do nothing if it doesn't
-/// apply in the current state. A step only begins an operation, which then goes on during later steps.</para>
-/// <para>Clients get and put keys, and <i>controllers</i> move shards between the groups of servers. The search must work with any
-/// student's protocol, so it sees only the results of operations, and who sends a message to whom. It demands progress only at the end,
-/// after all faults.</para>
+/// apply in the current state. A step that begins an operation doesn't wait for it, so the operation goes on during later steps.</para>
+/// <para>The search must work with any student's protocol, so it sees only the results of operations, and who sends a message to whom. It
+/// demands progress only at the end, after all faults.</para>
 /// </remarks>
 internal abstract class ShardSteps : PlanSearch
 {
@@ -35,8 +34,8 @@ internal abstract class ShardSteps : PlanSearch
 
     private readonly Dictionary<NodeHandle, Task> _lastOperations = [];
 
-    // Rises whenever a fault begins or ends, a change of the configuration begins, or a group is shut down. If it is the same before and
-    // after an operation, none of these happened in between.
+    // Rises whenever a fault (other than a clock's) begins or ends, a change of the configuration begins, or a group is shut down. If it is
+    // the same before and after an operation, none of these happened in between.
     private int _disturbances;
 
     private int _lastKeyNumber;
