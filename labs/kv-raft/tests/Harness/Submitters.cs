@@ -1,23 +1,25 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Clients that submit commands continuously, each to the server that answered it last, or to the next one if there was no
-/// answer.</summary>
-/// <param name="cluster">The group.</param>
+/// <summary>Background load for the replicated state machine: clients that keep submitting commands while a scenario injects
+/// faults.</summary>
+/// <remarks>A client stays with a server as long as that server answers, and otherwise tries the next server, with a new command. The
+/// clients are loops of the tester that call the servers directly, so network faults never cut them off. The cluster checks the answers;
+/// this class only counts them, and finally demands that no call is left hanging.</remarks>
 /// <param name="clients">The number of clients.</param>
 internal sealed class Submitters(MachineCluster cluster, int clients)
 {
     private static readonly TimeSpan PauseMax = 200.Milliseconds();
 
-    // The time that a client waits before it asks another server. The command may still be executed later.
+    // How long a client waits before it tries another server. The abandoned command may still be executed later.
     private static readonly TimeSpan Patience = 500.Milliseconds();
 
+    // The commands that clients are waiting for, and those that they have abandoned. An abandoned command stays here even after it returns.
     private readonly List<Command> _pending = [];
-    private bool _isOver;
+    private bool _isStopping;
 
-    /// <summary>The number of answered commands.</summary>
+    /// <summary>The number of commands that were answered before their client gave up.</summary>
     public int Answered { get; private set; }
 
-    /// <summary>Starts the clients.</summary>
     public void Start()
     {
         for (var client = 0; client < clients; client++)
@@ -27,16 +29,16 @@ internal sealed class Submitters(MachineCluster cluster, int clients)
         }
     }
 
-    /// <summary>Stops the clients, and waits until all their commands have a result. Call it after the end of all faults.</summary>
+    /// <summary>Stops the clients, and waits until all their calls have returned. Call it only after all faults have ended.</summary>
     public Task EndAsync()
     {
-        _isOver = true;
+        _isStopping = true;
         return cluster.OverAsync(_pending, Rules.Agreement, "all clients");
     }
 
     private async Task RunAsync(Random random)
     {
-        for (var server = random.Next(cluster.Servers.Count); !_isOver;)
+        for (var server = random.Next(cluster.Servers.Count); !_isStopping;)
         {
             if (ShouldInclude(cluster.Servers[server]))
                 server = await SubmitAsync(server);
@@ -44,7 +46,7 @@ internal sealed class Submitters(MachineCluster cluster, int clients)
         }
     }
 
-    // Returns the number of the server to ask next.
+    // Submits one command to the server with this index, and returns the index of the server to ask next.
     private async Task<int> SubmitAsync(int server)
     {
         var command = cluster.Submit(cluster.Servers[server]);
@@ -59,6 +61,7 @@ internal sealed class Submitters(MachineCluster cluster, int clients)
         return server;
     }
 
+    // Always true, except while a failed trial is being shrunk: the shrinker leaves out submissions to see which ones the failure needs.
     private bool ShouldInclude(Server server) =>
         cluster.World.ShouldInclude(server.Node.Address, () => $"a command is submitted to {server}");
 }

@@ -1,89 +1,105 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The paper's figure 8, with one server as two of the leaders. Its older entries replace its newer ones.</summary>
-/// <remarks>Both times, the server has just restarted, has a log of the same length, and gets the same number of commands. So the entries
-/// have the same server, indexes and counters, and only their terms tell them apart.</remarks>
+/// <summary>Stages a variant of figure 8 of the Raft paper, in which a server's entries are overwritten by its own entries from an earlier
+/// term. This catches a service that recognizes its commands by a server id or a counter instead of by their term.</summary>
+/// <remarks>
+/// <para>One server, <c>leader</c>, wins two elections, and gets a batch of commands after each. The older batch reaches only one other
+/// server, the <c>keeper</c>. In between, a <c>rival</c> leads and erases that batch from the leader's log. The newer batch reaches nobody.
+/// Finally the keeper is elected and commits the older batch, at the very indexes for which the callers of the newer batch are waiting.
+/// These callers must not get the older batch's answers, which the cluster checks.</para>
+/// <para>A change must keep the batches indistinguishable except by term. Both times, the leader has just restarted, has a log of the same
+/// length, and gets the same number of commands. So the entries have the same server, indexes and counters.</para>
+/// </remarks>
 internal static class TwiceElectedLeader
 {
-    // In this time, a leader has sent its entries to a follower, even if their logs differ.
-    private static readonly TimeSpan Replication = 500.Milliseconds();
+    // Enough time for a leader to send its entries to a follower, even if their logs differ.
+    private static readonly TimeSpan ReplicationTime = 500.Milliseconds();
 
-    // The scenario looks at a server every millisecond, so it can act before a message on such a link arrives.
-    private static readonly TimeSpan SlowLink = 2.Milliseconds();
+    // The scenario polls a server every millisecond. With this latency, it can react to a send before the message arrives.
+    private static readonly TimeSpan SlowLinkLatency = 2.Milliseconds();
 
-    /// <summary>Stages the run. The group needs five servers, and no faults.</summary>
+    /// <summary>Runs the whole sequence. The group must have five servers, and no faults in force.</summary>
     public static async Task ReplaceOwnEntriesAsync(MachineCluster cluster, Random random)
     {
-        int earlier = random.Next(1, 4);
-        int commands = random.Next(1, 5);
+        int paddingCount = random.Next(1, 4);
+        int commandCount = random.Next(1, 5);
         var leader = await cluster.LeaderAsync();
         var keeper = cluster.Except(leader)[0];
         var rest = cluster.Except(leader, keeper);
 
-        // While the keeper is down, it can't raise its term.
+        // 1. Isolate all servers, and pad the leader's log with uncommitted entries. The rival needs them in phase 3: it can then overwrite
+        // the leader's log and still leave it as long as it was before the older batch. The keeper is crashed so that it can't raise its
+        // term.
         keeper.Crash();
         cluster.ConnectOnly([]);
         await cluster.PassAsync(Limits.InFlight);
-        cluster.Submit(leader, earlier);
+        cluster.Submit(leader, paddingCount);
         await cluster.PassAsync(Limits.InFlight);
 
-        // The older entries reach only the keeper.
+        // 2. The leader wins its first election and gets the older batch, which reaches only the keeper.
         await RestartAsLeaderAsync(cluster, leader, [.. rest.Take(2)]);
         cluster.ConnectOnly(leader, keeper);
         keeper.Restart();
-        cluster.Submit(leader, commands);
-        await cluster.PassAsync(Replication);
+        cluster.Submit(leader, commandCount);
+        await cluster.PassAsync(ReplicationTime);
 
-        // A rival replaces all that the leader has not committed, and leaves as many entries as came before the older ones.
+        // 3. The other three servers elect a rival. Its entries, as many as the padding, replace the padding and the older batch in the
+        // leader's log.
         cluster.ConnectOnly(rest);
         cluster.RestartAll();
         var rival = await cluster.LeaderAsync(rest);
         cluster.ConnectOnly(leader, rival);
         await cluster.PassAsync(Limits.InFlight);
-        var lost = cluster.Submit(rival, earlier);
-        await cluster.PassAsync(Replication);
+        var rivalCommands = cluster.Submit(rival, paddingCount);
+        await cluster.PassAsync(ReplicationTime);
 
-        // The newer entries reach no other server, and the keeper commits the older ones.
+        // 4. The leader wins its second election and gets the newer batch, which reaches no other server.
         var voters = cluster.Except(leader, keeper, rival);
         await RestartAsLeaderAsync(cluster, leader, voters);
         cluster.ConnectOnly([]);
-        var newer = cluster.Submit(leader, commands);
+        var newer = cluster.Submit(leader, commandCount);
         await cluster.PassAsync(Limits.InFlight);
+
+        // 5. The same voters come back and elect the keeper. It commits the older batch together with a new command.
         cluster.RestartAll();
         await ElectAsync(cluster, keeper, voters);
         cluster.ConnectOnly([keeper, .. voters]);
         await cluster.AnswerAsync([keeper, .. voters]);
 
+        // 6. The leader rejoins and applies the older batch. All callers that were cut off must now get a result.
         await EndFaultsAtHeartbeatAsync(cluster, keeper, leader);
-        await cluster.OverAsync([.. lost, .. newer], Rules.Agreement, "the leaders that were cut off");
+        await cluster.OverAsync([.. rivalCommands, .. newer], Rules.Agreement, "the leaders that were cut off");
         await cluster.AgreeAsync(cluster.Servers);
     }
 
-    // The voters crash before they get any of the new leader's entries.
+    // Restarts a server and has the voters elect it. The voters then crash before any of its entries can cross the slow links, so that
+    // their logs stay as they were.
     private static async Task RestartAsLeaderAsync(MachineCluster cluster, Server server, IReadOnlyList<Server> voters)
     {
         server.Crash();
         server.Restart();
         foreach (var voter in voters)
-            cluster.Network.SetLatency(server.Node, voter.Node, SlowLink, SlowLink);
+            cluster.Network.SetLatency(server.Node, voter.Node, SlowLinkLatency, SlowLinkLatency);
         await ElectAsync(cluster, server, voters);
         foreach (var voter in voters)
             voter.Crash();
     }
 
-    // The old leader learns the new term from a heartbeat, and gets the entries right afterwards. If it learned the term from a reply, it
-    // would have time to release its callers.
-    private static async Task EndFaultsAtHeartbeatAsync(MachineCluster cluster, Server leader, Server old)
+    // Ends all faults just as the current leader sends its next request. The old leader thus learns the new term from a heartbeat, and gets
+    // the entries right afterwards. If it learned the term from a reply to a request of its own, it would have time to release its callers
+    // before it applied anything.
+    private static async Task EndFaultsAtHeartbeatAsync(MachineCluster cluster, Server leader, Server oldLeader)
     {
         await cluster.PassAsync(Limits.InFlight);
-        cluster.Network.Join(leader.Node, old.Node);
-        cluster.Network.SetLatency(leader.Node, old.Node, SlowLink, SlowLink);
-        long calls = leader.Node.Calls;
-        await cluster.PassUntilAsync(Replication, () => leader.Node.Calls > calls);
+        cluster.Network.Join(leader.Node, oldLeader.Node);
+        cluster.Network.SetLatency(leader.Node, oldLeader.Node, SlowLinkLatency, SlowLinkLatency);
+        long callsBefore = leader.Node.Calls;
+        await cluster.PassUntilAsync(ReplicationTime, () => leader.Node.Calls > callsBefore);
         cluster.EndFaults();
     }
 
-    // Only the candidate reaches a majority. No rule says that it must win, so the run goes on even if it doesn't.
+    // Favors the candidate: each of the two voters reaches only the candidate, so nobody else can get three votes. No rule says that the
+    // candidate must win, so the run goes on even if it doesn't.
     private static Task ElectAsync(MachineCluster cluster, Server candidate, IReadOnlyList<Server> voters)
     {
         cluster.ConnectOnly([candidate, .. voters]);

@@ -1,8 +1,10 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>A client's node that notes where its clerk sends each request.</summary>
-/// <param name="node">The node.</param>
-/// <param name="asked">The list that gets the address of each request.</param>
+/// <summary>Wraps a client's node to record the address of each request, so that a scenario can check in which order the clerk (the
+/// submission's client library) tries the servers.</summary>
+/// <remarks>Only calls to peers from <see cref="Connect"/> are recorded; everything else is just forwarded. The suite of <c>shard-kv</c>
+/// compiles this file, too.</remarks>
+/// <param name="asked">The list to which the addresses are appended.</param>
 internal sealed class WatchedNode(INode node, List<string> asked) : INode
 {
     public int Id => node.Id;
@@ -41,14 +43,14 @@ internal sealed class WatchedNode(INode node, List<string> asked) : INode
 
     public void Show(string name, Func<object?> read) => node.Show(name, read);
 
-    private sealed class WatchedPeer(IPeer peer, Action note) : IPeer
+    private sealed class WatchedPeer(IPeer peer, Action onCall) : IPeer
     {
         public int Id => peer.Id;
 
         public Task<TReply?> CallAsync<TReply>(IRequest<TReply> request, TimeSpan? timeout = null)
             where TReply : class
         {
-            note();
+            onCall();
             return peer.CallAsync(request, timeout);
         }
     }

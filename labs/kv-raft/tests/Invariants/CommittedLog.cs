@@ -2,22 +2,27 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The log of the group's Rafts: the first entry that any of them applied at each index.</summary>
-/// <remarks>A failure here is a bug of the submission's Raft, not of the service above it. Raft's own lab explains such a bug
-/// better.</remarks>
+/// <summary>Checks that the Raft underneath the service keeps its contract, so that a bug in Raft is not blamed on the service.</summary>
+/// <remarks>The first entry that any server applies at an index is taken as the committed one, and every later server must apply the same
+/// entry there. Each server must also apply the indexes in order, and may skip ahead only with a snapshot. The suite of the <c>raft</c> lab
+/// explains such bugs better.</remarks>
 internal sealed class CommittedLog
 {
+    // Raft's indexes start at 1, so index i is at _entries[i - 1]. "By" is the server that applied the entry first.
     private readonly List<(int Term, byte[] Command, Server By)> _entries = [];
 
     /// <summary>The last index that any Raft has applied.</summary>
     public int Count => _entries.Count;
 
-    /// <summary>Returns a host that checks everything that a server's Raft applies until the server crashes.</summary>
+    /// <summary>Returns a checker that must be shown everything that a server's Raft applies. Get a new checker at each start of the
+    /// server, because a restarted Raft applies its snapshot and log again.</summary>
     public IRaftHost Watch(Server server) => new Life(this, server);
 
+    // Records the first entry that is applied at an index, and compares later ones with it.
     private void Apply(Server server, ApplyMessage message)
     {
         var command = message.Command.ToArray();
+        // The caller has ruled out gaps, so a new index is always Count + 1.
         if (message.Index > Count)
         {
             _entries.Add((message.Term, command, server));

@@ -1,21 +1,29 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The commands that the machines have executed, in their order, and the answers that clients got. It is never reset, so it
-/// reveals commands that are lost, repeated or changed after any number of restarts.</summary>
-/// <remarks>A command may be executed once for each time that it is submitted, and each execution answers at most one caller.</remarks>
+/// <summary>Checks the safety of the replicated state machine: all servers execute the same commands in the same order, and each caller
+/// gets the answer to its own command.</summary>
+/// <remarks>
+/// <para>The servers run the tests' <see cref="Machine"/>, which reports each command with its <i>position</i>: 1 for the first command
+/// that is executed, 2 for the second, and so on. The first report of a position defines its command, and all later reports must agree.
+/// This log is never reset, so it reveals commands that are lost, repeated or changed after any number of restarts.</para>
+/// <para>A command is identified only by its text, and several callers may submit the same text. So a text may be executed once for each
+/// time that it is submitted, and each execution may answer at most one caller.</para>
+/// </remarks>
 internal sealed class ExecutionLog(World world)
 {
+    // Position p is at index p - 1. Hash is the machine's hash after the command. By and Event say which server executed the command first,
+    // and in which event of the simulation, so that a failure report can cite that event.
     private readonly List<(string Command, ulong Hash, Server By, int Event)> _executed = [];
     private readonly Dictionary<string, Submissions> _submitted = new(StringComparer.Ordinal);
 
-    // The positions whose answers a caller has got.
-    private readonly HashSet<int> _answered = [];
+    // The positions whose answers have been given to a caller.
+    private readonly HashSet<int> _claimedPositions = [];
 
     /// <summary>The number of commands that any machine has executed.</summary>
     public int Count => _executed.Count;
 
     /// <summary>Records a command that is about to be submitted.</summary>
-    /// <returns>The number of commands that were executed before it.</returns>
+    /// <returns>The number of commands executed so far. Pass it to <see cref="Answer"/>.</returns>
     public int Submit(string command)
     {
         if (!_submitted.TryGetValue(command, out var submissions))
@@ -24,14 +32,11 @@ internal sealed class ExecutionLog(World world)
         return Count;
     }
 
-    /// <summary>Whether any machine has executed a command.</summary>
+    /// <summary>Whether any machine has executed a command with this text.</summary>
     public bool IsExecuted(string command) => _submitted.GetValueOrDefault(command) is { Positions.Count: > 0 };
 
-    /// <summary>Checks an answer that a caller got.</summary>
-    /// <param name="server">The server that answered.</param>
-    /// <param name="command">The command.</param>
-    /// <param name="before">The number that <see cref="Submit"/> returned for the command.</param>
-    /// <param name="answer">The answer.</param>
+    /// <summary>Checks that an answer which a server gave to a caller comes from an execution of that caller's own command.</summary>
+    /// <param name="before">The number that <see cref="Submit"/> returned for this caller's command.</param>
     public void Answer(Server server, string command, int before, string answer)
     {
         if (answer.Length == 0 && command.Length > 0)
@@ -39,14 +44,19 @@ internal sealed class ExecutionLog(World world)
         var positions = _submitted[command].Positions;
         if (positions.Count == 0)
             throw Rules.OwnAnswer.Fail(world, $"{server} answered \"{answer}\" to {Command.Show(command)}, but no machine has executed it");
-        var fitting = positions.FindAll(position => answer == Machine.Answer(position, command));
-        if (fitting.Count == 0)
+        // The machine's answer includes the position, so at most one position matches. The exception is the empty command, whose answer is
+        // always empty.
+        var matching = positions.FindAll(position => answer == Machine.Answer(position, command));
+        if (matching.Count == 0)
             throw Rules.OwnAnswer.Fail(world, $"{server} answered \"{answer}\" to {Command.Show(command)}, but the machine's answer was \"{Machine.Answer(positions[^1], command)}\"");
-        if (fitting.Find(position => position > before && !_answered.Contains(position)) is not (> 0 and var own))
+        // The caller's own execution came after its submission, and has not answered anyone else. Find returns 0 if there is no such
+        // position.
+        if (matching.Find(position => position > before && !_claimedPositions.Contains(position)) is not (> 0 and var ownPosition))
             throw Rules.OwnAnswer.Fail(world, $"{server} answered \"{answer}\" to {Command.Show(command)}, but this answer belongs to another caller that submitted the same command");
-        _answered.Add(own);
+        _claimedPositions.Add(ownPosition);
     }
 
+    // Compares an execution with the first one at the same position or, if the position is new, records it.
     private void Execute(Server server, int position, string command)
     {
         if (position <= Count)
@@ -72,12 +82,14 @@ internal sealed class ExecutionLog(World world)
         _executed.Add((command, Machine.HashAfter(HashOf(Count), command), server, server.Node.CurrentEvent));
     }
 
-    private ulong HashOf(int commands) => commands == 0 ? 0 : _executed[commands - 1].Hash;
+    // The hash in a machine's state after the first "count" commands.
+    private ulong HashOf(int count) => count == 0 ? 0 : _executed[count - 1].Hash;
 
-    /// <summary>Checks the machine of a server in one incarnation.</summary>
+    /// <summary>Observes one server's machine from a start of the server to its next crash, and checks the machine's commands and snapshots
+    /// against the log.</summary>
     public sealed class Incarnation(ExecutionLog log, Server server) : IMachineWatch
     {
-        /// <summary>The number of commands that the machine's state contains.</summary>
+        /// <summary>The number of commands that the machine's state reflects, whether it executed them or got them in a snapshot.</summary>
         public int Count { get; private set; }
 
         public void Applied(int position, string command)
@@ -88,8 +100,9 @@ internal sealed class ExecutionLog(World world)
 
         public void Restored(string snapshot)
         {
+            // A snapshot has the form "COUNT HASH". A malformed one gives a count of 0, and fails the comparison below.
             _ = int.TryParse(snapshot.Split(' ')[0], out var count);
-            // A log may have entries that are not commands, so a snapshot may be that of a new machine.
+            // A count of 0 is legal: Raft's log may have entries that are not commands, so a snapshot may come before the first command.
             Rules.Snapshots.Check(
                 count >= 0 && count <= log.Count && snapshot == Machine.Snapshot(count, log.HashOf(count)),
                 $"the machine of {server} was given the snapshot \"{snapshot}\", which no machine created");

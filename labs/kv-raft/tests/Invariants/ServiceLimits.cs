@@ -1,10 +1,16 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Checks that the service keeps its limits for time and messages again, after the faults of a search.</summary>
-/// <param name="cluster">The service, without faults and pending operations.</param>
+/// <summary>Checks that the key/value service is as fast and frugal after the faults of a search (a randomized test) as it must be without
+/// any faults.</summary>
+/// <remarks>Faults can do lasting damage that no wrong answer reveals, in a server or in a clerk (the submission's client library). So this
+/// class measures the lab's limits on time and requests again, with a client that has lived through the search. The order of the checks
+/// matters, because each starts from the state that the previous one has left.</remarks>
+/// <param name="cluster">The service. All faults must have ended, and no operation may be pending.</param>
 internal sealed class ServiceLimits(KvCluster cluster)
 {
+    // The key must not exist yet, because the puts count their versions from 0.
     private const string Key = "healthy";
+    // The rules and the failure messages state Gets, PutsMax and Outage, so these can't be changed here alone.
     private const int Gets = 50;
     private const int PutsMin = 10;
     private const int PutsMax = 200;
@@ -13,54 +19,60 @@ internal sealed class ServiceLimits(KvCluster cluster)
 
     private KvClient Client => cluster.Clients[0];
 
-    /// <summary>Checks the limits without faults, and then those for single faults.</summary>
+    /// <summary>Checks the limits that hold without faults, and then those for recovering from a single fault.</summary>
     public async Task CheckAsync()
     {
-        // The limits are for a group. A single server may commit only at its next heartbeat.
+        // The limits don't apply to a single server, which may commit only at its next heartbeat.
         if (cluster.Servers.Count == 1)
             return;
         foreach (var server in cluster.Servers)
             server.ApplyDelay = TimeSpan.Zero;
         await cluster.PassAsync(Limits.LateMessages);
         await cluster.LeaderAsync();
-        // The clerk has to find the leader first.
+        // Let the clerk find the leader before the measurements begin. From then on, each operation has the short time limit of a healthy
+        // group (PatienceRule).
         await Client.GetAsync(Key);
         cluster.PatienceRule = Rules.Operation;
         await CheckPutsAsync();
         await CheckGetsAsync();
+        // The next checks block an operation on purpose, so operations have no time limit of their own.
         cluster.Patience = null;
-        // A clerk that pauses after each server needs more time in a larger group, and one that pauses after each round more requests.
+        // These limits are fair only for three servers. In a larger group, a clerk that pauses after each server needs more time, and a
+        // clerk that pauses after each round sends more requests.
         if (cluster.Servers.Count == 3)
         {
             await CheckRejoinAsync();
             await CheckOldLeaderAsync();
-            await CheckPausesAsync();
+            await CheckRetryRateAsync();
         }
 
         cluster.PatienceRule = Rules.AfterFaults;
     }
 
-    // A solution that is fast enough for its first puts is spared the others.
+    // The limit is for PutsMax puts in a row. The loop stops early, though not before PutsMin puts, once the average time per put is within
+    // that limit.
     private async Task CheckPutsAsync()
     {
         var start = cluster.World.Now;
-        for (var puts = 0; puts < PutsMax && (puts < PutsMin || Milliseconds() * PutsMax > Rules.PutTime.Limit * puts); puts++)
+        for (var puts = 0; puts < PutsMax && (puts < PutsMin || ElapsedMs() * PutsMax > Rules.PutTime.Limit * puts); puts++)
             await Client.PutAsync(Key, $"{puts}", puts);
-        Rules.PutTime.Check(cluster.World, Milliseconds(), "ms for 200 puts, one after the other", "check what a put waits for");
+        Rules.PutTime.Check(cluster.World, ElapsedMs(), "ms for 200 puts, one after the other", "check what a put waits for");
 
-        long Milliseconds() => (long)(cluster.World.Now - start).TotalMilliseconds;
+        long ElapsedMs() => (long)(cluster.World.Now - start).TotalMilliseconds;
     }
 
+    // The clerk must remember the leader. With read indexes (OffersReads), gets must also stay out of Raft's log.
     private async Task CheckGetsAsync()
     {
-        var (calls, committed) = (Client.Node.Calls, cluster.LastCommitted);
+        var (callsBefore, committedBefore) = (Client.Node.Calls, cluster.LastCommitted);
         for (var i = 0; i < Gets; i++)
             await Client.GetAsync(Key);
-        Rules.RequestsToLeader.Check(cluster.World, Client.Node.Calls - calls, "requests from one clerk for 50 operations");
+        Rules.RequestsToLeader.Check(cluster.World, Client.Node.Calls - callsBefore, "requests from one clerk for 50 operations");
         if (cluster.OffersReads)
-            Rules.EntriesForGets.Check(cluster.World, cluster.LastCommitted - committed, "entries for 50 gets", "use the read index");
+            Rules.EntriesForGets.Check(cluster.World, cluster.LastCommitted - committedBefore, "entries for 50 gets", "use the read index");
     }
 
+    // A client that reaches no server for a while must keep trying, and get its answer soon after it is connected again.
     private async Task CheckRejoinAsync()
     {
         Client.ReachOnly();
@@ -72,7 +84,8 @@ internal sealed class ServiceLimits(KvCluster cluster)
         await cluster.RejoinAsync("one client", get);
     }
 
-    // The time counts from the end of the election, because a correct Raft may sometimes need most of it.
+    // The leader is cut off from the other servers, but not from the client, whose clerk must move on to the new leader. The time counts
+    // from the end of the election, because a correct Raft may sometimes need most of the limit to elect a leader.
     private async Task CheckOldLeaderAsync()
     {
         var others = cluster.Except(await cluster.LeaderAsync());
@@ -82,15 +95,18 @@ internal sealed class ServiceLimits(KvCluster cluster)
         await cluster.WithinAsync(Rules.Rerouted, "an operation after its leader was cut off", "one client", get);
     }
 
-    private async Task CheckPausesAsync()
+    // While there is no leader, the clerk must pause between its attempts. The restart makes all servers followers, and they can't elect a
+    // leader while each is isolated.
+    private async Task CheckRetryRateAsync()
     {
         cluster.CrashAll();
         cluster.RestartAll();
         cluster.ConnectOnly([cluster.Servers[0]]);
-        var calls = Client.Node.Calls;
+        var callsBefore = Client.Node.Calls;
         var get = Client.GetAsync(Key);
         await cluster.PassAsync(Outage);
-        Rules.RequestsWithoutLeader.Check(cluster.World, Client.Node.Calls - calls, "requests from one clerk in 3 s without a leader");
+        Rules.RequestsWithoutLeader.Check(
+            cluster.World, Client.Node.Calls - callsBefore, "requests from one clerk in 3 s without a leader");
         cluster.EndFaults();
         await cluster.ReturnAsync("one client", get);
     }

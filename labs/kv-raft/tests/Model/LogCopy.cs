@@ -2,29 +2,37 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The copy of the log that one server of the model has. It is the server's saved state, and is never changed.</summary>
-/// <param name="SnapshotIndex">The index of the last command that the server's snapshot includes.</param>
-/// <param name="SnapshotTerm">The term of that command.</param>
-/// <param name="Entries">The commands after it.</param>
+/// <summary>One server's copy of the log in <see cref="ModelRaft"/>, the tests' stand-in for a real Raft. It is what the server saves on
+/// its disk, apart from the bytes of the snapshot.</summary>
+/// <remarks>A copy is immutable, so a leader can hand its copy to the other servers as it is. Indexes start at 1. A <i>place</i> is an
+/// index together with a term, which identifies one entry for ever; Raft's type <see cref="Proposal"/> serves as that pair.</remarks>
+/// <param name="SnapshotIndex">The index of the last entry that the server's snapshot includes; 0 if there is no snapshot.</param>
+/// <param name="SnapshotTerm">The term of that entry.</param>
+/// <param name="Entries">The entries after the snapshot.</param>
 internal sealed record LogCopy(int SnapshotIndex, int SnapshotTerm, IReadOnlyList<ApplyMessage> Entries)
 {
-    /// <summary>Returns the place of the last command.</summary>
+    /// <summary>Returns the place of the last entry, which may be in the snapshot. For an empty log, it is (0, 0).</summary>
     public Proposal Last() => PlaceOf(SnapshotIndex + Entries.Count);
 
-    /// <summary>Returns the place of the command at an index, from <see cref="SnapshotIndex"/> on.</summary>
+    /// <summary>Returns the place of the entry at an index, which must be at least <see cref="SnapshotIndex"/>.</summary>
     public Proposal PlaceOf(int index) => new(index, index == SnapshotIndex ? SnapshotTerm : At(index).Term);
 
-    /// <summary>Returns the command at an index after <see cref="SnapshotIndex"/>.</summary>
+    /// <summary>Returns the entry at an index, which must be greater than <see cref="SnapshotIndex"/>.</summary>
     public ApplyMessage At(int index) => Entries[index - SnapshotIndex - 1];
 
-    /// <summary>Whether the copy has the command at a place, or a snapshot that covers the place.</summary>
+    /// <summary>Whether this copy contains the entry at a place. An index that the snapshot covers counts whatever the term, because only
+    /// committed entries get into a snapshot.</summary>
     public bool Has(Proposal place) =>
         place.Index <= SnapshotIndex || (place.Index <= SnapshotIndex + Entries.Count && At(place.Index).Term == place.Term);
 
-    /// <summary>Returns the copy without the commands that a snapshot up to an index includes.</summary>
+    /// <summary>Returns this copy compacted: the entries up to and including an index are dropped in favor of a snapshot.</summary>
     public LogCopy After(int index) => new(index, PlaceOf(index).Term, [.. Entries.Skip(index - SnapshotIndex)]);
 
-    /// <summary>Returns a copy with this snapshot, and with the commands of another copy.</summary>
+    /// <summary>Returns a copy that keeps this snapshot, but otherwise matches another copy, as a follower's log matches its
+    /// leader's.</summary>
+    /// <remarks>If the other snapshot is newer, this copy's own entries fill the gap up to it, so this copy must contain that snapshot's
+    /// last entry. If the other snapshot is older, the entries that this snapshot covers are skipped. The count of the case that doesn't
+    /// apply is negative, which <c>Take</c> and <c>Skip</c> treat as 0.</remarks>
     public LogCopy Like(LogCopy other) => this with
     {
         Entries = [.. Entries.Take(other.SnapshotIndex - SnapshotIndex), .. other.Entries.Skip(SnapshotIndex - other.SnapshotIndex)],

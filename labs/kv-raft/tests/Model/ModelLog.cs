@@ -2,32 +2,39 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The one log of a group that runs on the model of Raft. It names the leaders, and decides what is committed.</summary>
-/// <remarks>It sees all servers, disks and links at once, which no real server can. So it needs no protocol, and doesn't show how to write
-/// one. Suites of other labs that run on Raft compile this folder, too.</remarks>
-/// <param name="nodes">The group's nodes.</param>
+/// <summary>The all-knowing coordinator of the <i>model of Raft</i>, a stand-in that lets students test their service without a working
+/// Raft of their own. It knows who may lead, hands out terms, and decides what is committed.</summary>
+/// <remarks>
+/// <para>Each server is a <see cref="ModelRaft"/> with its own copy of the log, and a group shares one instance of this class. It sees all
+/// servers, disks and links at once, which no real server can. So the model needs no voting protocol, and doesn't give away how to write
+/// one.</para>
+/// <para>Safety rests on two rules: only a server that has every committed entry may lead (<see cref="CanLead"/>), and only the latest
+/// leader can commit (<see cref="Saved"/>). The suite of <c>shard-kv</c> compiles this folder, too, so check both labs after a
+/// change.</para>
+/// </remarks>
 internal sealed class ModelLog(IReadOnlyList<SimulatedNode> nodes)
 {
     /// <summary>The lab that the model replaces.</summary>
     public const string Lab = "raft";
 
+    // The latest incarnation of each server, by node id. It may have crashed since, and is null before the first start.
     private readonly ModelRaft?[] _servers = new ModelRaft?[nodes.Count];
-    private Proposal _committed = new(0, 0);
+    private Proposal _lastCommitted = new(0, 0);
     private int _term;
 
-    /// <summary>The group's nodes.</summary>
     public IReadOnlyList<SimulatedNode> Nodes => nodes;
 
-    /// <summary>The latest term of which each server has heard. It survives the server's crashes.</summary>
+    /// <summary>The latest term that each server has heard of, by node id. It is kept here so that it survives the server's
+    /// crashes.</summary>
     public int[] Terms { get; } = new int[nodes.Count];
 
-    /// <summary>The server that was named last. Earlier leaders may still believe that they lead.</summary>
+    /// <summary>The latest leader, which may have crashed since; null before the first. Earlier leaders may still believe that they
+    /// lead.</summary>
     public ModelRaft? Leader { get; private set; }
 
     /// <summary>The servers that are up.</summary>
     public IEnumerable<ModelRaft> Servers => _servers.OfType<ModelRaft>().Where(server => server.IsAlive);
 
-    /// <summary>The number of servers in a majority.</summary>
     public int Majority => (nodes.Count / 2) + 1;
 
     /// <summary>Whether the group has a leader that reaches a majority.</summary>
@@ -36,36 +43,42 @@ internal sealed class ModelLog(IReadOnlyList<SimulatedNode> nodes)
     /// <summary>Adds a server that has just started.</summary>
     public void Add(ModelRaft server) => _servers[server.Node.Id] = server;
 
-    /// <summary>Returns the server on a node; null if the node has started none since its last crash.</summary>
+    /// <summary>Returns the server that is running on a node; null if the node is down or has not started its Raft yet.</summary>
     public ModelRaft? On(SimulatedNode node) => _servers[node.Id] is { IsAlive: true } server ? server : null;
 
     /// <summary>Whether a server could lead: it reaches a majority, and lacks nothing that is committed.</summary>
-    public bool CanLead(ModelRaft server) => server.Copy.Has(_committed) && ReachesMajority(server);
+    public bool CanLead(ModelRaft server) => server.Copy.Has(_lastCommitted) && ReachesMajority(server);
 
-    /// <summary>Makes a server the leader, and returns its term.</summary>
+    /// <summary>Appoints a server as the leader, and returns its new term. This takes the place of an election.</summary>
     public int Name(ModelRaft server)
     {
         Leader = server;
-        // A single server has no rival, so it can use a term again in which it has saved nothing.
+        // A single server has no rival, so after a restart it can reuse a term in which it saved no entry.
         return _term = 1 + (nodes.Count == 1 ? server.Copy.Last().Term : _term);
     }
 
-    /// <summary>Notes that one more server has saved a leader's copy, which may commit it.</summary>
+    /// <summary>Notes that one more server, which may be the leader itself, has saved an offer. The save that completes a majority commits
+    /// all of the offer's entries.</summary>
     public void Saved(Offer offer)
     {
         var last = offer.Copy.Last();
+        // Nothing is committed if a newer leader has been appointed, because that leader may lack these entries. As in section 5.4.2 of the
+        // Raft paper, entries of earlier terms are committed only together with an entry of the leader's term, except on a single server.
         if (++offer.Saves != Majority || offer.Term != _term || (last.Term != _term && nodes.Count > 1))
             return;
         offer.IsCommitted = true;
-        _committed = last.Index > _committed.Index ? last : _committed;
+        _lastCommitted = last.Index > _lastCommitted.Index ? last : _lastCommitted;
     }
 
+    // The server counts itself. A paused (halted) server neither reaches a majority nor counts toward one.
     private bool ReachesMajority(ModelRaft server) => !server.Node.IsHalted && Majority <= Servers.Count(other =>
         other == server || (!other.Node.IsHalted && server.Node.World.Network.IsConnected(server.Node, other.Node)));
 }
 
-/// <summary>A leader's copy of the log on its way to the other servers.</summary>
-/// <param name="leader">The leader, whose present state is offered.</param>
+/// <summary>The model's only message: a leader's whole log and snapshot on their way to the other servers. It takes the place of Raft's
+/// AppendEntries, InstallSnapshot and heartbeats.</summary>
+/// <remarks>All receivers share the same object, so it also counts their responses.</remarks>
+/// <param name="leader">The leader, whose state is captured when the offer is created.</param>
 internal sealed class Offer(ModelRaft leader)
 {
     public ModelRaft Leader => leader;
@@ -76,18 +89,18 @@ internal sealed class Offer(ModelRaft leader)
 
     public ReadOnlyMemory<byte> Snapshot { get; } = leader.SavedSnapshot;
 
-    /// <summary>The last index that the leader knew to be committed.</summary>
+    /// <summary>The leader's commit index: the last index that it knew to be committed.</summary>
     public int Known { get; } = leader.Known;
 
-    /// <summary>The number of servers that have saved the copy.</summary>
+    /// <summary>The number of servers that have saved the copy, including the leader.</summary>
     public int Saves { get; set; }
 
-    /// <summary>The number of these servers of which the leader has heard.</summary>
+    /// <summary>The number of these servers whose acknowledgment has reached the leader, including the leader itself.</summary>
     public int Receipts { get; set; }
 
-    /// <summary>Whether the whole copy is committed.</summary>
+    /// <summary>Whether the whole copy is committed. The leader may act on this only once it has a majority of receipts.</summary>
     public bool IsCommitted { get; set; }
 
-    /// <summary>The action to run once the leader has heard of a majority.</summary>
+    /// <summary>An optional action to run once the leader has a majority of receipts.</summary>
     public Action? Confirmed { get; init; }
 }

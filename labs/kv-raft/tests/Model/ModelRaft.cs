@@ -2,17 +2,26 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>One server of the model of Raft, from its start to its crash. It follows the group's <see cref="ModelLog"/>, but learns of it
-/// only as fast as its links allow.</summary>
-/// <remarks>A group with a single server leads from its start, and commits each command as soon as it is saved.</remarks>
+/// <summary>One server of the <i>model of Raft</i>, a stand-in that lets students test their service without a working Raft of their own.
+/// An instance lasts from a start of the server to its crash.</summary>
+/// <remarks>
+/// <para>The model keeps the contract of <see cref="IRaft"/> with a much simpler protocol. There are no votes: the group's all-knowing
+/// <see cref="ModelLog"/> says who may lead and what is committed. A leader replicates by sending its whole log as an <see cref="Offer"/>,
+/// and followers save it and reply.</para>
+/// <para>A service must still meet the hard cases of a real Raft. So offers and replies suffer the delays, losses and cuts of the simulated
+/// links, and a server learns of commits and of newer terms only through them. A deposed leader, for example, keeps accepting commands that
+/// may be lost.</para>
+/// <para>A group with a single server leads from its start, and commits each command as soon as it is saved.</para>
+/// </remarks>
 internal class ModelRaft : IRaft
 {
-    // The group is without a leader for 300 to 600 ms, and a leader repeats its offer every 100 ms.
+    // With ticks of 50 ms, the election timeout is 300 to 600 ms, and a leader repeats its offer every 100 ms.
     private const int TicksWithoutLeaderMin = 6;
     private const int TicksWithoutLeaderMax = 12;
     private const int TicksBetweenOffers = 2;
 
-    // The contract allows a snapshot in place of commands that a server has, but hasn't applied.
+    // The contract lets Raft deliver a snapshot in place of entries that the server has stored, but hasn't applied. A service must cope
+    // with that, so a follower does it at one in this many opportunities.
     private const int NeedlessSnapshotOdds = 8;
 
     private static readonly TimeSpan Tick = 50.Milliseconds();
@@ -22,17 +31,22 @@ internal class ModelRaft : IRaft
     private readonly INode _node;
     private readonly IRaftHost _host;
     private readonly Random _random;
-    private readonly int _life;
-    private bool _isSnapshotDue;
+    private readonly int _incarnation;
+
+    // Whether the service has yet to get SavedSnapshot, which came from the disk or from a leader.
+    private bool _mustDeliverSnapshot;
+
+    // Not null while LeadAfterNextOfferAsync is waiting.
     private TaskCompletionSource? _quickElection;
 
-    /// <summary>Starts a server of a group.</summary>
+    /// <summary>Starts a server from the state on its disk, and registers it with its group.</summary>
+    /// <param name="host">The service, to which committed entries are delivered.</param>
     public ModelRaft(ModelLog log, INode node, IRaftHost host)
     {
         (_log, _node, _host, Node) = (log, node, host, log.Nodes[node.Id]);
-        (_life, _random) = (Node.Incarnation, Node.World.RandomFor($"model {Node.Address}", Node.Incarnation));
+        (_incarnation, _random) = (Node.Incarnation, Node.World.RandomFor($"model {Node.Address}", Node.Incarnation));
         (Copy, SavedSnapshot) = (node.Persister.Load<LogCopy>() ?? new(0, 0, []), node.Persister.Snapshot);
-        (Known, _isSnapshotDue) = (Copy.SnapshotIndex, Copy.SnapshotIndex > 0);
+        (Known, _mustDeliverSnapshot) = (Copy.SnapshotIndex, Copy.SnapshotIndex > 0);
         Status = new(log.Terms[node.Id], IsLeader: false);
         log.Add(this);
         if (log.Nodes.Count == 1)
@@ -45,17 +59,19 @@ internal class ModelRaft : IRaft
 
     public SimulatedNode Node { get; }
 
-    /// <summary>Whether the server has not crashed. After a crash, its code runs to the end of the event.</summary>
-    public bool IsAlive => Node.IsRunning && Node.Incarnation == _life;
+    /// <summary>Whether this incarnation of the server is still running.</summary>
+    /// <remarks>A crash can strike in the middle of a method, as at a save, and the method then still runs to its end. So check this
+    /// property before doing anything that other servers could notice.</remarks>
+    public bool IsAlive => Node.IsRunning && Node.Incarnation == _incarnation;
 
     public LogCopy Copy { get; private set; }
 
     public ReadOnlyMemory<byte> SavedSnapshot { get; private set; }
 
-    /// <summary>The last index that this server knows to be committed.</summary>
+    /// <summary>The commit index: the last index that this server knows to be committed.</summary>
     public int Known { get; private set; }
 
-    /// <summary>The last index that the service has got.</summary>
+    /// <summary>The last index that has been delivered to the service, as an entry or in a snapshot.</summary>
     public int Applied { get; private set; }
 
     public Proposal? Propose(ReadOnlyMemory<byte> command)
@@ -74,8 +90,9 @@ internal class ModelRaft : IRaft
             Save(Copy.After(index), snapshot.ToArray());
     }
 
-    /// <summary>Lets this server win an election that takes no time, as soon as it has got an offer while the group has no leader that
-    /// reaches a majority.</summary>
+    /// <summary>Lets this server skip its election timeout once: it becomes the leader right after it has received an offer, provided that
+    /// it can lead and that the group has no leader that reaches a majority.</summary>
+    /// <remarks>A scenario uses this to make a deposed leader lead again before its service has noticed anything.</remarks>
     /// <returns>A task that completes at the instant of that election.</returns>
     public Task LeadAfterNextOfferAsync()
     {
@@ -83,36 +100,42 @@ internal class ModelRaft : IRaft
         return _quickElection.Task;
     }
 
-    /// <summary>Offers this server's copy to the others, if it still believes that it leads.</summary>
-    /// <param name="confirmed">The action to run once a majority has taken it.</param>
+    /// <summary>Sends this server's log to all other servers, if it still believes that it leads. It doesn't wait for their
+    /// replies.</summary>
+    /// <param name="confirmed">An action to run once a majority has acknowledged the offer.</param>
     protected async Task OfferAsync(Action? confirmed = null)
     {
         if (!Status.IsLeader || !IsAlive)
             return;
         var offer = new Offer(this) { Confirmed = confirmed };
+        // The leader counts toward the majority: its save counts at once, and its own acknowledgment after SaveTime.
         _log.Saved(offer);
+        // Carry runs the action on the other node after the link's delay, unless the link loses it. No real message is sent.
         foreach (var other in _log.Nodes.Where(other => other != Node))
-            Node.World.Network.Carry(Node, other, isReply: false, () => _log.On(other)?.Consider(offer));
+            Node.World.Network.Carry(Node, other, isReply: false, () => _log.On(other)?.OnOffer(offer));
         await _node.Delay(SaveTime);
-        Hear(offer, offer.Term);
+        OnReply(offer, offer.Term);
     }
 
+    // The election timer and the heartbeat timer in one loop. The election timeout runs down only while the group really has no working
+    // leader, which the model simply looks up.
     private async Task TickAsync()
     {
         await _node.Delay(_random.Between(TimeSpan.Zero, Tick));
+        // After a restart, the service gets the snapshot from the disk.
         Apply();
-        for (int tick = 0, left = Patience(); IsAlive; tick++)
+        for (int tick = 0, ticksLeft = RandomElectionTimeout(); IsAlive; tick++)
         {
             if (_log.IsLed)
-                left = Patience();
-            else if (--left <= 0 && _log.CanLead(this))
+                ticksLeft = RandomElectionTimeout();
+            else if (--ticksLeft <= 0 && _log.CanLead(this))
                 Lead();
-            if (tick % TicksBetweenOffers == 0 && Status.IsLeader && HasNews())
+            if (tick % TicksBetweenOffers == 0 && Status.IsLeader && NeedsToOffer())
                 _node.Start(() => OfferAsync());
             await _node.Delay(Tick);
         }
 
-        int Patience() => _random.Next(TicksWithoutLeaderMin, TicksWithoutLeaderMax + 1);
+        int RandomElectionTimeout() => _random.Next(TicksWithoutLeaderMin, TicksWithoutLeaderMax + 1);
     }
 
     private void Lead()
@@ -128,11 +151,14 @@ internal class ModelRaft : IRaft
         (Status, _log.Terms[Node.Id]) = (new(term, isLeader), term);
     }
 
-    // An idle group does nothing, so that a picture shows only what matters to the service.
-    private bool HasNews() => (Copy.Last() is var last && last.Term == Status.Term && last.Index > Known)
+    // Whether the leader has an entry of its own term that it doesn't know to be committed, or some running server differs in its term or
+    // lacks commits or entries. Otherwise the leader sends no heartbeats, so that the picture of a run shows only what matters to the
+    // service.
+    private bool NeedsToOffer() => (Copy.Last() is var last && last.Term == Status.Term && last.Index > Known)
         || _log.Servers.Any(other => other.Status.Term != Status.Term || other.Known < Known || !other.Copy.Has(last));
 
-    private void Consider(Offer offer)
+    // Runs on the receiver of an offer. An offer from an older term is ignored, but gets a reply, which tells its sender the newer term.
+    private void OnOffer(Offer offer)
     {
         if (offer.Term > Status.Term)
             Enter(offer.Term, isLeader: false);
@@ -140,7 +166,7 @@ internal class ModelRaft : IRaft
         if (offer.Term == term)
             Take(offer);
         if (IsAlive)
-            Node.World.Network.Carry(Node, offer.Leader.Node, isReply: true, () => offer.Leader.Hear(offer, term));
+            Node.World.Network.Carry(Node, offer.Leader.Node, isReply: true, () => offer.Leader.OnReply(offer, term));
         Apply();
         if (_quickElection is { } election && IsAlive && !_log.IsLed && _log.CanLead(this))
         {
@@ -150,28 +176,34 @@ internal class ModelRaft : IRaft
         }
     }
 
+    // Brings this server's log and commit index up to date with an offer of the current term.
     private void Take(Offer offer)
     {
-        var (theirs, index) = (offer.Copy, offer.Copy.SnapshotIndex);
-        var copy = Copy.Has(theirs.Last()) ? Copy : Copy.Has(theirs.PlaceOf(index)) ? Copy.Like(theirs) : theirs;
-        if (!Copy.Has(theirs.PlaceOf(index)))
+        var (theirs, theirSnapshotIndex) = (offer.Copy, offer.Copy.SnapshotIndex);
+        // If this log already has the offer's last entry, keep the log: the offer may have been overtaken by a longer one. If this log
+        // reaches the leader's snapshot, take over only the leader's entries. Otherwise this server is too far behind, and needs the
+        // snapshot, too.
+        var merged = Copy.Has(theirs.Last()) ? Copy : Copy.Has(theirs.PlaceOf(theirSnapshotIndex)) ? Copy.Like(theirs) : theirs;
+        if (!Copy.Has(theirs.PlaceOf(theirSnapshotIndex)))
             Install(theirs);
-        else if (index > Copy.SnapshotIndex && index >= Applied && _random.Next(NeedlessSnapshotOdds) == 0)
-            Install(copy.After(index));
-        else if (!ReferenceEquals(copy, Copy))
-            Save(copy);
+        else if (theirSnapshotIndex > Copy.SnapshotIndex && theirSnapshotIndex >= Applied && _random.Next(NeedlessSnapshotOdds) == 0)
+            Install(merged.After(theirSnapshotIndex));
+        else if (!ReferenceEquals(merged, Copy))
+            Save(merged);
         Known = Math.Max(Known, offer.Known);
         if (IsAlive)
             _log.Saved(offer);
 
-        void Install(LogCopy shorter)
+        void Install(LogCopy compacted)
         {
-            Save(shorter, offer.Snapshot);
-            _isSnapshotDue = true;
+            Save(compacted, offer.Snapshot);
+            _mustDeliverSnapshot = true;
         }
     }
 
-    private void Hear(Offer offer, int term)
+    // Runs on the sender of an offer, with the term of the server that replied. Only the reply that completes a majority, while the sender
+    // is still in the offer's term, can advance the commit index.
+    private void OnReply(Offer offer, int term)
     {
         if (!IsAlive)
             return;
@@ -184,11 +216,13 @@ internal class ModelRaft : IRaft
         Apply();
     }
 
+    // Gives the service a pending snapshot, and then the committed entries that it lacks. The service gets copies of the bytes, because the
+    // originals are shared with other servers.
     private void Apply()
     {
-        if (_isSnapshotDue)
+        if (_mustDeliverSnapshot)
         {
-            (_isSnapshotDue, Applied) = (false, Copy.SnapshotIndex);
+            (_mustDeliverSnapshot, Applied) = (false, Copy.SnapshotIndex);
             _host.ApplySnapshot(new(Applied, Copy.SnapshotTerm, SavedSnapshot.ToArray()));
         }
 

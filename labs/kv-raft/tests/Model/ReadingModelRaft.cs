@@ -2,12 +2,17 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>A server of the model of Raft that also offers read indexes, for part D, and shows its state in the picture of a run.</summary>
+/// <summary>Extends <see cref="ModelRaft"/>, the tests' stand-in for a real Raft, with read indexes for part D (<see cref="IRaftReads"/>),
+/// and exposes its state for the picture of a run (<see cref="IRaftProbe"/>).</summary>
+/// <remarks>A read index lets a service answer a get without a log entry (section 6.4 of Ongaro's dissertation). The leader notes its
+/// commit index, <see cref="ModelRaft.Known"/>, and then confirms with a majority that it still leads. An <see cref="Offer"/> serves as the
+/// round of heartbeats for that.</remarks>
 internal sealed class ReadingModelRaft(ModelLog log, INode node, IRaftHost host) : ModelRaft(log, node, host), IRaftReads, IRaftProbe
 {
+    // If a majority has acknowledged none of this many offers, ReadIndexAsync gives up and returns null.
     private const int OffersMax = 10;
 
-    private static readonly TimeSpan OfferTime = 100.Milliseconds();
+    private static readonly TimeSpan RetryInterval = 100.Milliseconds();
 
     private readonly ModelLog _log = log;
     private readonly INode _node = node;
@@ -30,15 +35,17 @@ internal sealed class ReadingModelRaft(ModelLog log, INode node, IRaftHost host)
     public async Task<int?> ReadIndexAsync()
     {
         var (status, index) = (Status, Known);
+        // Until a leader has committed an entry of its own term, its commit index may be behind that of its predecessor.
         if (!status.IsLeader || Copy.PlaceOf(index).Term != status.Term)
             return null;
+        // A lease saves the round of messages. The model needs no clocks for that, because it can look up whether this server really leads.
         if (_usesLeases && _log.Leader == this && _log.IsLed)
             return index;
         var confirmed = new TaskCompletionSource();
-        for (int left = OffersMax; left > 0 && Status == status && !confirmed.Task.IsCompleted; left--)
+        for (int offersLeft = OffersMax; offersLeft > 0 && Status == status && !confirmed.Task.IsCompleted; offersLeft--)
         {
             await OfferAsync(() => confirmed.TrySetResult());
-            await Task.WhenAny(confirmed.Task, _node.Delay(OfferTime));
+            await Task.WhenAny(confirmed.Task, _node.Delay(RetryInterval));
         }
 
         return confirmed.Task.IsCompleted ? index : null;

@@ -1,27 +1,42 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The faults of this lab's searches. <see cref="MachineSearch"/> and <see cref="ServiceSearch"/> add the work.</summary>
-/// <remarks>The clocks run, and keep their bound on drift, so a solution may rely on it. Answers are demanded only at the end of
-/// the run, but <see cref="MachineSearch"/> checks all the time that a deposed leader releases its callers.</remarks>
+/// <summary>The base of this lab's searches (randomized tests): it injects the faults, while <see cref="MachineSearch"/> and
+/// <see cref="ServiceSearch"/> add the callers' work and the final checks.</summary>
+/// <remarks>
+/// <para>Most bugs of this lab need a leader that is replaced while its callers wait. So besides general faults, the search often cuts the
+/// leader off from the majority, holds back the last replies to it, and then sends it more work. <see cref="Odds"/> has the
+/// probabilities.</para>
+/// <para>To <i>draw</i> is to choose steps at random and run them at once. Each step is recorded in the trial's <i>plan</i>, which can be
+/// replayed and shrunk. The drawing code doesn't run in a replay, so it may change the world only through steps: the delegates from
+/// <c>Steps.Define</c>, and those of <c>Faults</c>, <c>Messages</c> and <c>Time</c>. Saved plans contain the steps' texts, so don't change
+/// these.</para>
+/// <para>The nodes' clocks run, and stay within their bound on drift, so a solution may rely on that bound. Answers are demanded only at
+/// the end of the run, but <see cref="MachineSearch"/> checks all the time that a deposed leader releases its callers.</para>
+/// </remarks>
 internal abstract class GroupSearch : PlanSearch
 {
-    // No link is slower, because its messages are still under way when all faults end.
-    private static readonly TimeSpan SlowMessage = 2500.Milliseconds();
+    // The limit for a slow link. Messages that are already on such a link stay late even after all faults have ended.
+    private static readonly TimeSpan LatencyMax = 2500.Milliseconds();
 
-    // Most elections are over by then.
-    private static readonly TimeSpan Election = 1500.Milliseconds();
+    // How long Connect waits for a leader. Most elections are over by then.
+    private static readonly TimeSpan ElectionWaitMax = 1500.Milliseconds();
 
     private readonly ServiceCluster _cluster;
-    private readonly Action<SimulatedNode, TimeSpan> _slowDown;
-    private readonly Action<TimeSpan> _waitForAnswers;
-    private readonly Action _restartAll;
+    private readonly Action<SimulatedNode, TimeSpan> _slowDownStep;
+    private readonly Action<TimeSpan> _waitForAnswersStep;
+    private readonly Action _restartAllStep;
     private readonly List<SimulatedNode> _slowReceivers = [];
 
-    // The server that owns the cut of the last Connect. The cut ends when this server recovers.
-    private Server? _separated;
-    private (int Race, int Deposition, int AskOldLeader) _percent;
+    // SearchFaults assigns each cut to one node, and ends the cut when that node is recovered. This is the owner of the partition that the
+    // last Connect made; null if it made none.
+    private Server? _cutOwner;
 
-    // The leader that has lost its majority during the current move, and the servers that have left it.
+    // This round's chances: that a point gets concurrent work or a held message, that the leader is cut off at a point, and that a split is
+    // followed by AskOldLeader.
+    private (int Race, int Deposition, int AskOldLeader) _percents;
+
+    // The server, usually the leader, that Split has cut off during the current move, and the majority on the other side; null if there was
+    // no split.
     private (Server Leader, IReadOnlyList<Server> Others)? _split;
 
     protected GroupSearch(ServiceCluster cluster)
@@ -30,19 +45,21 @@ internal abstract class GroupSearch : PlanSearch
         (_cluster, Servers, Connected) = (cluster, cluster.Servers, cluster.Servers);
         Faults.Allow(Harm.All, World.Nodes);
         Connect = Steps.Define("only {} are connected, until they have a leader", StepWord.ListOf(StepWord.OneOf(Servers)), DoConnect);
-        _slowDown = Steps.Passive.Define(
+        _slowDownStep = Steps.Passive.Define(
             "from now on, messages from the servers to {} take up to {}", StepWord.OneOf(World.Nodes), StepWord.Time, SlowDown);
-        // Only saved plans have this step.
-        Steps.Define("all nodes sleep for {}", StepWord.Time, Sleep);
-        _waitForAnswers = Steps.Passive.Define(
+        // No new plan has this step. It is defined so that plans saved by earlier releases can be replayed.
+        Steps.Define("all nodes sleep for {}", StepWord.Time, PauseAllNodes);
+        _waitForAnswersStep = Steps.Passive.Define(
             "wait up to {} for the answers", StepWord.Time, time => Time.WaitUntil(time, () => IsAllAnswered));
-        _restartAll = Steps.Define(
+        _restartAllStep = Steps.Define(
             "all servers restart", () => Servers.ToList().ForEach(server => Faults.Crash(server.Node, TimeSpan.Zero)));
+        // Some trials end by demanding an answer while a minority of the servers ("away") stays down, paused or cut off.
         Endings.WithoutMinority(
             Odds.WithoutMinority,
             [.. Servers.Select(server => server.Node)],
             away => Servers.Count - away.Count >= cluster.Majority,
             away => WorksWithAsync([.. Servers.Where(server => !away.Contains(server.Node))]));
+        // Coverage goals: situations that some trials should reach. LogLimit is long.MaxValue in trials without snapshots.
         Sometimes("two servers believe that they lead", _ => Leaders.Count > 1);
         if (cluster.LogLimit < long.MaxValue)
             Sometimes("a server that has a snapshot is down", _ => Servers.Any(server => server is { IsUp: false, Snapshots: > 0 }));
@@ -50,33 +67,38 @@ internal abstract class GroupSearch : PlanSearch
 
     protected IReadOnlyList<Server> Servers { get; }
 
-    /// <summary>The step that separates some servers from the others, in place of the last such step, and ends their other faults. If they
-    /// are a majority, it waits until one of them leads.</summary>
+    /// <summary>The step that partitions the given servers from the rest, replacing the partition of the previous such step, and ends their
+    /// crashes and pauses. If they are a majority, it waits a while for one of them to lead. Passing all servers heals the
+    /// partition.</summary>
     protected Action<IReadOnlyList<Server>> Connect { get; }
 
-    /// <summary>The servers of the last <see cref="Connect"/>; at first, all.</summary>
+    /// <summary>The servers that were passed to the last <see cref="Connect"/>; at first, all servers.</summary>
     protected IReadOnlyList<Server> Connected { get; private set; }
 
-    /// <summary>The servers that believe that they lead, the newest one last.</summary>
+    /// <summary>The servers that believe that they lead, ordered by term, so that the newest leader is last.</summary>
     protected List<Server> Leaders => [.. Servers.Where(server => server.Leads).OrderBy(server => server.Term)];
 
     /// <summary>Whether no caller waits for an answer.</summary>
     protected abstract bool IsAllAnswered { get; }
 
+    // A plan has a few rounds of "moves", each of which draws one or more steps. As in swarm testing, each round has its own probabilities
+    // (its "style"), and only a random subset of the kinds of fault.
     protected sealed override void Draw()
     {
         DrawOpening();
+        // Don't add a long log to a trial that has already been chosen to be large in another way.
         if (Scale.Drawn == Dimensions.None && Dice.Chance(Odds.Filled))
-            Fill();
+            FillLog();
         for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
+            // A move that is listed several times is more likely.
             List<Action> moves = [DrawWork, DrawWork, DrawWork, DrawWork, DrawWork, WaitForAnswers, .. Dice.SomeOf<Action>(
-                Depose, Depose, Depose, Heal, Heal, Wait, WaitForAnswers, HarmAny, HarmLeader, Slow, DeliverOld, Sleep, Restart)];
+                Depose, Depose, Depose, Heal, Heal, Wait, WaitForAnswers, HarmAny, HarmLeader, SlowLinks, DeliverOld, Sleep, Restart)];
             for (int left = Dice.Between(Odds.MovesMin, Odds.MovesMax); left > 0; left--)
             {
                 Dice.Pick(moves)();
-                if (_split is var (leader, others) && Dice.Chance(_percent.AskOldLeader))
+                if (_split is var (leader, others) && Dice.Chance(_percents.AskOldLeader))
                     AskOldLeader(leader, others);
                 _split = null;
             }
@@ -100,7 +122,7 @@ internal abstract class GroupSearch : PlanSearch
 
         void HarmLeader() => RandomFaults.HarmNode(Leaders.LastOrDefault()?.Node);
 
-        void Slow() => _slowDown(
+        void SlowLinks() => _slowDownStep(
             Dice.Chance(Odds.SlowLinksToLeader) && Leaders is [.., var leader] ? leader.Node : Dice.Pick(World.Nodes),
             Dice.Pick(Odds.LinkMilliseconds).Milliseconds());
 
@@ -109,18 +131,20 @@ internal abstract class GroupSearch : PlanSearch
         void Restart()
         {
             if (Dice.Chance(Odds.RestartAll))
-                _restartAll();
+                _restartAllStep();
             else
                 Faults.Crash(Dice.Pick(World.Nodes), TimeSpan.Zero);
         }
     }
 
+    // Called at each "point": a moment within a step, just before a message arrives or just after a node has sent or saved something. The
+    // base class injects general faults there. Idle points, which belong to heartbeats, get nothing more.
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
         if (point.IsIdle)
             return;
-        if (Dice.Chance(_percent.Race))
+        if (Dice.Chance(_percents.Race))
         {
             if (Messages.Held.Count > 0 && Dice.Chance(Odds.RaceWithHeldMessage))
                 Messages.Deliver(Dice.Pick(Messages.Held));
@@ -128,56 +152,60 @@ internal abstract class GroupSearch : PlanSearch
                 DrawWork();
         }
         else if (_split is null && !IsAllAnswered
-            && Dice.Chance(_percent.Deposition * (IsReplyToServer(point) ? Odds.DepositionAtReplyFactor : 1))
+            && Dice.Chance(_percents.Deposition * (IsReplyToServer(point) ? Odds.DepositionAtReplyFactor : 1))
             && Leaders is [.., var leader])
         {
             Split(leader);
         }
 
-        // The leader has lost its majority in the middle of its work. The last replies of its followers may still arrive, much later.
+        // The leader has lost its majority in the middle of its work. Hold back its followers' last replies, so that they arrive much
+        // later, when the leader is recovered.
         if (point.Message is { IsReply: true, IsHeld: false } reply && reply.To == _split?.Leader.Node && Dice.Chance(Odds.HoldLastReplies))
             Messages.Hold(SearchFaults.Forever);
     }
 
+    /// <summary>Picks the probabilities and the durations of faults for the next round.</summary>
     protected virtual void DrawStyle()
     {
         RandomFaults.DrawStyle();
         RandomFaults.Timeout = Dice.Pick(Odds.TimeoutMilliseconds).Milliseconds();
         RandomFaults.PerMille = Dice.Pick(Odds.FaultsPerMille);
+        // Faults are more likely at this node than at the others.
         RandomFaults.Pivot = Dice.Pick(World.Nodes);
         if (_cluster.LogLimit < long.MaxValue && Dice.Chance(Odds.OnlyCrashesWithSnapshots))
             (RandomFaults.Harms, RandomFaults.Left) = ([Harm.Crash], Odds.CrashesMax);
-        _percent = (Dice.Pick(Odds.Races), Dice.Pick(Odds.Depositions), Dice.Pick(Odds.AskOldLeader));
+        _percents = (Dice.Pick(Odds.Races), Dice.Pick(Odds.Depositions), Dice.Pick(Odds.AskOldLeader));
     }
 
-    /// <summary>Draws the steps before the first fault, if any.</summary>
+    /// <summary>Draws the steps, if any, that come before the first round.</summary>
     protected virtual void DrawOpening()
     {
     }
 
-    /// <summary>Draws a step that makes the state grow each time that it is repeated with new texts.</summary>
+    /// <summary>Draws one step that adds to the state. The search then repeats that step many times, with new texts, to get a long log and
+    /// a large snapshot.</summary>
     protected abstract void DrawGrowth(Server leader);
 
-    /// <summary>Demands an answer from a majority, while the other servers stay away.</summary>
+    /// <summary>Demands an answer from a majority, while the other servers stay down, paused or cut off.</summary>
     protected abstract Task WorksWithAsync(IReadOnlyList<Server> majority);
 
-    /// <summary>Draws a step of a caller.</summary>
+    /// <summary>Draws a step in which a caller begins some work, such as a command or a get.</summary>
     protected abstract void DrawWork();
 
     /// <summary>Draws work that changes the state.</summary>
     protected virtual void DrawChange() => DrawWork();
 
-    /// <summary>Draws the work between two of many restarts.</summary>
+    /// <summary>Draws the work between two restarts, when all servers restart many times in a row.</summary>
     protected virtual void DrawChangeAfterRestart() => DrawChange();
 
-    /// <summary>Draws work whose answer depends on the last <see cref="DrawChange"/>.</summary>
+    /// <summary>Draws work whose answer depends on the last <see cref="DrawChange"/>, so that a stale answer is noticed.</summary>
     protected virtual void DrawQuestion() => DrawWork();
 
-    /// <summary>The step that lets time pass until no caller waits, or the time is over.</summary>
+    /// <summary>Adds a step that lets time pass until no caller waits, or the time is over. It adds none if no caller is waiting.</summary>
     protected void WaitForAnswersUpTo(TimeSpan time)
     {
         if (!IsAllAnswered)
-            _waitForAnswers(time);
+            _waitForAnswersStep(time);
     }
 
     /// <summary>Ends all faults, including slow links.</summary>
@@ -187,7 +215,8 @@ internal abstract class GroupSearch : PlanSearch
         _cluster.EndFaults();
     }
 
-    /// <summary>Makes the plan's slow links fast again, but keeps the cuts and crashes of an ending.</summary>
+    /// <summary>Makes the links that the plan has slowed down fast again. Unlike <see cref="EndFaults"/>, it keeps the cuts and crashes
+    /// under which a final check demands progress.</summary>
     protected void EndSlowLinks()
     {
         foreach (var receiver in _slowReceivers.Distinct())
@@ -197,8 +226,8 @@ internal abstract class GroupSearch : PlanSearch
         }
     }
 
-    // A minority misses many commands, and must catch up during the faults of the first round.
-    private void Fill()
+    // A bare majority commits many commands. The minority misses them, and must catch up during the faults of the first round.
+    private void FillLog()
     {
         if (Leaders is not [var leader])
             return;
@@ -208,14 +237,15 @@ internal abstract class GroupSearch : PlanSearch
         Connect(Servers);
     }
 
-    // No server runs for long between two restarts, so a counter that begins at each start stays small.
+    // Restarts all servers many times, with a little work in between and no other faults. No server runs for long, so a server that counts
+    // its log's growth only from its last start never takes a snapshot.
     private void RestartOften()
     {
         RandomFaults.PerMille = 0;
-        _percent = default;
+        _percents = default;
         for (int left = Dice.Between(Odds.RestartsMin, Odds.RestartsMax); left > 0; left--)
         {
-            _restartAll();
+            _restartAllStep();
             Connect(Servers);
             DrawChangeAfterRestart();
             WaitForAnswersUpTo(Odds.AnswerAfterRestartMilliseconds.Milliseconds());
@@ -225,6 +255,7 @@ internal abstract class GroupSearch : PlanSearch
     private bool IsReplyToServer(SearchPoint point) =>
         point.Message is { IsReply: true } && Servers.Any(server => server.Node == point.Node);
 
+    // Connects a random bare majority without the outsider. Sorting the outsider last leaves it out, unless it is the only server.
     private void Split(Server outsider)
     {
         List<Server> others =
@@ -233,59 +264,66 @@ internal abstract class GroupSearch : PlanSearch
         Connect(others);
     }
 
-    // The other servers change the state. Then callers ask, and may still reach the old leader, before and after its held replies arrive.
+    // Provokes a stale answer. The majority changes the state, and then callers, who may still reach the old leader, ask about that state.
+    // No new faults are injected at points meanwhile.
     private void AskOldLeader(Server leader, IReadOnlyList<Server> others)
     {
-        var style = (_percent, RandomFaults.PerMille);
-        (_percent, RandomFaults.PerMille) = (default, 0);
+        var savedRates = (_percents, RandomFaults.PerMille);
+        (_percents, RandomFaults.PerMille) = (default, 0);
         Connect(others);
         DrawChange();
         WaitForAnswersUpTo(1.Seconds());
         for (int left = Dice.Between(0, Odds.QuestionsMax); left > 0; left--)
             DrawQuestion();
+        // This delivers the held replies, which may convince the old leader that it still has a majority. The partition stays, because
+        // another server owns it.
         Faults.Recover(leader.Node);
         Time.Wait(1.Milliseconds());
         for (int left = Dice.Between(1, Odds.QuestionsMax); left > 0; left--)
             DrawQuestion();
 
-        (_percent, RandomFaults.PerMille) = style;
+        (_percents, RandomFaults.PerMille) = savedRates;
     }
 
+    // The body of the step Connect.
     private void DoConnect(IReadOnlyList<Server> group)
     {
-        foreach (var server in _separated is null ? group : group.Append(_separated))
+        foreach (var server in _cutOwner is null ? group : group.Append(_cutOwner))
             Faults.Recover(server.Node);
         var others = _cluster.Except(group);
-        (Connected, _separated) = (group, group.Count > 0 && others.Count > 0 ? group[0] : null);
-        if (_separated is not null)
+        (Connected, _cutOwner) = (group, group.Count > 0 && others.Count > 0 ? group[0] : null);
+        if (_cutOwner is not null)
             Faults.Separate([.. group.Select(server => server.Node)], [.. others.Select(server => server.Node)], SearchFaults.Forever);
-        for (var end = World.Now + Election; group.Count >= _cluster.Majority && World.Now < end && !HasLeader();)
+        for (var end = World.Now + ElectionWaitMax; group.Count >= _cluster.Majority && World.Now < end && !HasLeader();)
         {
-            // At a point, no time passes.
+            // If this step runs at a point, waiting lets no time pass, and the loop would never end.
             var before = World.Now;
             Time.Wait(10.Milliseconds());
             if (World.Now == before)
                 return;
         }
 
+        // A leader of an older term doesn't count.
         bool HasLeader() => group.Max(server => server.Term) is var term && group.Any(server => server.Leads && server.Term == term);
     }
 
+    // The body of _slowDownStep. A plan can be edited by hand, so a time outside the allowed range is ignored.
     private void SlowDown(SimulatedNode receiver, TimeSpan time)
     {
         _slowReceivers.Add(receiver);
-        foreach (var server in Servers.Where(server => server.Node != receiver && time > TimeSpan.Zero && time <= SlowMessage))
+        foreach (var server in Servers.Where(server => server.Node != receiver && time > TimeSpan.Zero && time <= LatencyMax))
             _cluster.Network.SetLatency(server.Node, receiver, time / 2, time);
     }
 
-    // Much time passes without the cost of heartbeats.
-    private void Sleep(TimeSpan time)
+    // Lets much time pass without the cost of simulating heartbeats.
+    private void PauseAllNodes(TimeSpan time)
     {
         foreach (var node in World.Nodes)
             Faults.Pause(node, time);
         Time.Wait(time + 10.Milliseconds());
     }
 
+    // Delivers a duplicate of an earlier request, or a message that is being held.
     private void DeliverOld()
     {
         var receiver = Dice.Chance(Odds.OldMessageToLeader) && Leaders is [.., var leader] ? leader : Dice.Pick(Servers);

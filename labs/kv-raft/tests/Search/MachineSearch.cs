@@ -1,46 +1,62 @@
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>The search of the replicated state machine: commands are submitted to any server, at any moment.</summary>
-/// <remarks>The cluster checks each execution and each answer. The search also checks when a caller gets <see langword="null"/>.</remarks>
+/// <summary>The search (randomized test) of the replicated state machine: it submits commands to any server, at any moment, while
+/// <see cref="GroupSearch"/> injects faults.</summary>
+/// <remarks>
+/// <para>The cluster checks each execution and each answer. This class adds two checks of when <c>SubmitAsync</c> returns null, which
+/// <i>releases</i> a caller without an answer. A server must not release a caller while it still leads in the same term, and must do so
+/// soon after it has stopped leading.</para>
+/// <para>The methods named <c>Draw…</c> choose steps at random, and don't run when a recorded plan is replayed. So they must submit
+/// commands only through the step delegates, and the checks must not depend on them.</para>
+/// </remarks>
 internal sealed class MachineSearch : GroupSearch
 {
-    private const int CommandsMax = 60;
-    private const int LongCommand = 300;
+    private const int WorkStepsMax = 60;
+    private const int LongCommandLength = 300;
 
-    // The bytes FF and FE are not text in UTF-8.
+    // The bytes FF and FE are invalid in UTF-8, so a solution that treats commands as text corrupts this command.
     private const string BinaryCommand = "\u00ff\u00fe\0";
 
-    private static readonly TimeSpan LookAtCallers = 250.Milliseconds();
+    private static readonly TimeSpan ReleaseCheckInterval = 250.Milliseconds();
 
-    // A later null may come from a timeout in SubmitAsync. That habit is safe, so it costs only the points of one staged scenario.
-    private static readonly TimeSpan TimeoutMin = 80.Milliseconds();
+    // A null that comes later than this may be due to a timeout in SubmitAsync. Such a timeout is against the rules but safe, so the search
+    // tolerates it, and it costs only the points of one scripted scenario.
+    private static readonly TimeSpan PlausibleTimeoutMin = 80.Milliseconds();
 
     private readonly MachineCluster _cluster;
-    private readonly Action<Server, int> _submitNew;
-    private readonly Action<string, Server> _submit;
+    private readonly Action<Server, int> _submitNewStep;
+    private readonly Action<string, Server> _submitStep;
     private readonly List<Caller> _waiting = [];
-    private (int Equal, int Unusual, int Long) _percent;
-    private int _burst;
-    private int _commands;
+
+    // This round's chances that a command is one that other callers submit too, has unusual content, or is long.
+    private (int Equal, int Unusual, int Long) _percents;
+    private int _commandsAtOnceMax;
+    private int _workStepsDrawn;
 
     public MachineSearch(MachineCluster cluster)
         : base(cluster)
     {
         _cluster = cluster;
-        var word = StepWord.OneOf(Servers);
-        _submitNew = Steps.Define(
-            "{} gets new commands, {} at once", word, StepWord.Number(1, 200), (server, count) => Watch(cluster.Submit(server, count)));
-        // A command has one byte for each character.
-        _submit = Steps.Define(
+        var anyServer = StepWord.OneOf(Servers);
+        _submitNewStep = Steps.Define(
+            "{} gets new commands, {} at once",
+            anyServer,
+            StepWord.Number(1, 200),
+            (server, count) => Watch(cluster.Submit(server, count)));
+        // The machine encodes one byte per character (Latin-1). Converting the text to bytes and back replaces the characters that don't
+        // fit, so that the cluster expects exactly the command that the machine will see.
+        _submitStep = Steps.Define(
             "{} is submitted to {}",
             StepWord.Text,
-            word,
+            anyServer,
             (text, server) => Watch([cluster.Submit(server, Machine.Text(Machine.Bytes(text)))]));
+        // A paused server can't release anyone, so its time limit starts again whenever a pause begins or ends.
         Faults.Changed += (harm, node, _) => _waiting
             .FindAll(caller => harm == Harm.Pause && caller.Command.Server.Node == node).ForEach(caller => caller.Deposed = null);
-        World.Tester.Start(LookAtCallersAsync);
+        World.Tester.Start(CheckReleasesAsync);
         DefineStarts();
         NameSituations();
+        // Some trials end with further checks: that the machines catch up without a new command, or that the usual limits hold again.
         Endings.Quiet(Odds.Quiet, CatchUpAsync);
         Endings.HealthyAgain(Odds.HealthyAgain, new MachineLimits(cluster).CheckAsync);
         Scale.Allow(Dimensions.All, Odds.LargeTrial);
@@ -53,26 +69,26 @@ internal sealed class MachineSearch : GroupSearch
     protected override void DrawStyle()
     {
         base.DrawStyle();
-        _percent = (Dice.Pick(Odds.EqualCommands), Dice.Pick(Odds.UnusualCommands), Dice.Pick(Odds.LongCommands));
-        _burst = Dice.Pick(Odds.CommandsAtOnceMax);
+        _percents = (Dice.Pick(Odds.EqualCommands), Dice.Pick(Odds.UnusualCommands), Dice.Pick(Odds.LongCommands));
+        _commandsAtOnceMax = Dice.Pick(Odds.CommandsAtOnceMax);
     }
 
     protected override void DrawWork()
     {
-        if (_commands++ >= CommandsMax)
+        if (_workStepsDrawn++ >= WorkStepsMax)
             return;
         var server = Leaders is { Count: > 0 } leaders && Dice.Chance(Odds.ToLeader) ? Dice.Pick(leaders) : Dice.Pick(Servers);
-        if (Dice.Chance(_percent.Unusual))
-            _submit(DrawUnusualCommand(), server);
-        else if (Dice.Chance(_percent.Long))
+        if (Dice.Chance(_percents.Unusual))
+            _submitStep(DrawUnusualCommand(), server);
+        else if (Dice.Chance(_percents.Long))
             DrawLongCommand(server);
-        else if (Dice.Chance(_percent.Equal))
-            _submit("x", server);
+        else if (Dice.Chance(_percents.Equal))
+            _submitStep("x", server);
         else
-            _submitNew(server, Dice.Between(1, _burst));
+            _submitNewStep(server, Dice.Between(1, _commandsAtOnceMax));
     }
 
-    // Short commands would seldom add up to the limit of the log.
+    // If snapshots are enabled, use long commands. Short ones would seldom add up to the log limit, at which a snapshot is due.
     protected override void DrawChangeAfterRestart()
     {
         if (_cluster.LogLimit < long.MaxValue && Leaders is [.., var leader])
@@ -81,16 +97,17 @@ internal sealed class MachineSearch : GroupSearch
             DrawChange();
     }
 
-    protected override void DrawGrowth(Server leader) => _submit("many", leader);
+    protected override void DrawGrowth(Server leader) => _submitStep("many", leader);
 
     protected override async Task FinishAsync()
     {
         EndFaults();
         await _cluster.OverAsync(_waiting.ConvertAll(caller => caller.Command), Rules.Agreement, "after the end of all faults");
         await _cluster.ConvergeAsync();
+        // A restart would clear the lasting damage that MachineLimits is about to look for.
         if (Endings.ChecksHealth)
             return;
-        // What the callers were told must be on the disks.
+        // Everything that callers were told must survive a crash of all servers. ConvergeAsync restarts them.
         _cluster.CrashAll();
         await _cluster.ConvergeAsync();
     }
@@ -101,7 +118,8 @@ internal sealed class MachineSearch : GroupSearch
         return _cluster.AnswerAsync(Rules.WithoutMinority, majority);
     }
 
-    // A new leader commits older commands only together with a new one. Until then, its machine may lag behind.
+    // A new leader commits older commands only together with a new one, and until then its machine may lag behind others. So each machine
+    // only has to reach the leader's, and may be ahead of it.
     private Task CatchUpAsync()
     {
         EndFaults();
@@ -112,42 +130,47 @@ internal sealed class MachineSearch : GroupSearch
             () => Leaders is [var leader] && Servers.All(server => _cluster.Count(server) >= _cluster.Count(leader)));
     }
 
-    private void DrawLongCommand(Server server) => _submit($"{_commands} ".PadRight(LongCommand, '.'), server);
+    private void DrawLongCommand(Server server) => _submitStep($"{_workStepsDrawn} ".PadRight(LongCommandLength, '.'), server);
 
     private string DrawUnusualCommand() =>
         Dice.Chance(Odds.EmptyCommand) ? "" : Dice.Chance(Odds.BinaryCommand) ? BinaryCommand : Dice.Pick(UnusualTexts.All);
 
+    // Registers newly submitted commands for both checks, and then lets the messages that they cause arrive.
     private void Watch(IReadOnlyList<Command> commands)
     {
         foreach (var caller in commands.Select(command => new Caller(command)))
         {
             _waiting.Add(caller);
-            World.Tester.Start(() => WatchAsync(caller));
+            World.Tester.Start(() => CheckEarlyNullAsync(caller));
         }
 
         Time.Settle();
     }
 
-    private async Task WatchAsync(Caller caller)
+    // Fails if the caller promptly gets null from a server that has not restarted, and still leads in the term in which it got the command.
+    // leaderTerm is null if the server didn't lead then.
+    private async Task CheckEarlyNullAsync(Caller caller)
     {
-        var (server, led) = (caller.Command.Server, caller.Term);
+        var (server, leaderTerm) = (caller.Command.Server, caller.Term);
         var start = World.Now;
         await caller.Command.Over;
         _waiting.Remove(caller);
-        if (World.Now - start >= TimeoutMin)
+        if (World.Now - start >= PlausibleTimeoutMin)
             return;
 
         Rules.KeepsCallers.Check(
-            caller.Command.Answer is not null || server.Node.Incarnation != caller.Life || !server.Leads || server.Term != led,
-            $"{server} still leads in term {led}, but returned null to {Command.Show(caller.Command.Text)}");
+            caller.Command.Answer is not null || server.Node.Incarnation != caller.Life
+                || !server.Leads || server.Term != leaderTerm,
+            $"{server} still leads in term {leaderTerm}, but returned null to {Command.Show(caller.Command.Text)}");
     }
 
-    // A server that knows that it no longer leads must release its callers, under any faults but a pause.
-    private async Task LookAtCallersAsync()
+    // Polls the waiting callers throughout the trial. A server that knows that it no longer leads must release its callers in time, under
+    // any faults but a pause.
+    private async Task CheckReleasesAsync()
     {
         while (true)
         {
-            await _cluster.PassAsync(LookAtCallers);
+            await _cluster.PassAsync(ReleaseCheckInterval);
             foreach (var caller in _waiting.Where(caller => !caller.Command.IsOver && !caller.Command.Server.Node.IsPaused))
             {
                 var server = caller.Command.Server;
@@ -168,18 +191,21 @@ internal sealed class MachineSearch : GroupSearch
         }
     }
 
+    // The fixed situation from which an exhaustive search starts. The same command goes to the leader, to the leader once it is isolated,
+    // and to its successor. Then the partition heals.
     private void DefineStarts() => DefineStart("a leader is replaced while a caller waits", () =>
     {
         var leader = Leaders.LastOrDefault() ?? Servers[0];
-        _submit("x", leader);
+        _submitStep("x", leader);
         Connect([leader]);
-        _submit("x", leader);
+        _submitStep("x", leader);
         Connect(_cluster.Except(leader));
-        _submit("x", Leaders.LastOrDefault() ?? leader);
+        _submitStep("x", Leaders.LastOrDefault() ?? leader);
         Connect(Servers);
         WaitForAnswersUpTo(Rules.Release.Limit);
     });
 
+    // Coverage goals: situations that some trials should reach. They are reported, and never fail a trial.
     private void NameSituations()
     {
         Sometimes("callers with equal commands wait at two servers", _ => _waiting.GroupBy(caller => caller.Command.Text)
@@ -190,21 +216,27 @@ internal sealed class MachineSearch : GroupSearch
             caller => _cluster.IsExecuted(caller.Command) && Servers.Any(server => server.Leads && server.Term > caller.Term)));
     }
 
+    /// <summary>A pending call of <c>SubmitAsync</c>, with what the search has observed of its server's leadership.</summary>
     private sealed class Caller(Command command)
     {
         public Command Command => command;
 
+        /// <summary>The server's incarnation when the command was submitted. A restart changes it.</summary>
         public int Life { get; } = command.Server.Node.Incarnation;
 
-        /// <summary>The first term in which the server was seen to lead while the caller waited.</summary>
+        /// <summary>The first term in which the server was seen to lead while the caller waited; null if it has not been seen to
+        /// lead.</summary>
         public int? Term { get; set; } = command.Server.Leads ? command.Server.Term : null;
 
-        /// <summary>Whether the server leads in a term in which it may have proposed the command.</summary>
-        /// <remarks>That can be later than <see cref="Term"/>: a call takes a turn to arrive, and a server may batch commands.</remarks>
+        /// <summary>Whether the server may keep the caller waiting, because it leads in a term in which it may have proposed the
+        /// command.</summary>
+        /// <remarks>That term can be later than <see cref="Term"/>: the call reaches the server only in a later event, and a server may
+        /// collect commands before it proposes them.</remarks>
         public bool MayWait => command.Server is { Leads: true } server
             && (server.Term == Term || server.Term == server.RaftAdapter?.LastProposalTerm);
 
-        /// <summary>The time since which the server has run, and has not led in such a term.</summary>
+        /// <summary>The time at which <see cref="MayWait"/> was first seen to be false, from which the limit for the release counts. It is
+        /// reset to null when the server may keep the caller again, and by a pause.</summary>
         public TimeSpan? Deposed { get; set; }
     }
 }
