@@ -7,8 +7,8 @@ namespace Labs.ShardKvLab.Tests;
 /// delete at the old owner. It keeps the configuration in the <i>store</i>, together with its <i>plan</i>, the change that it has
 /// begun.</para>
 /// <para>Every scenario ends with <see cref="ShardCluster.ConcludeAsync"/>, which crashes each group's leader, reads all keys, and checks
-/// that the clients' operations are linearizable. <c>Patience = null</c> lifts the time limit on single operations, and <c>LogLimit</c> is
-/// the size of Raft's state, in bytes, that triggers a snapshot. "6.5840" names the matching tests of MIT's course.</para>
+/// that the clients' operations are linearizable. <c>Patience = null</c> lifts the time limit on single operations. "6.5840" names the
+/// matching tests of MIT's course.</para>
 /// </remarks>
 public sealed class ControllerScenarios
 {
@@ -89,7 +89,6 @@ public sealed class ControllerScenarios
             var random = cluster.RandomFor(round);
             var (crashing, successor, group) = (cluster.AddController(), cluster.AddController(), cluster.Groups[1]);
             var before = await successor.QueryAsync();
-            // Group 2 leaves if it is a member, and joins otherwise.
             var next = before.Groups.Count == 2 ? before.Without(group.Id) : before.With(group.Contract);
             await cluster.PassAsync(1.Milliseconds());
             using var phase = cluster.World.Announce(crash == Crash.AtTheEnd

@@ -14,7 +14,7 @@ public sealed class MoveScenarios
 
     private enum Move { Prompt, Stalled }
 
-    /// <summary>The first group to join serves all shards, even after its leader has crashed, and a clerk remembers that leader.</summary>
+    /// <summary>The first group to join serves all shards, even after its leader has crashed, and a clerk remembers who leads.</summary>
     /// <remarks>6.5840: TestInitQuery5A, TestStaticOneShardGroup5A. Usual bugs: the group's first shards exist only in the leader's memory;
     /// the clerk remembers the leader only after some results, so a put with a wrong version returns Maybe.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
@@ -167,7 +167,7 @@ public sealed class MoveScenarios
             await cluster.LeaveAsync(controller, oldOwner);
             (oldOwner, newOwner) = (newOwner, oldOwner);
 
-            Task UseKeyAsync(Client client, string key) => client.Id % 2 == 0 // A put uses the version from before the move.
+            Task UseKeyAsync(Client client, string key) => client.Id % 2 == 0 // A put uses the version that client 0 has replaced.
                 ? client.PutAsync(key, $"by {client}, {round}", versions[key])
                 : client.GetAsync(key);
         }

@@ -1,8 +1,8 @@
 namespace Labs.ShardKvLab.Tests;
 
 /// <summary>A test of part A's purpose: adding groups must raise the throughput.</summary>
-/// <remarks>Computing takes no time in the simulation, so a single group could serve any load. The scenario therefore charges 10 ms of
-/// virtual time for each command, which limits a group to 100 commands a second.</remarks>
+/// <remarks>Computing takes no time in the simulation, so a single group could serve any load. The scenario therefore charges virtual time
+/// for each command.</remarks>
 public sealed class ThroughputScenarios
 {
     private static readonly TimeSpan Length = 1.Seconds();
@@ -43,7 +43,8 @@ public sealed class ThroughputScenarios
     {
         var (completedGets, isOver) = (0, false);
         string[] keyOfEachGroup = [.. ShardCluster.Keys.DistinctBy(key => owners[Shards.Of(key)])];
-        // Six clients per group keep it busy. With more, its queue would grow so long that a clerk with a short timeout never got a reply.
+        // Use at most six clients per group, which keep it busy. With more, its queue would grow so long that a clerk with a short timeout
+        // never got a reply.
         var activeClients = cluster.Clients.Take(6 * keyOfEachGroup.Length).ToList();
         // Finding the leaders must not be measured, because a clerk may pause after each follower that it tries.
         await WaitForAllAsync(activeClients.ConvertAll(client => cluster.RunAsync(() => FindLeadersAsync(client))));

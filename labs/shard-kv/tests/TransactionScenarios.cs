@@ -233,7 +233,7 @@ public sealed class TransactionScenarios
         {
             var put = other.PutAllAsync([new Put(busy, "", version)]);
             await UseLockedAsync(cluster, other, put);
-            // Only the first must succeed. A later transaction may fail on its predecessor's lock, and then all further versions are wrong.
+            // Only the first transaction must succeed. A later one may fail on its predecessor's lock, making all further versions wrong.
             Rules.AllOrNothing.Check(version > 0 || await put, $"no client has used \"{busy}\", but a transaction that creates it failed");
         }
 
@@ -367,8 +367,8 @@ public sealed class TransactionScenarios
         return Enumerable.Range(0, 1000).Select(i => $"busy {i}").First(key => Shards.Of(key) == home);
     }
 
-    /// <summary>Overlaps two transactions that only check the same list, and lets a third append to that list when the faster is
-    /// done.</summary>
+    /// <summary>Overlaps a slow and a fast transaction that both check one list without changing it. When the fast transaction is done, a
+    /// third appends to that list.</summary>
     /// <remarks>The slow and the third transaction each append to the list that the other checks. If both commit, that is write
     /// skew.</remarks>
     private static async Task OverlapChecksAsync(ShardCluster cluster, TransactionLog log)
@@ -455,7 +455,8 @@ public sealed class TransactionScenarios
 
     /// <summary>Runs random transactions on all clients under faults, checks progress and serializability, and concludes the
     /// scenario.</summary>
-    /// <param name="minCommits">A multiple of the limit of <see cref="Rules.Transactions"/>, which is scaled by integer division.</param>
+    /// <param name="minCommits">How many transactions must commit. It must be a multiple of the limit of
+    /// <see cref="Rules.Transactions"/>.</param>
     /// <param name="stopMoves">Stops the caller's shard moves, and returns a task for the last move; null if no shards move.</param>
     private static async Task RunWorkloadAsync(
         ShardCluster cluster, TransactionLog log, int minCommits, Action<Random> injectFaults, Func<Task>? stopMoves = null)

@@ -29,7 +29,7 @@ internal static class AbandonedTransaction
         foreach (int sends in SendsBeforeCrash)
         {
             string[] keys = (await LockedKeys.KeysAsync(cluster, $"abandoned {sends}"))[..2];
-            // The reads supply the versions. They also let the clerk find the leaders, so that no counted message goes to a follower.
+            // These reads also let the clerk find the leaders, so that no counted message goes to a follower.
             var reads = log.ReadAsync(crashing, keys);
             await cluster.FinishAsync($"{crashing}", reads);
 

@@ -8,8 +8,6 @@ namespace Labs.ShardKvLab.Tests;
 /// <para>A clerk is promised one call at a time, so an operation on a busy client waits for the earlier operations. <c>GetAsync</c> and
 /// <c>PutAsync</c> are recorded in the cluster's history, which checks them for linearizability. That history can't represent transactions,
 /// so keys that transactions change must be used through <see cref="LookAsync"/> and <see cref="PutUnrecordedAsync"/> instead.</para>
-/// <para><c>PutsAsync</c> and <c>MismatchesAsync</c> are assertions: they do a put, and fail the trial if it has an unexpected
-/// result.</para>
 /// </remarks>
 public sealed class Client(SimulatedNode node, ShardCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
