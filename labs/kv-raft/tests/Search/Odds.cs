@@ -21,16 +21,16 @@ internal static class Odds
     // round, and the next round still gets answers.
     public const int Recovery = 60;
 
-    // That a partition cuts off the leader rather than a random server. Most bugs of this lab need a leader that is replaced while its
-    // callers wait.
+    // The chance that a partition cuts off the leader rather than a random server. Most bugs of this lab need a leader that is replaced
+    // while its callers wait.
     public const int DeposeLeader = 85;
 
-    // That a reply to a leader which has just been cut off is held back. Late replies find a lease or a read that relies on them. To get
-    // more such replies, the chance from Depositions is multiplied by the factor when a reply is about to reach a server.
+    // The chance that a reply to a leader which has just been cut off is held back. Late replies find a lease or a read that relies on
+    // them. To get more such replies, the chance from Depositions is multiplied by the factor when a reply is about to reach a server.
     public const int HoldLastReplies = 85;
     public const int DepositionAtReplyFactor = 5;
 
-    // That slow links, or an old message, are aimed at the leader. The old message is one of the last OldMessagesMax messages.
+    // The chance that slow links, or an old message, are aimed at the leader. The old message is one of the last OldMessagesMax messages.
     public const int SlowLinksToLeader = 60;
     public const int OldMessageToLeader = 70;
     public const int OldMessagesMax = 400;
@@ -38,18 +38,19 @@ internal static class Odds
     // The most operations that probe an old leader for stale answers, once before and once after its held replies arrive.
     public const int QuestionsMax = 3;
 
-    // That a race (see Races) delivers a held message rather than starting new work. A message that arrives in the middle of other work
-    // finds state that two activities share.
+    // The chance that a race (see Races) delivers a held message rather than starting new work. A message that arrives in the middle of
+    // other work finds state that two activities share.
     public const int RaceWithHeldMessage = 60;
 
-    // That a restart hits all servers rather than one node. This finds state that is neither in the log nor in a snapshot.
+    // The chance that a restart hits all servers rather than one node. This finds state that is neither in the log nor in a snapshot.
     public const int RestartAll = 50;
 
-    // In a trial with snapshots, that a round's random faults at points are all crashes, up to CrashesMax of them.
+    // In a trial with snapshots, the chance that a round's random faults at points are all crashes, up to CrashesMax of them.
     public const int OnlyCrashesWithSnapshots = 30;
     public const int CrashesMax = 12;
 
-    // That a trial ends with many restarts of all servers in a row. These find a server that measures its log only from its last start.
+    // The chance that a trial ends with many restarts of all servers in a row. These find a server that measures its log only from its last
+    // start.
     public const int RestartOften = 3;
     public const int RestartOftenWithSnapshots = 12;
     public const int RestartsMin = 4;
@@ -60,9 +61,9 @@ internal static class Odds
     // (see LargeTrial) are too rare to find them, and ordinary trials sleep, too.
     public const int SleepSecondsMax = 200;
 
-    // The shares of the trials that end with a stricter check of progress (see SearchEndings).
-    // Quiet finds a machine that waits for the next command, and WithoutMinority a server or clerk that waits for a minority. BadLinks
-    // finds timeouts that are too short, and HealthyAgain needless requests, entries or timers.
+    // The shares of the trials that end with a stricter check of progress (see SearchEndings). Quiet finds a machine that waits for the
+    // next command, and WithoutMinority a server or clerk that waits for a minority. BadLinks finds timeouts that are too short, and
+    // HealthyAgain needless requests, entries or timers.
     public const int Quiet = 20;
     public const int WithoutMinority = 10;
     public const int BadLinks = 10;
@@ -72,26 +73,27 @@ internal static class Odds
     // off, entries that expire, and loops that give up.
     public const int LargeTrial = 6;
 
-    // That a trial begins with up to FillMax commands that a minority misses. Long logs and large snapshots find batches and queues with a
-    // limit.
+    // The chance that a trial begins with up to FillMax commands that a minority misses. Long logs and large snapshots find batches and
+    // queues with a limit.
     public const int Filled = 2;
     public const int FillMax = 160;
 
     // ---- The state machine ---------------------------------------------------------------------------------------------------
 
-    // That a command goes to a server that believes that it leads, rather than to any server.
+    // The chance that a command goes to a server that believes that it leads, rather than to any server.
     public const int ToLeader = 90;
 
-    // That an unusual command is empty or, failing that, is not valid UTF-8. Solutions get these two wrong most often, in this order.
+    // The chance that an unusual command is empty or, failing that, is not valid UTF-8. Solutions get these two wrong most often, in this
+    // order.
     public const int EmptyCommand = 35;
     public const int BinaryCommand = 25;
 
     // ---- The service ---------------------------------------------------------------------------------------------------------
 
-    // That a round uses all clients rather than a random subset.
+    // The chance that a round uses all clients rather than a random subset.
     public const int AllClientsWork = 70;
 
-    // That an operation which probes for a stale answer is a get rather than a random operation.
+    // The chance that an operation which probes for a stale answer is a get rather than a random operation.
     public const int QuestionIsGet = 50;
 
     // What a fault from ClientMessageFaults does: it loses the message with these chances, and otherwise usually delays it. It may also
@@ -102,12 +104,12 @@ internal static class Odds
     public const int HoldMillisecondsMax = 1500;
     public const int DeliverLateMessage = 50;
 
-    // That a reply which is not lost is overtaken by the reply to a duplicate of its request. This finds a server that answers a repeated
-    // request wrongly.
+    // The chance that a reply which is not lost is overtaken by the reply to a duplicate of its request. This finds a server that answers a
+    // repeated request wrongly.
     public const int ReplyToCopy = 40;
 
-    // That a trial begins with a put whose resend comes only after a long sleep (SleepBeforeResend), or else after many other puts. This
-    // finds a table of executed requests that forgets clerks.
+    // The chance that a trial begins with a put whose resend comes only after a long sleep (SleepBeforeResend), or else after many other
+    // puts. This finds a table of executed requests that forgets clerks.
     public const int LateResend = 9;
     public const int SleepBeforeResend = 35;
     public const int SleepSecondsBeforeResendMax = 3600;
