@@ -1,16 +1,23 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part A: the view service with links that fail in one direction, messages that are lost, late or duplicated, and all of it
-/// together.</summary>
-/// <remarks>Every scenario also checks each view that a server or the observer is told against the rules (<see
-/// cref="ViewWatch"/>).</remarks>
+/// <summary>Part A: tests the view service on a faulty network, where links fail in one direction and pings are lost, late or
+/// duplicated.</summary>
+/// <remarks>
+/// <para>The servers are <see cref="Pinger"/>s, which the test controls and which only send pings. A ping carries a view number, and a
+/// primary <i>acknowledges</i> a view by pinging with that view's number. <c>Freeze(n)</c> keeps a server from sending a number above n
+/// until <c>Thaw()</c>. A server that restarts has lost its data, and pings under a new identity, called a new <i>life</i>.</para>
+/// <para><c>BecomesAsync(primary, backup)</c> waits for a view with those servers, and <c>StaysAsync</c> fails if the view changes within
+/// the given time. In addition, <see cref="ViewWatch"/> checks every view that the view service returns against the rules in the lab's
+/// README.</para>
+/// </remarks>
 public sealed class ViewFaultScenarios
 {
-    // Late pings can keep a dead server alive for a moment. Then one change can make up to two more necessary.
-    private static readonly TimeRule ThreeViews = Rules.NextView.Plus(2 * Rules.NextView.Limit);
+    // The time limit for reaching a stable view after late pings. They can make a dead server look alive for a moment, so one view change
+    // can make up to two more necessary.
+    private static readonly TimeRule ThreeViewChanges = Rules.NextView.Plus(2 * Rules.NextView.Limit);
 
-    /// <summary>A primary that can't hear the view service stays in office as long as its pings arrive, and no view follows one that it
-    /// can't acknowledge.</summary>
+    /// <summary>A primary that can't hear the view service stays the primary as long as its pings arrive, and a view that it can't
+    /// acknowledge stays the current view.</summary>
     /// <remarks>Usual bugs: a ping with the number of an older view counts as an acknowledgement; the service changes the view because time
     /// has passed; it plans the next view while it waits for an acknowledgement, and doesn't look again when that arrives; it takes a late
     /// ping with view 0 for a restart; a late ping with an older number takes the acknowledgement back.</remarks>
@@ -27,6 +34,7 @@ public sealed class ViewFaultScenarios
         for (var round = 0; round < 3; round++)
         {
             cluster.World.Announce("the primary's pings arrive, but get no replies; then two other servers begin to ping");
+            // Only the replies are cut. So the primary stays alive, but never learns of the next view, and can't acknowledge it.
             cluster.Network.Cut(cluster.ViewService, primary.Node);
             await cluster.StaysAsync(1.Seconds(), "the primary's pings arrive", Rules.Reason);
             backup.IsPinging = idle.IsPinging = true;
@@ -55,6 +63,8 @@ public sealed class ViewFaultScenarios
         await cluster.StaysAsync(Rules.NextView.Limit, "the primary has been pinging again for seconds", Rules.Reason);
 
         cluster.World.Announce("the primary falls silent, and its last pings to arrive are from before its acknowledgement");
+        // Stop the primary just before its two delayed pings arrive. They carry an older view number, but the acknowledgement still holds,
+        // so the backup must take over. The extra wait covers the time for which they keep the primary alive.
         await cluster.PassUntilAsync(1.Seconds(), () => cluster.World.Now >= arrival - Pace.Ping);
         primary.IsPinging = false;
         await cluster.PassAsync(3 * Pace.Ping);
@@ -87,43 +97,46 @@ public sealed class ViewFaultScenarios
     [Scenario(Part = "A", ChangedIn = "1.13.0")]
     public async Task Pings_from_before_a_restart_do_no_harm(ViewCluster cluster)
     {
-        var order = cluster.Servers.ToArray();
-        await cluster.StartAsync(order[0], order[1]);
-        order[2].IsPinging = true;
+        // The servers by their current role: primary, backup, idle.
+        var byRole = cluster.Servers.ToArray();
+        await cluster.StartAsync(byRole[0], byRole[1]);
+        byRole[2].IsPinging = true;
         for (var round = 0; round < 6; round++)
         {
             var random = cluster.RandomFor(round);
             cluster.World.Announce("a server restarts while messages arrive twice or late");
             cluster.Profile = Networks.TwiceAndLate;
             await cluster.PassAsync(random.Between(100.Milliseconds(), 1.Seconds()));
-            order[random.Next(3)].Restart();
+            byRole[random.Next(3)].Restart();
             await cluster.PassAsync(random.Between(500.Milliseconds(), 2.Seconds()));
             cluster.World.Announce("the network is reliable again after a server's restart, but late pings can still arrive");
             cluster.Profile = cluster.Reliable;
-            // All late pings have arrived, and the service knows which servers are dead.
+            // Wait until all late pings have arrived, so that the view service can tell which servers are dead.
             await cluster.PassAsync(Durations.LateMessages);
-            var view = await FinalViewAsync(cluster);
+            var view = await WaitForFinalViewAsync(cluster);
             await cluster.StaysAsync(1.Seconds(), "all servers ping", Rules.Reason);
+            // Late pings can leave even a correct view service stuck for good. Then nothing is left to test.
             if (IsStuck(cluster, view))
                 return;
             var primary = cluster.Servers.Single(server => server.Id == view.Primary);
             var backup = cluster.Servers.Single(server => server.Id == view.Backup);
-            order = [primary, backup, cluster.Servers.Single(server => server != primary && server != backup)];
+            byRole = [primary, backup, cluster.Servers.Single(server => server != primary && server != backup)];
         }
 
         cluster.World.Announce("the idle server falls silent; then the backup restarts, and its earlier pings arrive seconds late");
-        order[2].IsPinging = false;
+        byRole[2].IsPinging = false;
         await cluster.PassAsync(1.Seconds());
-        cluster.Network.SetLatency(order[1].Node, cluster.ViewService, 4.Seconds(), 5.Seconds());
+        // The last pings of the backup's old life are delayed until its new life is in the view. They must not displace the new life.
+        cluster.Network.SetLatency(byRole[1].Node, cluster.ViewService, 4.Seconds(), 5.Seconds());
         await cluster.PassAsync(Durations.Silence);
-        order[1].Restart();
+        byRole[1].Restart();
         cluster.Network.Heal();
-        await cluster.BecomesAsync(order[0], order[1]);
+        await cluster.BecomesAsync(byRole[0], byRole[1]);
         await cluster.StaysAsync(5.Seconds(), "primary and backup ping, and only pings of an earlier life are late", Rules.Reason);
     }
 
-    /// <summary>The rules hold in a random mix of lost messages, silent and crashed servers, one-way cuts and pauses of the view service,
-    /// and afterwards two living servers are in the view, and the backup can take over.</summary>
+    /// <summary>The rules hold in a random mix of lost messages, silent and crashed servers, one-way cuts and pauses of the view service.
+    /// Afterwards, the view has two live servers, and the backup can take over.</summary>
     [Scenario(Part = "A", Servers = 4, ChangedIn = "1.9.0")]
     public async Task The_rules_hold_in_a_storm(ViewCluster cluster)
     {
@@ -152,10 +165,10 @@ public sealed class ViewFaultScenarios
                     cluster.Network.Heal();
                     break;
                 case 5:
-                    await StopViewServiceAsync(cluster, random);
+                    await PauseViewServiceAsync(cluster, random);
                     break;
                 default:
-                    await RestartOneOfTheOthersAsync(cluster, server);
+                    await RestartUnlessInViewAsync(cluster, server);
                     break;
             }
 
@@ -163,19 +176,20 @@ public sealed class ViewFaultScenarios
         }
 
         cluster.World.Announce("the faults end, and all servers ping");
-        Calm(cluster);
+        EndFaultsAndResumePings(cluster);
         await cluster.PassAsync(Durations.LateMessages);
-        var last = await FinalViewAsync(cluster);
+        var finalView = await WaitForFinalViewAsync(cluster);
         await cluster.StaysAsync(2.Seconds(), "all servers ping", Rules.Reason);
-        if (IsStuck(cluster, last))
+        if (IsStuck(cluster, finalView))
             return;
         cluster.World.Announce("the primary crashes after the end of all other faults");
-        cluster.Servers.Single(server => server.Id == last.Primary).Node.Crash();
+        cluster.Servers.Single(server => server.Id == finalView.Primary).Node.Crash();
         await cluster.UntilAsync(
-            Rules.NextViewAfterStep, "the backup to become the primary", cluster.ViewAsync, view => view.Primary == last.Backup);
+            Rules.NextViewAfterStep, "the backup to become the primary", cluster.ViewAsync, view => view.Primary == finalView.Backup);
     }
 
-    // The first pings of both servers, with view 0, arrive when the servers are in an acknowledged view.
+    // Starts both servers, but delays their first pings, which carry view 0, until the two are primary and backup of an acknowledged view.
+    // Checks that those pings don't change the view.
     private static async Task DeliverFirstPingsLateAsync(ViewCluster cluster, Pinger primary, Pinger backup)
     {
         var delay = (2 * Rules.NextView.Limit) + Pace.Death;
@@ -183,17 +197,18 @@ public sealed class ViewFaultScenarios
         cluster.Network.SetLatency(backup.Node, cluster.ViewService, delay, delay);
         primary.IsPinging = backup.IsPinging = true;
         await cluster.PassAsync(2 * Pace.Ping);
-        var arrived = cluster.World.Now + delay;
+        var arrival = cluster.World.Now + delay;
+        // The backup is silent until StartAsync turns it on again, so that the intended primary is heard first.
         backup.IsPinging = false;
         cluster.Network.Heal();
         var before = await cluster.StartAsync(primary, backup);
-        await cluster.PassAsync(arrived + Rules.NextView.Limit - cluster.World.Now);
+        await cluster.PassAsync(arrival + Rules.NextView.Limit - cluster.World.Now);
         var after = await cluster.ViewAsync();
         Rules.Reason.Check(
             after == before, $"{ViewWatch.Name(before)} changed to {ViewWatch.Name(after)}, although only the first pings were late");
     }
 
-    // Delays the next two pings of a server, and returns the time from which they can arrive.
+    // Delays the next two pings of a server, and returns the earliest time at which they can arrive.
     private static async Task<TimeSpan> DelayPingsAsync(ViewCluster cluster, Pinger server, TimeSpan delay)
     {
         var arrival = cluster.World.Now + delay;
@@ -203,37 +218,40 @@ public sealed class ViewFaultScenarios
         return arrival;
     }
 
-    // Waits until the service has made each change that the rules allow.
-    private static Task<View> FinalViewAsync(ViewCluster cluster) => cluster.UntilAsync(
-        ThreeViews, "a view of servers that are alive", cluster.ViewAsync, view => IsAlive(cluster, view) || IsStuck(cluster, view));
+    // Waits until the view service has made every change that the rules call for. All servers must be running and pinging.
+    private static Task<View> WaitForFinalViewAsync(ViewCluster cluster) => cluster.UntilAsync(
+        ThreeViewChanges,
+        "a view of servers that are alive",
+        cluster.ViewAsync,
+        view => HasLivePrimaryAndBackup(cluster, view) || IsStuck(cluster, view));
 
-    private static bool IsAlive(ViewCluster cluster, View view) => view is { Primary: not null, Backup: not null }
-        && IsPresent(cluster, view.Primary) && IsPresent(cluster, view.Backup);
+    private static bool HasLivePrimaryAndBackup(ViewCluster cluster, View view) => view is { Primary: not null, Backup: not null }
+        && IsCurrentLife(cluster, view.Primary) && IsCurrentLife(cluster, view.Backup);
 
-    // While its late pings arrive, a server's earlier life may become part of a view. If it becomes the primary, no server can acknowledge
-    // that view, and the rules allow the service no other.
+    // Late pings can bring a server's earlier life into a view. If that life becomes the primary, no server can acknowledge the view, and
+    // the rules allow no further view. This is not the view service's fault, so the scenarios accept it.
     private static bool IsStuck(ViewCluster cluster, View view) =>
-        view.Primary is not null && !IsPresent(cluster, view.Primary) && !cluster.Watch.IsAcknowledged(view);
+        view.Primary is not null && !IsCurrentLife(cluster, view.Primary) && !cluster.Watch.IsAcknowledged(view);
 
-    private static bool IsPresent(ViewCluster cluster, ServerId id) => cluster.Servers.Any(server => server.Id == id);
+    private static bool IsCurrentLife(ViewCluster cluster, ServerId id) => cluster.Servers.Any(server => server.Id == id);
 
-    private static async Task StopViewServiceAsync(ViewCluster cluster, Random random)
+    private static async Task PauseViewServiceAsync(ViewCluster cluster, Random random)
     {
         cluster.ViewService.Pause();
         await cluster.PassAsync(random.Between(100.Milliseconds(), 2.Seconds()));
         cluster.ViewService.Resume();
     }
 
-    // Crashes no server of the view, because the data would be lost and the service would have to stop. That can still happen if the view
-    // service has recently heard the server's earlier life, and adds it to a view.
-    private static async Task RestartOneOfTheOthersAsync(ViewCluster cluster, Pinger server)
+    // Spares the primary and the backup, because losing their data could stop the service for good. The service can still get stuck if the
+    // view service has recently heard from the restarted server's earlier life, and adds that life to a view.
+    private static async Task RestartUnlessInViewAsync(ViewCluster cluster, Pinger server)
     {
         var view = await cluster.ViewAsync();
         if (server.Id != view.Primary && server.Id != view.Backup)
             server.Restart();
     }
 
-    private static void Calm(ViewCluster cluster)
+    private static void EndFaultsAndResumePings(ViewCluster cluster)
     {
         cluster.Profile = cluster.Reliable;
         cluster.Network.Heal();

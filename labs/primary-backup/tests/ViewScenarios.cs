@@ -1,8 +1,15 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Part A: the rules of the view service, one by one, with servers that only ping.</summary>
-/// <remarks>Every scenario also checks each view that a server or the observer is told against the rules (<see
-/// cref="ViewWatch"/>).</remarks>
+/// <summary>Part A: tests the rules by which the view service chooses a primary and a backup, one rule at a time, on a reliable
+/// network.</summary>
+/// <remarks>
+/// <para>The servers are <see cref="Pinger"/>s, which the test controls and which only send pings. A ping carries a view number, and a
+/// primary <i>acknowledges</i> a view by pinging with that view's number. <c>Freeze(n)</c> keeps a server from sending a number above n
+/// until <c>Thaw()</c>. A server that restarts has lost its data, and pings under a new identity, called a new <i>life</i>.</para>
+/// <para><c>BecomesAsync(primary, backup)</c> waits for a view with those servers, and <c>StaysAsync</c> fails if the view changes within
+/// the given time. In addition, <see cref="ViewWatch"/> checks every view that the view service returns against the rules in the lab's
+/// README.</para>
+/// </remarks>
 public sealed class ViewScenarios
 {
     /// <summary>View 0 has no servers, and the first server that pings is the primary of view 1. No other server takes its place if it dies
@@ -72,14 +79,15 @@ public sealed class ViewScenarios
         for (var round = 0; round < 4; round++)
         {
             var random = cluster.RandomFor(round);
-            var isCrash = random.Next(2) == 0;
-            if (isCrash)
+            // The primary either crashes or only falls silent, and returns once its backup has taken over. The roles swap in each round.
+            var crashes = random.Next(2) == 0;
+            if (crashes)
                 first.Node.Crash();
             else
                 first.IsPinging = false;
             await cluster.BecomesAsync(second, null);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 2.Seconds()));
-            if (isCrash)
+            if (crashes)
                 first.Node.Start();
             else
                 first.IsPinging = true;
@@ -96,21 +104,22 @@ public sealed class ViewScenarios
     [Scenario(Part = "A")]
     public async Task An_idle_server_joins_in_the_same_view_change(ViewCluster cluster)
     {
-        var order = cluster.Servers.ToArray();
-        await cluster.StartAsync(order[0], order[1]);
-        order[2].IsPinging = true;
+        // The servers by their current role: primary, backup, idle.
+        var byRole = cluster.Servers.ToArray();
+        await cluster.StartAsync(byRole[0], byRole[1]);
+        byRole[2].IsPinging = true;
         for (var round = 0; round < 4; round++)
         {
             var random = cluster.RandomFor(round);
             await cluster.PassAsync(random.Between(300.Milliseconds(), 1.Seconds()));
             var before = await cluster.ViewAsync();
-            var isPrimary = random.Next(2) == 0;
-            var victim = order[isPrimary ? 0 : 1];
+            var hitsPrimary = random.Next(2) == 0;
+            var victim = byRole[hitsPrimary ? 0 : 1];
             victim.Node.Crash();
-            order = isPrimary ? [order[1], order[2], victim] : [order[0], order[2], victim];
-            var view = await cluster.BecomesAsync(order[0], order[1]);
+            byRole = hitsPrimary ? [byRole[1], byRole[2], victim] : [byRole[0], byRole[2], victim];
+            var view = await cluster.BecomesAsync(byRole[0], byRole[1]);
             Rules.NextServers.Check(
-                view.Number <= before.Number + (isPrimary ? 1 : 2),
+                view.Number <= before.Number + (hitsPrimary ? 1 : 2),
                 $"{ViewWatch.Name(before)} changed to {ViewWatch.Name(view)}, but one new view was enough, because a server was idle");
             victim.Node.Start();
             await cluster.StaysAsync(500.Milliseconds(), "all servers ping", Rules.Reason);
@@ -124,24 +133,26 @@ public sealed class ViewScenarios
     [Scenario(Part = "A")]
     public async Task A_server_that_restarts_immediately_counts_as_dead(ViewCluster cluster)
     {
-        var order = cluster.Servers.ToArray();
-        await cluster.StartAsync(order[0], order[1]);
-        order[2].IsPinging = true;
+        // The servers by their current role: primary, backup, idle.
+        var byRole = cluster.Servers.ToArray();
+        await cluster.StartAsync(byRole[0], byRole[1]);
+        byRole[2].IsPinging = true;
         for (var round = 0; round < 4; round++)
         {
             await cluster.PassAsync(cluster.RandomFor(round).Between(300.Milliseconds(), 1.Seconds()));
-            var isPrimary = cluster.RandomFor(round).Next(2) == 0;
-            var victim = order[isPrimary ? 0 : 1];
+            var hitsPrimary = cluster.RandomFor(round).Next(2) == 0;
+            var victim = byRole[hitsPrimary ? 0 : 1];
+            // While a failure is being shrunk, the crash may be left out. Then there is no view change to wait for.
             if (!victim.Restart())
                 continue;
-            // The view service chooses the backup, because both the third server and the restarted one are idle and alive.
-            var (primary, third) = (order[isPrimary ? 1 : 0], order[2]);
+            // The third server and the restarted server are both alive and idle, so the view service may choose either as the backup.
+            var (primary, third) = (byRole[hitsPrimary ? 1 : 0], byRole[2]);
             var view = await cluster.UntilAsync(
                 Rules.NextViewAfterStep,
                 "a view in which the restarted server counts as a new one",
                 cluster.ViewAsync,
                 now => now.Primary == primary.Id && (now.Backup == third.Id || now.Backup == victim.Id));
-            order = view.Backup == third.Id ? [primary, third, victim] : [primary, victim, third];
+            byRole = view.Backup == third.Id ? [primary, third, victim] : [primary, victim, third];
             await cluster.StaysAsync(1.Seconds(), "all servers ping, and the restarted one counts as new", Rules.Reason);
         }
     }
@@ -184,7 +195,8 @@ public sealed class ViewScenarios
         primary.Node.Crash();
         await cluster.StaysAsync(
             3.Seconds(), "the primary crashed before it acknowledged the view, so its backup may have no data", Rules.Acknowledged);
-        // Time doesn't change that.
+        // Waiting is no substitute for the acknowledgement, not even for over a minute. The other servers keep pinging meanwhile, so a
+        // wrong view would be noticed.
         await cluster.PassAsync(70.Seconds());
         cluster.World.Announce("the primary, which crashed before it acknowledged the view, restarts after more than a minute");
         // After its restart, the primary counts as another server, so its pings acknowledge nothing.
@@ -193,7 +205,7 @@ public sealed class ViewScenarios
         await cluster.StaysAsync(
             2.Seconds(), "the primary has restarted without data, and can't acknowledge the view of its earlier life", Rules.Acknowledged);
         cluster.World.Announce("the backup crashes, too, in a view that its primary never acknowledged");
-        // The only exception requires a living primary.
+        // A dead backup may be removed from an unacknowledged view, but only while the primary is alive.
         backup.Node.Crash();
         await cluster.StaysAsync(2.Seconds(), "primary and backup have both crashed", Rules.Reason);
     }
@@ -214,6 +226,7 @@ public sealed class ViewScenarios
             backup.IsPinging = true;
             view = await cluster.BecomesAsync(primary, backup);
             await cluster.PassAsync(cluster.RandomFor(round).Between(TimeSpan.Zero, 800.Milliseconds()));
+            // The backup returns in the next round, either in the same life or in a new one.
             if (cluster.RandomFor(round).Next(2) == 0)
                 backup.Restart();
             backup.IsPinging = false;
@@ -253,17 +266,24 @@ public sealed class ViewScenarios
         primary.IsPinging = false;
         backup.IsPinging = false;
         await cluster.PassAsync(Rules.NextView.Limit);
-        // If the view service noticed one death before the other, it has removed that server.
-        var left = await cluster.ViewAsync();
-        var last = left.Backup is null ? cluster.Servers.Single(server => server.Id == left.Primary) : cluster.Servers[random.Next(2)];
+        // Choose the server that will ping again later. It must still be in the view: if the view service noticed one death before the
+        // other, it has removed that server, and only the primary is left.
+        var remainingView = await cluster.ViewAsync();
+        var returning = remainingView.Backup is null
+            ? cluster.Servers.Single(server => server.Id == remainingView.Primary)
+            : cluster.Servers[random.Next(2)];
         cluster.Servers[2].IsPinging = true;
         await cluster.PassAsync(random.Between(TimeSpan.Zero, 2.Seconds()));
         cluster.Servers[3].IsPinging = true;
+        // The rules allow a dead primary to get a backup, because that backup can't take over before the primary acknowledges the view.
         await cluster.StaysAsync(3.Seconds(), "the servers that have the data don't ping", Rules.NextServers, mayAddBackup: true);
         cluster.World.Announce("one of the two silent servers, which still has the data, pings again");
-        last.IsPinging = true;
+        returning.IsPinging = true;
         await cluster.UntilAsync(
-            Rules.NextViewAfterStep, "the server that pings again to be the primary", cluster.ViewAsync, view => view.Primary == last.Id);
+            Rules.NextViewAfterStep,
+            "the server that pings again to be the primary",
+            cluster.ViewAsync,
+            view => view.Primary == returning.Id);
 
         await cluster.AcknowledgedAsync();
         await cluster.PassAsync(1.Seconds());
@@ -275,7 +295,7 @@ public sealed class ViewScenarios
             server.Node.Start();
         await cluster.StaysAsync(
             3.Seconds(), "all servers crashed, and those that came back have no data", Rules.NextServers, mayAddBackup: true);
-        // Time doesn't change that.
+        // The view service must not start afresh after a long time either. The answers to the servers' pings are checked meanwhile.
         await cluster.PassAsync(70.Seconds());
     }
 
@@ -329,23 +349,24 @@ public sealed class ViewScenarios
         await cluster.StartAsync(primary, backup);
         cluster.Servers[2].IsPinging = true;
         cluster.World.Announce("primary and backup miss up to three pings in a row, and the view service's clock jumps");
-        var steady = cluster.RunAsync(() => cluster.StaysAsync(
+        // This check runs in the background during the rounds below.
+        var viewStays = cluster.RunAsync(() => cluster.StaysAsync(
             10.Seconds(), "every server pinged at least every half second", Rules.Reason));
         for (var round = 0; round < 12; round++)
         {
             var random = cluster.RandomFor(round);
-            // This changes the time of day, but not the time since the last ping.
+            // A jump of up to 83 minutes changes the time of day, but not the time that has elapsed since the last ping.
             cluster.ViewService.JumpClock(random.Between(-5.Seconds(), 5.Seconds()) * 1000);
             foreach (var server in cluster.Servers.Take(2))
                 server.IsPinging = random.Next(2) == 0;
-            // Less than half a second passes between the ping before the silence and the one after it, including the delay of messages.
+            // Even with message delays, the gap between the pings before and after this silence is shorter than Pace.Death.
             await cluster.PassAsync(Durations.Silence);
             foreach (var server in cluster.Servers)
                 server.IsPinging = true;
             await cluster.PassAsync(random.Between(200.Milliseconds(), 500.Milliseconds()));
         }
 
-        await steady;
+        await viewStays;
         cluster.World.Announce("the primary stops pinging for good, while a third server is idle");
         primary.IsPinging = false;
         await cluster.BecomesAsync(backup, cluster.Servers[2]);

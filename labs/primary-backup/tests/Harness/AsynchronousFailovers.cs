@@ -1,9 +1,16 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Runs of part C that each start a new asynchronous service, crash its primary, and check what the backup has.</summary>
+/// <summary>Phases of the scenarios of part C that test what survives the crash of an asynchronous primary.</summary>
+/// <remarks>
+/// <para>An asynchronous primary answers a client first, and sends the operation to its backup later. So a crash may lose the latest
+/// operations, but never an operation that had time to reach the backup, and never an earlier one while a later one survives.</para>
+/// <para>Each method starts a service of its own, and crashes the primary in one particular situation. It first calls <c>EndFaults</c>,
+/// which repairs the network and restarts every crashed node.</para>
+/// </remarks>
 internal static class AsynchronousFailovers
 {
-    // The backup has an append whose client got no answer. When it is the primary, and the client repeats the append, it must recognize it.
+    /// <summary>An append reaches the backup, but its client gets no answer, and resends it after the failover. The new primary must
+    /// recognize the append, and not execute it again.</summary>
     public static async Task RepeatAtTheNextPrimaryAsync(PbCluster cluster)
     {
         cluster.EndFaults();
@@ -11,21 +18,24 @@ internal static class AsynchronousFailovers
         var client = (await service.StartAsync(servers: 2, clients: 1))[0];
         var view = await service.SettleAsync();
         await client.GetAsync("k");
-        // The request arrives, but no reply does.
+        // Cut only the replies, so the primary still gets the append. A null Patience lifts the time limit on operations.
         cluster.Network.Cut(service.Node(view.Primary), client.Node);
         cluster.Patience = null;
         var append = client.AppendAsync("k", Appends.Text(client.Id, 1));
         await cluster.PassAsync(10.Milliseconds());
+        // From here on, the client reaches no server, so it can't resend the append before the failover is over.
         client.ReachOnly();
         await cluster.PassAsync(Durations.Lag);
-        await SucceedAsync(service, view);
+        await FailOverAsync(service, view);
         cluster.EndFaults();
         await service.FinishAsync(append);
         cluster.PatienceRule = Rules.Failover;
         service.CheckAppends("k", await client.GetAsync("k"));
     }
 
-    // An asynchronous primary, too, acknowledges a view only when its backup has the data. Otherwise an empty server would succeed it.
+    /// <summary>The primary crashes before its first backup has got the data. No server may answer afterwards.</summary>
+    /// <remarks>Even an asynchronous primary must not acknowledge a view before its backup has the data. Otherwise the view service would
+    /// promote an empty server.</remarks>
     public static async Task CrashBeforeTransferAsync(PbCluster cluster)
     {
         cluster.EndFaults();
@@ -36,15 +46,16 @@ internal static class AsynchronousFailovers
         service.Cut(primary, service.Servers[1]);
         await service.ViewAsync("a new backup", now => now.Backup is not null);
         await cluster.PassAsync(5 * Pace.Ping);
-        // Clients don't wait for the transfer.
+        // This must return although the state transfer is stuck. "greeting" is the key that StartAsync has written.
         await client.AppendAsync("greeting", ", and more");
         primary.Crash();
         cluster.Patience = null;
         await service.StaysOpenAsync(client.GetAsync("greeting"), "the only server with the data has crashed", client);
     }
 
-    // The client never pauses for long, but the backup has each append after a second. And what it has is the beginning of all operations,
-    // even if they use two keys.
+    /// <summary>The primary crashes while it is busy, twice.</summary>
+    /// <remarks>First, a client never pauses for long, and each append must still reach the backup within a second. Then a client writes
+    /// two keys, and the backup must have a prefix of all writes, not just a prefix for each key.</remarks>
     public static async Task CrashUnderLoadAsync(PbCluster cluster)
     {
         using var story = cluster.World.Announce("a client appends about every 25 ms, sixty times; then the primary crashes");
@@ -58,14 +69,14 @@ internal static class AsynchronousFailovers
             await cluster.PassAsync(cluster.RandomFor(number).Between(20.Milliseconds(), 30.Milliseconds()));
         }
 
-        await SucceedAsync(service, view);
+        await FailOverAsync(service, view);
         cluster.PatienceRule = Rules.Failover;
-        var told = await client.GetAsync("k");
-        var due = string.Concat(Enumerable.Range(1, 5).Select(number => Appends.Text(client.Id, number)));
+        var value = await client.GetAsync("k");
+        var requiredPrefix = string.Concat(Enumerable.Range(1, 5).Select(number => Appends.Text(client.Id, number)));
         Rules.OnlyLatestLost.Check(
-            told.StartsWith(due, StringComparison.Ordinal),
-            $"the first five appends were answered over a second before the crash, so the value must begin with {due}, "
-            + $"but the new primary has {TraceText.Excerpt(told, 0)}");
+            value.StartsWith(requiredPrefix, StringComparison.Ordinal),
+            $"the first five appends were answered over a second before the crash, so the value must begin with {requiredPrefix}, "
+            + $"but the new primary has {TraceText.Excerpt(value, 0)}");
 
         cluster.World.Announce("the crashed primary restarts, and can become the backup");
         cluster.EndFaults();
@@ -74,22 +85,26 @@ internal static class AsynchronousFailovers
         cluster.World.Announce("a client puts two keys in turn while the link to the backup is slow; then the primary crashes");
         cluster.Network.SetLatency(primary, backup, 10.Milliseconds(), 11.Milliseconds());
         cluster.Network.SetLatency(backup, primary, 10.Milliseconds(), 11.Milliseconds());
+        // The length of a value is the number of its write. After any prefix of x, y, x, y, ..., x is level with y or one ahead.
         for (var number = 1; number <= 5; number++)
         {
             await client.PutAsync("x", new string('|', number));
             await client.PutAsync("y", new string('|', number));
         }
 
-        // By now, a primary that sends one operation after the other has sent the second one, but not the third.
+        // Crash in the middle of the backlog. A round trip takes about 20 ms, so a primary that forwards one operation at a time has sent
+        // the second write by then, but not the third.
         await cluster.PassAsync(25.Milliseconds());
-        await SucceedAsync(service, view);
+        await FailOverAsync(service, view);
         var (x, y) = (await client.GetAsync("x"), await client.GetAsync("y"));
         Rules.OnlyLatestLost.Check(
             x.Length - y.Length is 0 or 1,
             $"a client wrote \"x\" and \"y\" in turn, but after a failover \"x\" has write {x.Length} and \"y\" has write {y.Length}");
     }
 
-    // Both servers ping the view service, so the backup stays the backup. It must get everything when the link is repaired.
+    /// <summary>The link between primary and backup is cut for a long time and many appends. The backup must get all of them after the
+    /// repair.</summary>
+    /// <remarks>Both servers still reach the view service, so the view doesn't change, and no state transfer is due.</remarks>
     public static async Task AppendWithoutTheBackupAsync(PbCluster cluster)
     {
         cluster.EndFaults();
@@ -99,19 +114,22 @@ internal static class AsynchronousFailovers
         service.Cut(service.Node(view.Primary), service.Node(view.Backup));
         for (var number = 1; number <= 600; number++)
         {
-            // However long it takes, the primary doesn't give an operation up.
+            // The primary must keep every unsent operation, however old it is and however many there are.
             if (number == 4)
                 await cluster.PassAsync(50.Seconds());
             await client.AppendAsync("k", Appends.Text(client.Id, number));
         }
         cluster.EndFaults();
         await cluster.PassAsync(Rules.Settled.Limit);
-        await SucceedAsync(service, view);
+        await FailOverAsync(service, view);
         cluster.PatienceRule = Rules.Failover;
         service.CheckAppends("k", await client.GetAsync("k"));
     }
 
-    // The first backup gets all data, so it must not wait for the operations before them. On this link they would take 27 s.
+    /// <summary>A primary executes many appends alone, and then gets its first backup over a slow link. The next append must reach the
+    /// backup in the usual time.</summary>
+    /// <remarks>The state transfer already covers the earlier appends. A primary that forwards them as well, one at a time, needs 27 s on
+    /// this link, and the next append waits behind them.</remarks>
     public static async Task AppendBeforeTheBackupAsync(PbCluster cluster)
     {
         cluster.EndFaults();
@@ -124,7 +142,7 @@ internal static class AsynchronousFailovers
         var (primary, backup) = (service.Servers[0], service.Servers[1]);
         cluster.Network.SetLatency(primary, backup, Durations.SlowLink, Durations.SlowLink + 1.Milliseconds());
         cluster.Network.SetLatency(backup, primary, Durations.SlowLink, Durations.SlowLink + 1.Milliseconds());
-        // The view service is even farther away, so its answer takes longer than the time between two pings.
+        // A round trip to the view service takes longer than the ping interval, so a ping's reply arrives after the next ping is sent.
         foreach (var server in service.Servers)
         {
             cluster.Network.SetLatency(server, service.ViewService, 52.Milliseconds(), 55.Milliseconds());
@@ -134,12 +152,13 @@ internal static class AsynchronousFailovers
         var view = await service.SettleAsync();
         await client.AppendAsync("k", Appends.Text(client.Id, 301));
         await cluster.PassAsync(Durations.Lag);
-        await SucceedAsync(service, view);
+        await FailOverAsync(service, view);
         cluster.PatienceRule = Rules.Failover;
         service.CheckAppends("k", await client.GetAsync("k"));
     }
 
-    private static async Task SucceedAsync(Service service, View view)
+    // Crashes the view's primary, and waits until the view service has promoted the backup.
+    private static async Task FailOverAsync(Service service, View view)
     {
         service.Node(view.Primary).Crash();
         await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);

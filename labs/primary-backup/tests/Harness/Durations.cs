@@ -1,29 +1,34 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The times for which scenarios let faults last, or wait for the network.</summary>
+/// <summary>The durations that several scenarios share: how long a fault lasts, or how long a test waits for something.</summary>
+/// <remarks>Some of them follow from the lab's README or from <see cref="Networks"/>, and must change together with those.</remarks>
 internal static class Durations
 {
-    /// <summary>The time without pings for which a server must not count as dead: three pings are missing.</summary>
+    /// <summary>A pause in a server's pings that is too short for it to count as dead: it misses three pings.</summary>
     public static readonly TimeSpan Silence = 300.Milliseconds();
 
-    /// <summary>The longest delay of a message on the worst network (<see cref="Networks.TwiceAndLate"/>).</summary>
+    /// <summary>A wait after which every message that <see cref="Networks.TwiceAndLate"/> has delayed or duplicated has arrived.</summary>
     public static readonly TimeSpan LateMessages = 6.Seconds();
 
-    /// <summary>The time for a new view if pings can be late, because pings under way keep a dead server alive.</summary>
+    /// <summary>The time limit for a new view while pings can be late. It is long because late pings make a dead server look
+    /// alive.</summary>
     public static readonly TimeSpan LateView = 20.Seconds();
 
-    /// <summary>The time after its answer in which an asynchronous operation must reach the backup, while nothing is wrong.</summary>
+    /// <summary>The replication lag that the README allows in asynchronous mode: without faults, the backup has an operation this long
+    /// after the primary has answered it.</summary>
     public static readonly TimeSpan Lag = 1.Seconds();
 
-    /// <summary>The time for which an operation that can't have a right answer must not return.</summary>
+    /// <summary>How long a test watches an operation that must not return, because no answer could be right.</summary>
     public static readonly TimeSpan NoAnswer = 3.Seconds();
 
-    /// <summary>The time for the operations that <see cref="Rules.SilentLosses"/> demands.</summary>
+    /// <summary>The period within which the clients must complete the number of operations that <see cref="Rules.SilentLosses"/>
+    /// demands.</summary>
     public static readonly TimeSpan SilentLosses = 30.Seconds();
 
-    /// <summary>The time of a message on a slow link. The handout says that a reply can take 100 ms.</summary>
+    /// <summary>The one-way delay of a slow link. A round trip must stay within the 100 ms that the README gives for a reply.</summary>
     public static readonly TimeSpan SlowLink = 45.Milliseconds();
 
-    /// <summary>The time after which every call from before a repair has returned, and its caller has reacted.</summary>
+    /// <summary>A wait after links have been repaired or cut, long enough for every earlier remote call to have returned or timed out, and
+    /// for its caller to have reacted.</summary>
     public static readonly TimeSpan CalmDown = 12.Seconds();
 }

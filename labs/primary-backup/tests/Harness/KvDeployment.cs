@@ -1,12 +1,14 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The replicated key/value service as real processes: the view service, and servers of which two have the data.</summary>
+/// <summary>Tells <c>labs run</c> how to run a submission as real processes instead of in the simulator: one view service (the
+/// coordinator), and synchronous servers of which two have the data.</summary>
 public sealed class KvDeployment : Deployment
 {
     public override SequentialModel Model => SequentialModel.Kv;
 
     public override string Coordinator => "view";
 
+    /// <summary>The faults that the service survives, each with the scenarios that test it, the simplest first.</summary>
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; } =
         new Dictionary<FaultKind, IReadOnlyList<string>>
         {
@@ -23,25 +25,33 @@ public sealed class KvDeployment : Deployment
             ],
         };
 
-    /// <summary>The time in which a dead server is noticed and replaced, and the new one gets the data.</summary>
+    /// <summary>The fault-free time that the service needs between two faults, to replace a dead server and copy the data to the new
+    /// backup.</summary>
     public override TimeSpan? Recovery => 3.Seconds();
 
+    /// <summary>Starts the submission's server, and returns a function that describes its current role to the user.</summary>
+    /// <remarks>A server has no method that tells its role. So this method polls the view service, and looks for the server in the
+    /// view.</remarks>
     public override Func<ServerStatus> StartServer(Subject subject, INode node)
     {
         var address = ServerAddress(node.Id);
-        // A view may name an earlier life at this address, whose data are gone. Only the server's pings show which life is running.
-        ServerId? self = null;
-        var watched = new WatchedNode(node, CoordinatorAddress, ping => self = ping.Server);
+        // A server picks a new identity (a life) at each start, and the view may still name an earlier life at this address, whose data are
+        // gone. Only the server's pings reveal its identity, so WatchedNode intercepts them.
+        ServerId? currentLife = null;
+        var watched = new WatchedNode(node, CoordinatorAddress, ping => currentLife = ping.Server);
         _ = subject.Create<IServer>(watched, address, CoordinatorAddress, ReplicationMode.Synchronous);
-        var service = node.Connect(CoordinatorAddress);
+        var viewService = node.Connect(CoordinatorAddress);
         var view = View.None;
-        node.Every(Pace.Ping, async () => view = await service.CallAsync(new GetView(), Pace.Death) ?? view);
+        node.Every(Pace.Ping, async () => view = await viewService.CallAsync(new GetView(), Pace.Death) ?? view);
         return () => view switch
         {
-            { Primary: { } primary } when primary == self => new ServerStatus($"is the primary of view {view.Number}", IsLeader: true),
-            { Backup: { } backup } when backup == self => new ServerStatus($"is the backup of view {view.Number}"),
-            _ when view.Primary?.Address == address => new ServerStatus($"has restarted empty; view {view.Number} still has its earlier life as primary"),
-            _ when view.Backup?.Address == address => new ServerStatus($"has restarted empty; view {view.Number} still has its earlier life as backup"),
+            { Primary: { } primary } when primary == currentLife =>
+                new ServerStatus($"is the primary of view {view.Number}", IsLeader: true),
+            { Backup: { } backup } when backup == currentLife => new ServerStatus($"is the backup of view {view.Number}"),
+            _ when view.Primary?.Address == address =>
+                new ServerStatus($"has restarted empty; view {view.Number} still has its earlier life as primary"),
+            _ when view.Backup?.Address == address =>
+                new ServerStatus($"has restarted empty; view {view.Number} still has its earlier life as backup"),
             _ => new ServerStatus($"is idle in view {view.Number}"),
         };
     }

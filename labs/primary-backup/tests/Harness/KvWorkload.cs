@@ -1,9 +1,11 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>A workload whose clients get, put and append until it is stopped.</summary>
+/// <summary>Background load for a scenario: each client keeps doing random gets, puts and appends on the given keys until it is
+/// stopped.</summary>
+/// <remarks>The workload checks no results. The clients record them in the service's history, which is checked separately.</remarks>
 internal sealed class KvWorkload(Service service, params IReadOnlyList<string> keys) : Workload<KvClient>(service.Cluster)
 {
-    private readonly Dictionary<KvClient, int> _numbers = [];
+    private readonly Dictionary<KvClient, int> _lastNumberByClient = [];
 
     /// <summary>The longest pause between two operations of a client.</summary>
     public TimeSpan PauseMax { get; init; } = 20.Milliseconds();
@@ -14,6 +16,7 @@ internal sealed class KvWorkload(Service service, params IReadOnlyList<string> k
     /// <summary>Starts no further operations, and waits for those under way. Call it after the end of all faults.</summary>
     public Task FinishAsync() => service.FinishAsync(StopAsync());
 
+    // A trial can have several services. The view service's address gives each of them its own random numbers.
     protected override Random RandomOf(KvClient client) =>
         service.Cluster.World.RandomFor($"workload {service.ViewService.Address}", client.Id);
 
@@ -21,18 +24,20 @@ internal sealed class KvWorkload(Service service, params IReadOnlyList<string> k
 
     protected override async Task StepAsync(KvClient client, Random random)
     {
-        // Each client has a separate counter, so its operations don't depend on those of other clients.
-        var number = _numbers[client] = _numbers.GetValueOrDefault(client) + 1;
+        // The counter makes each written value unique. It is per client, so that a client's values don't depend on the other clients.
+        var number = _lastNumberByClient[client] = _lastNumberByClient.GetValueOrDefault(client) + 1;
+        // Of five operations, on average one is a put, two are appends, and two are gets.
         var (key, choice) = (keys[random.Next(keys.Count)], IsOnlyAppends ? 1 : random.Next(5));
         var value = Appends.Text(client.Id, number);
-        var (what, does) = choice switch
+        var (description, perform) = choice switch
         {
             0 => ($"puts \"{value}\" in \"{key}\"", () => client.PutAsync(key, value)),
             1 or 2 => ($"appends \"{value}\" to \"{key}\"", () => client.AppendAsync(key, value)),
             _ => ($"gets \"{key}\"", (Func<Task>)(() => client.GetAsync(key))),
         };
-        if (ShouldInclude(client, what, isNeeded: false))
-            await does();
+        // Shrinking a failure may leave the operation out. The random choices above are made anyway, so later operations stay the same.
+        if (ShouldInclude(client, description, isNeeded: false))
+            await perform();
         Done++;
     }
 }

@@ -1,9 +1,11 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The networks of this lab, in addition to the reliable and the unreliable one of every cluster.</summary>
+/// <summary>The network profiles that this lab needs in addition to the reliable and the unreliable profile of every cluster.</summary>
 internal static class Networks
 {
-    /// <summary>A network on which requests and replies can arrive twice, or long after their call has ended.</summary>
+    /// <summary>A network that loses nothing, but delivers some requests and replies twice, or seconds late.</summary>
+    /// <remarks>It brings up messages from an earlier view, or from a server that has restarted since. Scenarios wait for
+    /// <see cref="Durations.LateMessages"/> to let them all arrive, so keep that duration above the delays here.</remarks>
     public static readonly NetworkProfile TwiceAndLate = NetworkProfile.Labrpc with
     {
         DuplicateRequestPerMille = 300,

@@ -1,13 +1,17 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>A world for one or more key/value services, for parts B and C.</summary>
+/// <summary>The simulated world that the scenarios of parts B and C get, in which they create primary/backup key/value services.</summary>
+/// <remarks>A scenario can create several <see cref="Service"/>s, for example to start afresh after it has stopped one for good. They share
+/// the network and the clock, but each has its own view service, servers and clients.</remarks>
 public sealed class PbCluster : Cluster
 {
+    // The node from which the tests ask a view service for its view.
     private readonly SimulatedNode _observer;
-    private int _services;
-    private Service? _latest;
 
-    /// <summary>Creates the world.</summary>
+    private int _serviceCount;
+    private Service? _latestService;
+
+    /// <summary>Creates a world without any service.</summary>
     public PbCluster(Trial trial)
         : base(trial)
     {
@@ -19,10 +23,12 @@ public sealed class PbCluster : Cluster
     /// <summary>The number of servers that the trial asks for. Only searches use it.</summary>
     internal int Size { get; }
 
-    /// <summary>Creates a service without servers.</summary>
+    /// <summary>Creates a service and starts its view service. <see cref="Service.StartAsync"/> adds the servers and clients.</summary>
     public Service NewService(ReplicationMode mode = ReplicationMode.Synchronous) =>
-        _latest = new Service(this, Subject, _observer, mode, _services++);
+        _latestService = new Service(this, Subject, _observer, mode, _serviceCount++);
 
-    // With Patience, the message already names the operation.
-    public override string Describe() => Patience is null && _latest is { } service ? service.History.DescribeWaiting() : "";
+    /// <summary>Lists the pending operations of the newest service, for the message of a wait that has timed out.</summary>
+    /// <remarks>The text is empty while operations have a time limit of their own (<see cref="Cluster.Patience"/>), because the message
+    /// then already names the operation.</remarks>
+    public override string Describe() => Patience is null && _latestService is { } service ? service.History.DescribeWaiting() : "";
 }

@@ -1,13 +1,17 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The program of a server in part A. It only pings, as the scenario tells it, and lives until the next crash.</summary>
+/// <summary>Stands in for a key/value server in part A, where only the view service is under test: it pings, and has no data.</summary>
+/// <remarks>An instance lasts for one <i>life</i> of its node, from a start to the next crash, so a restarted server has a new identity and
+/// knows no view. The scenario's settings survive crashes in the <see cref="Pinger"/>. Every ping and every reply is reported to the
+/// <see cref="ViewWatch"/>, which checks the views against the lab's rules.</remarks>
 internal sealed class PingProgram
 {
     private readonly INode _node;
     private readonly IPeer _viewService;
     private readonly Pinger _pinger;
 
-    // The numbers that Known has had, in order. A server can miss a view, and must not name that one in a ping.
+    // The numbers of all views that Known has held, in ascending order. There can be gaps, because a server can miss a view, and a ping
+    // must never name a view that the server has not seen.
     private readonly List<long> _knownNumbers = [View.None.Number];
 
     public PingProgram(INode node, string viewService, Pinger pinger)
@@ -16,26 +20,30 @@ internal sealed class PingProgram
         _viewService = node.Connect(viewService);
         Id = new ServerId(pinger.Node.Address, node.Random.NextInt64());
         pinger.Begin(Id);
-        node.Start(PingIfToldAsync);
-        node.Every(Pace.Ping, () => node.Start(PingIfToldAsync));
+        node.Start(PingIfEnabledAsync);
+        // Each ping is an activity of its own, so that a slow reply doesn't delay the next ping.
+        node.Every(Pace.Ping, () => node.Start(PingIfEnabledAsync));
     }
 
     /// <summary>The server's identity in this life.</summary>
     public ServerId Id { get; }
 
-    /// <summary>The newest view that the server was told.</summary>
+    /// <summary>The newest view that the view service has returned to this server.</summary>
     public View Known { get; private set; } = View.None;
 
-    private async Task PingIfToldAsync()
+    private async Task PingIfEnabledAsync()
     {
         if (!_pinger.IsPinging)
             return;
+        // Normally, acknowledge the newest known view. A frozen server sends the newest number it has seen that is within its limit.
         var ping = new Ping(Id, _pinger.IsAcknowledging ? Known.Number : _knownNumbers.FindLast(number => number <= _pinger.Frozen));
-        var (floor, asked) = (_pinger.Watch.Pings(ping), _pinger.Node.World.Now);
+        // Views never go back, so the reply must be at least as new as any view that was returned before this ping was sent.
+        var (lowestValidNumber, sentAt) = (_pinger.Watch.Pings(ping), _pinger.Node.World.Now);
         if (await _viewService.CallAsync(ping, 1.Seconds()) is { } view)
         {
-            _pinger.Watch.Lives.Answered(ping, asked);
-            _pinger.Watch.Told(view, floor, asked, _pinger.Node.Address);
+            _pinger.Watch.Lives.Answered(ping, sentAt);
+            _pinger.Watch.Told(view, lowestValidNumber, sentAt, _pinger.Node.Address);
+            // Replies can arrive out of order.
             if (view.Number > Known.Number)
             {
                 Known = view;

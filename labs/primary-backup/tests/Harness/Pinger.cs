@@ -1,6 +1,9 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>A server of part A, as a scenario uses it. The scenario can stop its pings, or its acknowledgements.</summary>
+/// <summary>A scenario's handle on one of the stand-in servers of part A, which do nothing but ping the view service.</summary>
+/// <remarks>The scenario controls whether the server pings, and whether it <i>acknowledges</i> new views by putting their numbers in its
+/// pings. <see cref="PingProgram"/> runs on the node, and reads these settings before each ping. The settings survive a crash of the
+/// node.</remarks>
 public sealed class Pinger
 {
     internal Pinger(SimulatedNode node, ViewWatch watch) => (Node, Watch) = (node, watch);
@@ -8,10 +11,11 @@ public sealed class Pinger
     /// <summary>The server's node.</summary>
     public SimulatedNode Node { get; }
 
-    /// <summary>The server's identity in its current life.</summary>
+    /// <summary>The server's identity in its current life, which lasts from a start to the next crash.</summary>
+    /// <remarks>It is a placeholder until the node first runs, and keeps its old value after a crash until the node runs again.</remarks>
     public ServerId Id { get; private set; } = new("", 0);
 
-    /// <summary>Whether the server pings.</summary>
+    /// <summary>Whether the server pings while its node is up. Initially, it doesn't.</summary>
     public bool IsPinging
     {
         get;
@@ -23,14 +27,18 @@ public sealed class Pinger
         }
     }
 
-    /// <summary>Whether the server pings with the number of the newest view that it was told.</summary>
+    /// <summary>Whether the server pings with the number of the newest view that it knows. It is false between <see cref="Freeze"/> and
+    /// <see cref="Thaw"/>.</summary>
     public bool IsAcknowledging { get; private set; } = true;
 
+    /// <summary>The highest view number that a ping may carry while <see cref="IsAcknowledging"/> is false.</summary>
     internal long Frozen { get; private set; }
 
+    /// <summary>The checker to which the server reports its pings and the views that it gets.</summary>
     internal ViewWatch Watch { get; }
 
-    /// <summary>Makes the server ping with at most this view number, whatever it is told.</summary>
+    /// <summary>Makes the server stop acknowledging views after the given one, like a primary whose state transfer doesn't
+    /// finish.</summary>
     public void Freeze(long number)
     {
         (IsAcknowledging, Frozen) = (false, number);
@@ -45,7 +53,7 @@ public sealed class Pinger
     }
 
     /// <summary>Crashes the server and restarts it immediately.</summary>
-    /// <returns>Whether it restarted. A shrunk run may leave the crash out.</returns>
+    /// <returns>Whether it really restarted. While a failure is being shrunk, the crash may be left out.</returns>
     public bool Restart()
     {
         var before = Node.Incarnation;
@@ -56,6 +64,7 @@ public sealed class Pinger
 
     public override string ToString() => Node.Address;
 
+    /// <summary>Records the identity of a life that has just begun.</summary>
     internal void Begin(ServerId id) => Id = id;
 
     private void Tell(string what)

@@ -1,31 +1,39 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>An asynchronous primary that loses an append, becomes the backup, and takes over again while a third server is idle.</summary>
-/// <remarks>So it need not spend any time without a backup, in which a timer could empty its old queue.</remarks>
+/// <summary>Checks that an append which was lost in an asynchronous failover stays lost when the old primary takes over again.</summary>
+/// <remarks>
+/// <para>Primary A is cut off, and answers an append that never reaches its backup B. B takes over, and A returns as B's backup. Then B
+/// crashes, so A is the primary again, with a third server C as its backup. Finally A crashes, and C takes over. A submission fails if A
+/// keeps its old data, or sends its old queue of unsent operations to C.</para>
+/// <para>C must already be idle when B crashes. Otherwise A would spend some time as a primary without a backup, in which a timer could
+/// empty the old queue and hide the bug.</para>
+/// </remarks>
 internal static class ReturningPrimary
 {
-    /// <summary>Runs these views in a new service, and checks that the append comes back at neither that server nor the third.</summary>
+    /// <summary>Runs these view changes in a new service.</summary>
     public static async Task RunAsync(PbCluster cluster)
     {
         var service = cluster.NewService(ReplicationMode.Asynchronous);
         var clients = await service.StartAsync(servers: 2, clients: 2);
-        var (stale, current) = (clients[0], clients[1]);
-        var first = await service.SettleAsync();
-        var (old, successor) = (service.Node(first.Primary), service.Node(first.Backup));
+        var (staleClient, currentClient) = (clients[0], clients[1]);
+        var firstView = await service.SettleAsync();
+        var (oldPrimary, successor) = (service.Node(firstView.Primary), service.Node(firstView.Backup));
         await cluster.PassAsync(Durations.Lag);
 
-        // Both servers execute one append, so their numbers of operations don't show that they differ.
+        // A and B each execute one append that the other doesn't see, so comparing their operation counts won't show that they differ.
         cluster.PatienceRule = Rules.Failover;
-        service.Cut(old, [service.ViewService, successor, current.Node]);
-        service.Cut(stale.Node, successor);
-        await stale.AppendAsync("k", "[lost]");
-        var alone = await service.ViewAsync("the backup to become the primary", now => now.Primary == first.Backup);
-        await service.AcknowledgedAsync(alone);
-        await current.AppendAsync("k", "[kept]");
+        service.Cut(oldPrimary, [service.ViewService, successor, currentClient.Node]);
+        service.Cut(staleClient.Node, successor);
+        await staleClient.AppendAsync("k", "[lost]");
+        var viewWithoutBackup = await service.ViewAsync("the backup to become the primary", now => now.Primary == firstView.Backup);
+        await service.AcknowledgedAsync(viewWithoutBackup);
+        await currentClient.AppendAsync("k", "[kept]");
+        // A returns as B's backup.
         cluster.EndFaults();
-        var swapped = await service.ViewAsync("a new backup", now => now.Backup is not null);
-        await service.AcknowledgedAsync(swapped);
+        var swappedView = await service.ViewAsync("a new backup", now => now.Backup is not null);
+        await service.AcknowledgedAsync(swappedView);
 
+        // C joins as an idle server. Then A takes over from B, and C from A.
         service.AddServers(1);
         await FailOverAsync();
         await FailOverAsync();
@@ -36,7 +44,8 @@ internal static class ReturningPrimary
             await cluster.PassAsync(Durations.Lag);
             service.Node(view.Primary).Crash();
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
-            await current.GetsAsync("k", "[kept]", "hole");
+            // "hole" makes a failure cite the rule that lost operations never reappear.
+            await currentClient.GetsAsync("k", "[kept]", "hole");
         }
     }
 }

@@ -1,16 +1,22 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <content>Faults of many kinds.</content>
+/// <content>Random faults for long scenarios. Servers have no disk, so a crash at the wrong moment destroys the only copy of the data, and
+/// stops even a correct service for good. Server crashes are therefore kept apart from all other faults.</content>
 public sealed partial class Service
 {
-    /// <summary>Creates a fault injector that mixes many kinds of faults. It crashes no server: see <see cref="CrashOneAsync"/>.</summary>
+    /// <summary>Creates an injector for a random mix of network faults, pauses, clock drift and client crashes.</summary>
+    /// <remarks>It never crashes a server: use <see cref="CrashOneAsync"/> for that.</remarks>
     public FaultInjector Faults()
     {
+        // Every mix includes the first list, and a random subset of the second. CutOneWay is listed twice to make it more likely.
         return new FaultInjector(
             Cluster,
             Cluster.RandomFor(0),
             [_ => Cluster.Network.Heal()],
-            [CutOffSome, CutOneWay, CutOneWay, random => Draw(random).PauseOrResume(), DriftClocks, SlowDown, ChangeNetwork, CrashAClient]);
+            [
+                CutOffSome, CutOneWay, CutOneWay, random => RandomServerOrViewService(random).PauseOrResume(),
+                DriftClocks, SlowDown, ChangeNetwork, CrashOrRestartClient
+            ]);
 
         void CutOffSome(Random random)
         {
@@ -20,23 +26,24 @@ public sealed partial class Service
 
         void CutOneWay(Random random)
         {
-            var (one, other) = (Draw(random), Draw(random));
-            if (one != other)
-                Cluster.Network.Cut(one, other);
+            var (from, to) = (RandomServerOrViewService(random), RandomServerOrViewService(random));
+            if (from != to)
+                Cluster.Network.Cut(from, to);
         }
 
         void DriftClocks(Random random)
         {
+            // The drift is in parts per million, so up to 5 % either way.
             foreach (var node in Servers.Append(ViewService))
                 node.SetClockDrift(random.Next(-50_000, 50_001));
         }
 
         void SlowDown(Random random)
         {
-            var least = random.Between(0.Milliseconds(), 300.Milliseconds());
-            var (one, other) = (Draw(random), Draw(random));
-            if (one != other)
-                Cluster.Network.SetLatency(one, other, least, least + random.Between(0.Milliseconds(), 300.Milliseconds()));
+            var minLatency = random.Between(0.Milliseconds(), 300.Milliseconds());
+            var (from, to) = (RandomServerOrViewService(random), RandomServerOrViewService(random));
+            if (from != to)
+                Cluster.Network.SetLatency(from, to, minLatency, minLatency + random.Between(0.Milliseconds(), 300.Milliseconds()));
         }
 
         void ChangeNetwork(Random random) => Cluster.Profile = random.Next(4) switch
@@ -47,8 +54,9 @@ public sealed partial class Service
             _ => Networks.TwiceAndLate,
         };
 
-        void CrashAClient(Random random)
+        void CrashOrRestartClient(Random random)
         {
+            // Spare client 0, through which the harness sends its own operations.
             var client = Clients[random.Next(1, Clients.Count)];
             if (client.IsUp)
                 client.Crash();
@@ -56,12 +64,14 @@ public sealed partial class Service
                 client.Restart();
         }
 
-        SimulatedNode Draw(Random random) => random.Next(Servers.Count + 1) is > 0 and var place ? Servers[place - 1] : ViewService;
+        SimulatedNode RandomServerOrViewService(Random random) =>
+            random.Next(Servers.Count + 1) is > 0 and var number ? Servers[number - 1] : ViewService;
     }
 
-    /// <summary>Waits, without faults, until two servers have the data, and then crashes one of them, immediately or after a few
-    /// effects.</summary>
-    /// <remarks>At another moment, the crash could destroy the only copy of the data, and the service would have to stop forever.</remarks>
+    /// <summary>Waits until the primary and the backup both have the data, crashes one of them, and waits until it has left the
+    /// view.</summary>
+    /// <remarks>Call this only while there are no other faults. The crash comes either at once or in the middle of the server's work, at
+    /// one of its next few <i>effects</i>, such as sending a message.</remarks>
     public async Task CrashOneAsync(Random random)
     {
         var view = await SettleAsync();
@@ -71,7 +81,7 @@ public sealed partial class Service
         else
             _ = victim.CrashAtEffect(null, random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
         await Cluster.PassAsync(random.Between(200.Milliseconds(), 2.Seconds()));
-        // From here on, no server crashes.
+        // A planned crash that has not happened yet must not happen later, amid other faults.
         victim.CancelPlannedCrash();
         if (victim.IsUp)
             return;
@@ -80,8 +90,8 @@ public sealed partial class Service
     }
 
     /// <summary>Waits until a crashed server has left the view. Only then may the network lose or delay pings.</summary>
-    /// <remarks>If the other server's pings were missing before that, the view service could remove that server first. It has the only
-    /// copy of the data, so even a correct service would stop forever.</remarks>
+    /// <remarks>If the surviving server's pings went missing earlier, the view service could remove the survivor first. The survivor has
+    /// the only copy of the data, so even a correct service would stop for good.</remarks>
     internal Task<View> RemovedAsync(ServerId? dead) =>
         ViewAsync("a view without the server that crashed", now => now.Primary != dead && now.Backup != dead, Durations.LateView);
 }

@@ -1,24 +1,42 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>A key/value service: a view service, servers, clients, and the history of the clients' operations.</summary>
+/// <summary>One running key/value service under test, with its view service, servers and clients. The scenarios of parts B and C use it to
+/// start nodes, wait for views, and check the clients' results.</summary>
+/// <remarks>
+/// <para>All of these nodes run the submission's code, and the tests can't look inside them. This class knows only what the view service
+/// answers, which pings the servers send, and what the clients' operations return. So a backup's data are checked by crashing the primary
+/// and reading from its successor.</para>
+/// <para>Servers have no disk. If a primary crashes before it has <i>acknowledged</i> its view, by pinging with the view's number once its
+/// backup has the data, even a correct service stops for good. Call <see cref="SettleAsync"/> before a crash that the service must
+/// survive.</para>
+/// <para>Several methods change the cluster's <c>Patience</c> or <c>PatienceRule</c>, the time limit for each client operation that begins
+/// afterwards. Null means no limit.</para>
+/// </remarks>
 public sealed partial class Service
 {
     private readonly Subject _subject;
     private readonly SimulatedNode _observer;
     private readonly ReplicationMode _mode;
-    private readonly string _suffix;
+
+    // Keeps the addresses of a cluster's services apart: "server/0" belongs to the first service, and "server-1/0" to the second.
+    private readonly string _nameSuffix;
+
     private readonly List<SimulatedNode> _servers = [];
     private readonly List<KvClient> _clients = [];
+
+    // By address, the last ping that each server has sent since its latest start. The ping may not have arrived.
     private readonly Dictionary<string, Ping> _lastPings = [];
-    private int _values;
+
+    private int _probeCount;
 
     internal Service(PbCluster cluster, Subject subject, SimulatedNode observer, ReplicationMode mode, int number)
     {
         (Cluster, _subject, _observer, _mode) = (cluster, subject, observer, mode);
-        _suffix = number == 0 ? "" : $"-{number}";
+        _nameSuffix = number == 0 ? "" : $"-{number}";
         cluster.PatienceRule = Rules.Operation;
+        // With a model, the history checks linearizability at the end of every trial. Asynchronous mode doesn't promise that.
         History = new ClientHistory(World, mode == ReplicationMode.Synchronous ? SequentialModel.Kv : null, RuleOf);
-        ViewService = World.AddGroup($"view{_suffix}", 1, (node, _) => subject.Create<IViewService>(node))[0];
+        ViewService = World.AddGroup($"view{_nameSuffix}", 1, (node, _) => subject.Create<IViewService>(node))[0];
     }
 
     /// <summary>The cluster that the service belongs to.</summary>
@@ -33,10 +51,10 @@ public sealed partial class Service
     /// <summary>All servers, in the order in which they were added.</summary>
     public IReadOnlyList<SimulatedNode> Servers => _servers;
 
-    /// <summary>All clients, ordered by number. The first is the operator's, which no workload uses.</summary>
+    /// <summary>All clients, ordered by number. The first is the <see cref="Operator"/>.</summary>
     public IReadOnlyList<KvClient> Clients => _clients;
 
-    /// <summary>The operator's client.</summary>
+    /// <summary>The client through which the harness sends its own operations. No workload uses it.</summary>
     public KvClient Operator => _clients[0];
 
     // ---- Beginning -----------------------------------------------------------------------------------------------------------
@@ -44,20 +62,21 @@ public sealed partial class Service
     /// <summary>Starts further servers.</summary>
     public void AddServers(int count)
     {
-        var name = _servers.Count == 0 ? $"server{_suffix}" : $"server{_suffix}-added{_servers.Count}";
+        var name = _servers.Count == 0 ? $"server{_nameSuffix}" : $"server{_nameSuffix}-added{_servers.Count}";
         _servers.AddRange(World.AddGroup(name, count, (node, handle) =>
         {
+            // This runs at every start of the node, including restarts.
             _lastPings.Remove(handle.Address);
             var watched = new WatchedNode(node, ViewService.Address, ping => _lastPings[handle.Address] = ping);
             return _subject.Create<IServer>(watched, handle.Address, ViewService.Address, _mode);
         }));
     }
 
-    /// <summary>Starts the operator's client and others. <see cref="StartAsync"/> does this, too.</summary>
-    /// <param name="count">The number of clients, including the operator's.</param>
+    /// <summary>Starts all clients of a service that is set up without <see cref="StartAsync"/>.</summary>
+    /// <param name="count">The number of clients, including the <see cref="Operator"/>.</param>
     public void AddClients(int count)
     {
-        var nodes = World.AddClients($"client{_suffix}", count, (node, _) =>
+        var nodes = World.AddClients($"client{_nameSuffix}", count, (node, _) =>
         {
             var clerk = _subject.Create<IClerk>(node, ViewService.Address);
             return new KvClerk(clerk.GetAsync, clerk.PutAsync, clerk.AppendAsync);
@@ -65,21 +84,22 @@ public sealed partial class Service
         _clients.AddRange(nodes.Select(node => new KvClient(node, Cluster, History, _servers)));
     }
 
-    /// <summary>Starts servers and clients, and checks that the service works: all clients get the value that the operator puts.</summary>
+    /// <summary>Starts servers and clients, and checks that the service works: the operator puts the key "greeting", and all clients get
+    /// it.</summary>
     /// <param name="servers">The number of servers.</param>
-    /// <param name="clients">The number of clients, without the operator's.</param>
-    /// <param name="asksEarly">Whether one client asks before there is a primary.</param>
-    /// <returns>The clients, without the operator's.</returns>
+    /// <param name="clients">The number of clients, not counting the operator.</param>
+    /// <param name="asksEarly">Whether one client begins a get before any server has started.</param>
+    /// <returns>The clients, without the operator.</returns>
     public async Task<IReadOnlyList<KvClient>> StartAsync(int servers, int clients, bool asksEarly = false)
     {
         using var story = World.Announce("a new service starts, and its clients get the value of a first put", line: 0);
         AddClients(clients + 1);
         Cluster.Patience = null;
-        var early = asksEarly ? _clients[1].GetAsync("greeting") : Task.CompletedTask;
+        var earlyGet = asksEarly ? _clients[1].GetAsync("greeting") : Task.CompletedTask;
         await Cluster.PassAsync(Pace.Ping);
         AddServers(servers);
         await SettleAsync(hasBackup: servers > 1);
-        await FinishAsync(early);
+        await FinishAsync(earlyGet);
         Cluster.PatienceRule = Rules.Operation;
         var value = $"greeting {World.RandomFor("greeting").Next(1000)}";
         await Operator.PutAsync("greeting", value);
@@ -93,7 +113,8 @@ public sealed partial class Service
     /// <summary>Gets the current view from the view service.</summary>
     public Task<View> ViewAsync() => _observer.InvokeAsync((ObserverProgram program) => program.AskAsync(ViewService.Address));
 
-    /// <summary>Returns the node of a server that a view must have.</summary>
+    /// <summary>Returns the node of a view's primary or backup. Fails the trial if the view has no such server, or names an unknown
+    /// address.</summary>
     public SimulatedNode Node(ServerId? server)
     {
         if (server is null)
@@ -103,26 +124,30 @@ public sealed partial class Service
     }
 
     /// <summary>Waits for a view that meets a condition.</summary>
-    /// <param name="what">A description of what the scenario waits for.</param>
+    /// <param name="what">What the scenario waits for, for the message of a timeout.</param>
     /// <param name="isRight">Whether a view meets the condition.</param>
-    /// <param name="within">The time limit, if late pings may keep a dead server in the view for longer.</param>
+    /// <param name="within">A time limit to use instead of the usual one, for when late pings may keep a dead server in the view.</param>
     public Task<View> ViewAsync(string what, Func<View, bool> isRight, TimeSpan? within = null) => Cluster.UntilAsync(
         Rules.NextViewAfterStep.Plus((within - Rules.NextViewAfterStep.Limit) ?? TimeSpan.Zero), what, ViewAsync, isRight);
 
-    /// <summary>Waits, on a network without faults, for a stable view whose primary and backup both have the data.</summary>
-    /// <param name="hasBackup">Whether a server is available as the backup.</param>
+    /// <summary>Waits for a stable view whose primary and backup both have the data. The network must be free of faults.</summary>
+    /// <remarks>It probes the service with puts to the key "settled", which appear in the history.</remarks>
+    /// <param name="hasBackup">Whether to wait for a view with a backup, or for a view without one.</param>
     public async Task<View> SettleAsync(bool hasBackup = true)
     {
         var settled = new TaskCompletionSource<View>();
+        // A probe may have to wait for a failover, so lift the limit on single operations. Rules.Settled limits the whole wait instead.
         var (patience, rule) = (Cluster.Patience, Cluster.PatienceRule);
         Cluster.Patience = null;
-        var finding = Cluster.RunAsync(async () => settled.SetResult(await FindSettledAsync(hasBackup)));
-        Cluster.World.NotePromise(settled.Task, finding);
+        var polling = Cluster.RunAsync(async () => settled.SetResult(await FindSettledAsync(hasBackup)));
+        // If the wait times out, this lets the report show the calls in which the polling is stuck.
+        Cluster.World.NotePromise(settled.Task, polling);
         await Cluster.WithinAsync(
             Rules.Settled,
             hasBackup ? "a primary and a backup that answer requests" : "a primary that answers requests",
             ViewService.Address,
             settled.Task);
+        // Restore the limit. Each of the two setters overwrites the other property, so use only one.
         if (rule is null)
             Cluster.Patience = patience;
         else
@@ -137,12 +162,12 @@ public sealed partial class Service
             var view = await ViewAsync();
             if (view.Primary is not null && view.Backup is not null == hasBackup)
             {
-                // After three ping intervals, the primary knows the view; when it answers, its backup has the data; and three intervals
-                // later the view service knows that. An earlier answer may belong to the previous view. An asynchronous primary answers
-                // immediately, even if its backup is dead or has no data, so only the pings show that it has settled.
+                // First give the primary time to learn of the view, or it could answer the probe in the previous view. A synchronous
+                // primary answers only once its backup has the data. Then give its acknowledgement time to reach the view service.
                 await Cluster.PassAsync(3 * Pace.Ping);
-                await Operator.PutAsync("settled", $"{++_values}");
+                await Operator.PutAsync("settled", $"{++_probeCount}");
                 await Cluster.PassAsync(3 * Pace.Ping);
+                // An asynchronous primary answers even if its backup is dead or has no data, so in that mode the pings must be checked too.
                 if (view == await ViewAsync() && (_mode == ReplicationMode.Synchronous || HasSettled(view)))
                     return view;
             }
@@ -151,7 +176,8 @@ public sealed partial class Service
         }
     }
 
-    /// <summary>Waits until the primary has acknowledged a view. Before that, its crash would stop the service.</summary>
+    /// <summary>Waits until the primary has sent a ping that acknowledges a view. If it crashed before that, the service would
+    /// stop.</summary>
     internal Task AcknowledgedAsync(View view) =>
         Cluster.UntilAsync(Rules.Settled, "the primary to acknowledge its view", ViewWatch.Name(view), () => IsAcknowledged(view));
 
@@ -160,6 +186,7 @@ public sealed partial class Service
     private bool IsAcknowledged(View view) =>
         view.Primary is { } primary && IsAlive(primary) && _lastPings[primary.Address].View >= view.Number;
 
+    // A server has a new ServerId after each restart, so a running node isn't enough: its last ping must carry this very identity.
     private bool IsAlive(ServerId server) => Node(server).IsUp && _lastPings.GetValueOrDefault(server.Address)?.Server == server;
 
     // ---- Faults --------------------------------------------------------------------------------------------------------------
@@ -174,19 +201,19 @@ public sealed partial class Service
         }
     }
 
-    /// <summary>Returns all other servers.</summary>
+    /// <summary>Returns all servers except the given ones.</summary>
     public IReadOnlyList<SimulatedNode> Except(params IEnumerable<SimulatedNode> servers) => [.. _servers.Except(servers)];
 
     // ---- What must hold ------------------------------------------------------------------------------------------------------
 
-    /// <summary>Waits for operations that were under way at the end of the faults.</summary>
+    /// <summary>Waits for operations that were pending when the faults ended, and fails the trial if they take too long.</summary>
     public Task FinishAsync(params IReadOnlyList<Task> underWay) => Cluster.WithinAsync(
         Rules.AfterFaults, "the pending operations", "after the end of all faults", Task.WhenAll(underWay));
 
     /// <summary>Checks for some time that an operation doesn't return, because no answer could be right.</summary>
-    /// <param name="operation">The operation, or the first one of several.</param>
-    /// <param name="why">The reason why no answer could be right, for the message.</param>
-    /// <param name="clients">The clients of these operations.</param>
+    /// <param name="operation">The operation, or a task that completes as soon as any of several operations does.</param>
+    /// <param name="why">The reason why no answer could be right, for the failure's message.</param>
+    /// <param name="clients">The clients of these operations. The message quotes their last answer.</param>
     public async Task StaysOpenAsync(Task operation, string why, params IReadOnlyList<KvClient> clients)
     {
         await Cluster.PassAsync(Durations.NoAnswer);
@@ -196,19 +223,22 @@ public sealed partial class Service
     /// <summary>Checks that an operation has not returned, because no answer could have been right.</summary>
     internal void CheckOpen(Task operation, string why, params IReadOnlyList<KvClient> clients)
     {
-        // An asynchronous primary needs no consent, so its answer is wrong only because the data are lost.
+        // An asynchronous primary doesn't need its backup's consent to answer, so its answer is wrong only because the data are lost.
         var rule = _mode == ReplicationMode.Synchronous ? Rules.Consent : Rules.OnlyLatestLost.WithHints("lost");
         rule.Check(!operation.IsCompleted, $"an operation returned, although {why}: {History.LastAnswer(clients)}");
     }
 
-    /// <summary>Ends all faults, and crashes two primaries, one after the other. Each backup must have everything that the clients were
-    /// told.</summary>
+    /// <summary>The final check of a scenario: ends all faults, and then twice crashes the primary and reads every key from its
+    /// successor.</summary>
+    /// <remarks>The reads become part of the history, so the linearizability check at the end fails if a backup lacked an answered
+    /// write.</remarks>
     public async Task ConcludeAsync()
     {
         using var story = World.Announce("all faults end; then two primaries crash in turn, and all keys are read after each", line: 0);
         Cluster.Patience = null;
-        for (var turn = 0; turn < 2; turn++)
+        for (var round = 0; round < 2; round++)
         {
+            // In the second round, this also restarts the primary that crashed in the first, so that a backup is available.
             Cluster.EndFaults();
             var view = await SettleAsync();
             var backup = view.Backup;
@@ -232,28 +262,32 @@ public sealed partial class Service
     /// <summary>Whether the operations of all clients so far are linearizable.</summary>
     public bool IsLinearizable() => History.IsLinearizable(SequentialModel.Kv);
 
-    /// <summary>Checks that a value contains each appended text exactly once, and those of each client in order. Texts have the form
-    /// '[client.number]', from 1.</summary>
+    /// <summary>Checks that a value contains the text of each append to the key exactly once, and each client's texts in order.</summary>
+    /// <remarks>An append that has not returned may be missing. The texts must be unique and have the form <c>[client.number]</c>, as
+    /// <see cref="Appends.Text"/> makes them.</remarks>
     /// <param name="key">The key.</param>
-    /// <param name="value">The value that a client got.</param>
+    /// <param name="value">The value that a get of the key has returned.</param>
     public void CheckAppends(string key, string value)
     {
-        var told = value.Split(']', StringSplitOptions.RemoveEmptyEntries).Select(text => $"{text}]").ToList();
+        var textsInValue = value.Split(']', StringSplitOptions.RemoveEmptyEntries).Select(text => $"{text}]").ToList();
         var appends = History.Operations.Where(operation => operation.Kind == OperationKind.Append && operation.Key == key).ToList();
         foreach (var append in appends)
         {
-            var times = told.Count(text => text == append.Value);
+            var times = textsInValue.Count(text => text == append.Value);
             if (times > 1)
                 throw History.Unsafe($"{append}, but \"{key}\" has the text {times} times: {Around(append.Value!)}", "done-twice", append);
             if (times == 0 && append.Returned is { } returned)
                 throw History.Unsafe($"{append}, which returned at {TraceText.Time(returned)}, but \"{key}\" does not contain it: {TraceText.Excerpt(value, value.Length)}", "lost", append);
         }
 
-        foreach (var texts in appends.Where(append => told.Contains(append.Value!)).GroupBy(append => append.Client))
+        foreach (var clientAppends in appends.Where(append => textsInValue.Contains(append.Value!)).GroupBy(append => append.Client))
         {
-            var order = texts.Select(append => told.IndexOf(append.Value!)).ToList();
-            if (order.Zip(order.Skip(1)).FirstOrDefault(places => places.First > places.Second) is { First: > 0 } pair)
-                throw History.Unsafe($"\"{key}\" contains the texts of {texts.Key} in the wrong order: {Around(told[pair.Second])}", "not-linearizable");
+            var positions = clientAppends.Select(append => textsInValue.IndexOf(append.Value!)).ToList();
+            // Find two consecutive appends that are swapped in the value. Without any, the result is (0, 0); a real pair has First > 0.
+            if (positions.Zip(positions.Skip(1)).FirstOrDefault(pair => pair.First > pair.Second) is { First: > 0 } inversion)
+                throw History.Unsafe(
+                    $"\"{key}\" contains the texts of {clientAppends.Key} in the wrong order: {Around(textsInValue[inversion.Second])}",
+                    "not-linearizable");
         }
 
         string Around(string text) => TraceText.Excerpt(value, value.LastIndexOf(text, StringComparison.Ordinal));
@@ -261,6 +295,8 @@ public sealed partial class Service
 
     private World World => Cluster.World;
 
+    // Maps the name of a failed check of the history to the rule that the report cites. The name also selects the hints in FAILURES.md. A
+    // "hole" is a lost operation that reappears, or one that is lost although a later one survives.
     private Rule RuleOf(string check) => check switch
     {
         "no-answer" => Rules.Operation,

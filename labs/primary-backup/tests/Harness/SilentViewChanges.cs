@@ -1,10 +1,13 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Gives a primary a new backup in several ways while no client sends anything, and checks that it can take over.</summary>
+/// <summary>Checks that a primary brings a new backup up to date on its own, while no client sends anything.</summary>
 /// <remarks>
-/// <para>A client's operation makes most primaries contact their backup. That hides a primary which wouldn't send the data, or acknowledge
-/// the view, by itself. So these rounds avoid <see cref="Service.SettleAsync"/>, which sends a put, and only watch the pings.</para>
-/// <para>Each round begins and ends with one live server, which is the primary.</para>
+/// <para>A client's operation makes most primaries contact their backup. That would hide a primary which transfers its data, or
+/// acknowledges the view, only when an operation prompts it. So these rounds must not use <see cref="Service.SettleAsync"/>, which sends a
+/// put. They only watch the pings: a primary <i>acknowledges</i> a view by pinging with its number, which declares that the backup has the
+/// data.</para>
+/// <para>Each round causes a different view change, and then crashes the primary to see what the new backup has. A round begins and ends
+/// with one live server, which is the primary.</para>
 /// </remarks>
 /// <param name="service">A synchronous service.</param>
 /// <param name="client">The client that writes before each change, and reads after it.</param>
@@ -12,15 +15,15 @@ internal sealed class SilentViewChanges(Service service, KvClient client)
 {
     private const string Key = "before the silence";
 
-    private int _puts;
+    private int _putCount;
 
     private PbCluster Cluster => service.Cluster;
 
     /// <summary>Runs one round for each way in which a primary can get a new backup.</summary>
     public async Task RunAsync()
     {
-        await RoundAsync("the backup crashes, and an idle server replaces it", view => ReplaceAsync(view.Backup));
-        await RoundAsync("the primary crashes, and its backup takes over with an idle server", view => ReplaceAsync(view.Primary));
+        await RoundAsync("the backup crashes, and an idle server replaces it", view => CrashWithSpareAsync(view.Backup));
+        await RoundAsync("the primary crashes, and its backup takes over with an idle server", view => CrashWithSpareAsync(view.Primary));
         await RoundAsync("the backup restarts, and becomes the backup again", RestartBackupAsync);
         await RoundAsync("the backup is cut off, and returns", view => LeaveAndReturnAsync(view.Backup, missesPut: false));
         await RoundAsync("the backup is cut off, misses a put, and returns", view => LeaveAndReturnAsync(view.Backup, missesPut: true));
@@ -28,30 +31,32 @@ internal sealed class SilentViewChanges(Service service, KvClient client)
             "the primary is cut off, misses a put, and returns as the backup", view => LeaveAndReturnAsync(view.Primary, missesPut: true));
     }
 
-    // The change gets a view whose two servers have the same data, and returns the view with the new backup.
-    private async Task RoundAsync(string story, Func<View, Task<View>> change)
+    // "change" is given a view whose two servers have the same data. It causes the view change, and returns the view with the new backup.
+    private async Task RoundAsync(string description, Func<View, Task<View>> change)
     {
         Cluster.World.Announce("a new backup joins while no client sends anything; then a client puts a value");
         service.AddServers(1);
-        var before = await NewBackupAsync(leaver: null);
+        var before = await WaitForNewBackupAsync(departing: null);
         await AcknowledgedAsync(before);
         await PutAsync();
 
-        Cluster.World.Announce($"{story}; no client sends anything after that");
+        Cluster.World.Announce($"{description}; no client sends anything after that");
         var after = await change(before);
         await AcknowledgedAsync(after);
 
-        Cluster.World.Announce($"{story}; then the primary of that view crashes, and a client gets its last value");
+        Cluster.World.Announce($"{description}; then the primary of that view crashes, and a client gets its last value");
         service.Node(after.Primary).Crash();
-        await client.GetsAsync(Key, $"{_puts}", "lost");
+        // Each put writes the count of puts so far. "lost" selects the hints that a failure report links to.
+        await client.GetsAsync(Key, $"{_putCount}", "lost");
     }
 
-    private async Task<View> ReplaceAsync(ServerId? server)
+    // Adds a server, and gives the view service time to see it as idle, so that it can fill the gap that the crash leaves.
+    private async Task<View> CrashWithSpareAsync(ServerId? server)
     {
         service.AddServers(1);
         await Cluster.PassAsync(3 * Pace.Ping);
         service.Node(server).Crash();
-        return await NewBackupAsync(leaver: server);
+        return await WaitForNewBackupAsync(departing: server);
     }
 
     private Task<View> RestartBackupAsync(View view)
@@ -59,10 +64,10 @@ internal sealed class SilentViewChanges(Service service, KvClient client)
         var backup = service.Node(view.Backup);
         backup.Crash();
         backup.Start();
-        return NewBackupAsync(leaver: view.Backup);
+        return WaitForNewBackupAsync(departing: view.Backup);
     }
 
-    // The server keeps its life and its data, so the primary may take it for a backup that needs nothing.
+    // The server doesn't restart, so it keeps its identity and its data. The primary may wrongly assume that it needs no state transfer.
     private async Task<View> LeaveAndReturnAsync(ServerId? server, bool missesPut)
     {
         Cluster.Network.Isolate(service.Node(server));
@@ -70,24 +75,25 @@ internal sealed class SilentViewChanges(Service service, KvClient client)
         if (missesPut)
             await PutAsync();
         Cluster.Network.Heal();
-        return await NewBackupAsync(leaver: null);
+        return await WaitForNewBackupAsync(departing: null);
     }
 
-    // Waits for a view that has a backup, and doesn't have the server that must leave. The view service may need an acknowledgement of a
-    // view without a backup first, so this wait is for the primary, too, and has the primary's longer limit.
-    private Task<View> NewBackupAsync(ServerId? leaver) => Cluster.UntilAsync(
+    // Waits for a view that has a backup, and doesn't contain the departing server (null if no server has to leave). The view service may
+    // first need the primary to acknowledge a view without a backup. So the limit is Rules.Settled, which also allows for the primary's
+    // work, and not the view service's shorter limit.
+    private Task<View> WaitForNewBackupAsync(ServerId? departing) => Cluster.UntilAsync(
         Rules.Settled,
         "a view with a new backup",
         service.ViewAsync,
-        now => now.Backup is not null && now.Backup != leaver && now.Primary != leaver,
+        now => now.Backup is not null && now.Backup != departing && now.Primary != departing,
         ViewWatch.Say);
 
-    // The tests see a ping when it is sent, so it still needs time to reach the view service.
+    // The tests see the acknowledging ping when it is sent, so wait a little longer for it to reach the view service.
     private async Task AcknowledgedAsync(View view)
     {
         await service.AcknowledgedAsync(view);
         await Cluster.PassAsync(Pace.Ping);
     }
 
-    private Task PutAsync() => client.PutAsync(Key, $"{++_puts}");
+    private Task PutAsync() => client.PutAsync(Key, $"{++_putCount}");
 }
