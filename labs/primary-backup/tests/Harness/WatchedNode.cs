@@ -1,10 +1,11 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>A server's node that reports each ping to the tests.</summary>
-/// <param name="node">The node.</param>
+/// <summary>Wraps the node of a student's server, so that the tests can see the pings that the server sends to the view service.</summary>
+/// <remarks>Only a server's pings reveal its current <see cref="ServerId"/> and the view that it acknowledges. The wrapper must not affect
+/// the run, so it forwards every call unchanged.</remarks>
 /// <param name="viewService">The address of the view service.</param>
-/// <param name="note">Gets each ping that the server sends.</param>
-internal sealed class WatchedNode(INode node, string viewService, Action<Ping> note) : INode
+/// <param name="onPing">Called just before each ping is sent. The ping may still be lost.</param>
+internal sealed class WatchedNode(INode node, string viewService, Action<Ping> onPing) : INode
 {
     public int Id => node.Id;
 
@@ -22,7 +23,7 @@ internal sealed class WatchedNode(INode node, string viewService, Action<Ping> n
 
     public bool IsLogging => node.IsLogging;
 
-    public IPeer Connect(string address) => address == viewService ? new WatchedPeer(node.Connect(address), note) : node.Connect(address);
+    public IPeer Connect(string address) => address == viewService ? new WatchedPeer(node.Connect(address), onPing) : node.Connect(address);
 
     public Task Delay(TimeSpan time, CancellationToken cancel = default) => node.Delay(time, cancel);
 
@@ -42,7 +43,7 @@ internal sealed class WatchedNode(INode node, string viewService, Action<Ping> n
 
     public void Show(string name, Func<object?> read) => node.Show(name, read);
 
-    private sealed class WatchedPeer(IPeer peer, Action<Ping> note) : IPeer
+    private sealed class WatchedPeer(IPeer peer, Action<Ping> onPing) : IPeer
     {
         public int Id => peer.Id;
 
@@ -50,7 +51,7 @@ internal sealed class WatchedNode(INode node, string viewService, Action<Ping> n
             where TReply : class
         {
             if (request is Ping ping)
-                note(ping);
+                onPing(ping);
             return peer.CallAsync(request, timeout);
         }
     }

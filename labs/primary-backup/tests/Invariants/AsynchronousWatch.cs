@@ -1,21 +1,28 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Checks a history against the guarantees that remain in asynchronous mode.</summary>
+/// <summary>Checks the clients' history against the guarantees of asynchronous mode (part C), where a primary answers before its backup has
+/// the operation.</summary>
 /// <remarks>
-/// <para>A replaced primary may answer anything that it had. So most checks use only answers from a <see cref="Tenure"/>: a time in which
-/// no other server can have believed that it is the primary.</para>
-/// <para>When the observer learns of a new primary, its tenure begins once there has been no fault and no newer view for
-/// <see cref="Pace.Death"/>, and is extended each time the observer sees it again. After <see cref="CatchUp"/> without faults, the backup
-/// must have all writes but those of the last <see cref="Durations.Lag"/>. A failover may lose only later writes.</para>
+/// <para>As long as the primary stays the same, the history must be linearizable. A failover may lose writes, but only the old primary's
+/// latest writes, and a lost write must never come back.</para>
+/// <para>A primary that doesn't know that it was replaced may rightly return stale values. So most checks use only answers given during a
+/// <see cref="Tenure"/>: a period in which no other server can have believed that it is the primary.</para>
+/// <para>The tests can't see what servers believe, so tenures are estimated from the faults and from an <i>observer</i>, which polls the
+/// view service. A new primary's tenure begins after <see cref="Pace.Death"/> without a fault or a new view, and is extended by each poll
+/// that shows the same primary. The estimates must err on the short side, or a correct solution could fail.</para>
+/// <para>After <see cref="CatchUp"/> without faults, the backup must have all writes except those of the last <see cref="Durations.Lag"/>.
+/// A failover may lose only writes that are not yet due at the backup.</para>
 /// </remarks>
 internal sealed class AsynchronousWatch(Service service)
 {
+    // Oldest first. The first primary has no predecessor, so its tenure begins at once.
     private readonly List<Tenure> _tenures = [new() { From = TimeSpan.Zero }];
+
     private View _view = View.None;
     private TimeSpan _viewSince;
 
-    // The time at which the last fault of the servers or the view service ended; null while there is one. A server that stays down doesn't
-    // count. It begins below 0, because a run starts as if the last fault were long ago.
+    // The time at which the last fault of the servers or the view service ended; null during such a fault. A server that stays down doesn't
+    // count as a fault. The initial value is negative, because a run starts as if the last fault were long ago.
     private TimeSpan? _calmSince = -Rules.Settled.Limit;
 
     /// <summary>The check that clients don't wait for the backup.</summary>
@@ -24,27 +31,30 @@ internal sealed class AsynchronousWatch(Service service)
     /// <summary>Whether the first primary has not been replaced, as far as the observer knows.</summary>
     public bool HasOnePrimary => _tenures.Count == 1;
 
-    /// <summary>The time after the end of all faults in which the primary sends all that its backup lacks.</summary>
-    /// <remarks>A large trial adds 25 ms for each repeated operation: a sixteenth of the 400 ms that each one adds to the cluster's
-    /// grace. A staged scenario allows as much for each of its 600.</remarks>
+    /// <summary>The time that the primary gets, after the end of all faults, to send everything that its backup lacks.</summary>
+    /// <remarks>A trial that repeats operations many times adds 400 ms per operation to the cluster's <c>Grace</c>. A sixteenth of that is
+    /// 25 ms per operation, the same rate that the staged scenario with a backlog of 600 appends allows.</remarks>
     public TimeSpan CatchUp => Rules.Settled.Limit + Durations.Lag + (service.Cluster.Grace / 16);
 
     /// <summary>Records that a fault has begun or ended.</summary>
     /// <param name="isAnyLeft">Whether any fault is in force now.</param>
     public void NoteFaults(bool isAnyLeft) => _calmSince = isAnyLeft ? null : service.Cluster.World.Now;
 
-    /// <summary>Records a view that the observer was told, and the time at which it asked.</summary>
+    /// <summary>Updates the tenures with the result of a poll, and checks for overdue operations.</summary>
+    /// <param name="view">The view that the observer got.</param>
+    /// <param name="asked">The time at which the observer sent its request. The view can't have been replaced before then.</param>
     public void NoteView(View view, TimeSpan asked)
     {
-        // It takes three views until a replaced primary is the primary again.
+        // A new primary gets a new tenure. So does the same primary after a jump of three or more views, because three views are enough to
+        // replace it and bring it back unseen.
         if (view.Number > _view.Number + 2 || (view.Primary != _view.Primary && _view.Number > 0))
             _tenures.Add(new Tenure());
         var tenure = _tenures[^1];
-        // The backup of a new view gets all that the primary had when the observer last saw the old view.
+        // The backup of a new view gets a copy of the primary's data, which includes all writes from before the last poll of the old view.
         if (view != _view)
             (_view, _viewSince, tenure.CopiedUntil) = (view, service.Cluster.World.Now, tenure.To);
         tenure.To = asked;
-        // By now, every server has pinged, and knows the view. During a fault, _calmSince is null, and both tests with it are false.
+        // After this long, every server has pinged and knows the view. During a fault, _calmSince is null, so both conditions are false.
         if (asked - _calmSince >= Pace.Death && asked - _viewSince >= Pace.Death)
             tenure.From ??= asked;
         if (asked - _calmSince >= CatchUp && asked - Durations.Lag > tenure.CopiedUntil)
@@ -54,11 +64,11 @@ internal sealed class AsynchronousWatch(Service service)
             Answers.Check(service.Node(view.Primary), from, asked);
     }
 
-    /// <summary>Checks all answers so far.</summary>
+    /// <summary>Checks the results of all operations so far. It can be called at any moment of the run.</summary>
     public void Check()
     {
-        // With one primary, the history must be linearizable. But after the tenure's known end, there may be a failover that the observer
-        // has not seen yet. An operation that has not returned is not after that end.
+        // With a single primary, the history must be linearizable. But an answer after the tenure's known end may follow a failover that
+        // the observer hasn't seen yet. The negated comparison lets pending operations pass, whose Returned is null.
         var operations = service.History.Operations;
         if (HasOnePrimary && operations.All(operation => !(operation.Returned > _tenures[0].To)))
         {
@@ -66,26 +76,28 @@ internal sealed class AsynchronousWatch(Service service)
             return;
         }
 
+        // Otherwise, work out which writes each get's value contains (Kept) and lacks (Lost), and judge the gets that lie in a tenure.
         List<(Reading Reading, int Tenure)> readings = [.. Reading.AllOf(service.History)
             .Select(reading => (Reading: reading, Tenure: TenureOf(reading.Get)))
-            .Where(one => one.Tenure >= 0)];
-        List<Loss> losses = [.. readings.SelectMany(one => one.Reading.Lost.Select(
-            write => new Loss(write, TenureOf(write), one.Reading, one.Tenure)))];
-        var keepers = readings.SelectMany(one => one.Reading.Kept, (one, write) => (one.Reading, Write: write))
-            .ToLookup(one => one.Write, one => one.Reading);
+            .Where(entry => entry.Tenure >= 0)];
+        List<Loss> losses = [.. readings.SelectMany(entry => entry.Reading.Lost.Select(
+            write => new Loss(write, TenureOf(write), entry.Reading, entry.Tenure)))];
+        var readingsWithWrite = readings.SelectMany(entry => entry.Reading.Kept, (entry, write) => (entry.Reading, Write: write))
+            .ToLookup(entry => entry.Write, entry => entry.Reading);
         foreach (var loss in losses)
-            CheckLoss(loss, keepers[loss.Write]);
+            CheckLoss(loss, readingsWithWrite[loss.Write]);
 
-        // A failover may lose only a suffix of the writes. It is enough to check the first lost one, because whatever comes after the
-        // others also comes after it.
-        foreach (var alike in losses.Where(loss => loss.WrittenIn >= 0).GroupBy(loss => (loss.WrittenIn, loss.ReadIn)))
+        // A failover may lose only a suffix of the writes. For each pair of tenures, it is enough to check the earliest lost write, because
+        // any write that follows another lost write also follows the earliest.
+        foreach (var sameTenures in losses.Where(loss => loss.WrittenIn >= 0).GroupBy(loss => (loss.WrittenIn, loss.ReadIn)))
         {
-            var first = alike.MinBy(loss => loss.Write.Returned)!;
-            CheckLaterWrites(first, readings.Where(one => one.Tenure >= first.ReadIn).SelectMany(one => one.Reading.Kept));
+            var first = sameTenures.MinBy(loss => loss.Write.Returned)!;
+            CheckLaterWrites(first, readings.Where(entry => entry.Tenure >= first.ReadIn).SelectMany(entry => entry.Reading.Kept));
         }
     }
 
-    private void CheckLoss(Loss loss, IEnumerable<Reading> keepers)
+    // A write may be missing only after a change of primary, only if it wasn't yet due at the backup, and only if no later get shows it.
+    private void CheckLoss(Loss loss, IEnumerable<Reading> readingsWithWrite)
     {
         var (lost, reading) = (loss.Write, loss.Reading);
         if (loss.WrittenIn == loss.ReadIn)
@@ -93,36 +105,37 @@ internal sealed class AsynchronousWatch(Service service)
         if (loss.WrittenIn >= 0 && lost.Returned <= _tenures[loss.WrittenIn].CopiedUntil)
             throw service.History.Unsafe(
                 $"{lost}, and its primary must have sent it to the backup, but {reading}", "hole", lost, reading.Get);
-        if (keepers.FirstOrDefault(later => later.Get.Called > reading.Get.Returned) is { } back)
+        if (readingsWithWrite.FirstOrDefault(later => later.Get.Called > reading.Get.Returned) is { } comeback)
             throw service.History.Unsafe(
-                $"a lost write came back: {lost}; then {reading}; later {back}", "hole", lost, reading.Get, back.Get);
+                $"a lost write came back: {lost}; then {reading}; later {comeback}", "hole", lost, reading.Get, comeback.Get);
     }
 
-    // A later write of the same primary can't have survived, whatever its key is.
+    // Once a write is lost, no later write of the same primary may survive, whatever its key.
     private void CheckLaterWrites(Loss loss, IEnumerable<ClientOperation> survivors)
     {
         var (lost, reading) = (loss.Write, loss.Reading);
-        if (survivors.FirstOrDefault(write => write.Called > lost.Returned && TenureOf(write) == loss.WrittenIn) is { } after)
+        if (survivors.FirstOrDefault(write => write.Called > lost.Returned && TenureOf(write) == loss.WrittenIn) is { } survivor)
             throw service.History.Unsafe(
-                $"a write was lost, but a later one survived: {lost}; then {after}; but {reading}", "hole", lost, reading.Get, after);
+                $"a write was lost, but a later one survived: {lost}; then {survivor}; but {reading}", "hole", lost, reading.Get, survivor);
     }
 
     // Returns the index of the tenure in which an operation was answered; -1 if it is in none, or has not returned.
     private int TenureOf(ClientOperation operation) =>
         _tenures.FindIndex(tenure => tenure.From <= operation.Returned && operation.Returned <= tenure.To);
 
-    /// <summary>A write that a reading lacks, with the tenures of both. A write that was answered between two tenures has -1.</summary>
+    /// <summary>An answered write that is missing from a get's value. <paramref name="WrittenIn"/> and <paramref name="ReadIn"/> are the
+    /// indexes of their tenures; the former is -1 if the write was answered outside any tenure.</summary>
     private sealed record Loss(ClientOperation Write, int WrittenIn, Reading Reading, int ReadIn);
 
     private sealed class Tenure
     {
-        /// <summary>The time from which all earlier primaries certainly know that they were replaced, if any.</summary>
+        /// <summary>The time from which all earlier primaries certainly know that they were replaced; null until that is certain.</summary>
         public TimeSpan? From { get; set; }
 
         /// <summary>The last time at which the primary certainly had its role.</summary>
         public TimeSpan To { get; set; }
 
-        /// <summary>The time up to which all answered operations must reach any backup that takes over.</summary>
+        /// <summary>Any backup that takes over must have all operations that were answered up to this time.</summary>
         public TimeSpan CopiedUntil { get; set; }
     }
 }

@@ -1,12 +1,21 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The answer to a get, with the writes that it certainly contains, and the answered ones that it certainly lacks.</summary>
-/// <remarks>A value is split before each '[', with which all texts of a search begin. If several writes have the same text, a value that
-/// contains it doesn't show which of them were kept, so they count as neither kept nor lost.</remarks>
+/// <summary>Traces the value that a get returned back to the writes that produced it. Asynchronous mode (part C) may lose some writes, and
+/// its checks need to know which.</summary>
+/// <remarks>
+/// <para>Each text that the search writes begins with '[', so a value can be split into <i>pieces</i>, one per write. For example, if the
+/// appends of "[1]", "[2]" and "[3]" have returned, and a get then returns "[1][3]", two writes were kept and "[2]" was lost.</para>
+/// <para>Both lists hold only what is certain. If several writes have the same text, a value that contains the text doesn't show which of
+/// them survived, so they count as neither kept nor lost.</para>
+/// </remarks>
+/// <param name="Get">A get that has returned.</param>
+/// <param name="Kept">The writes that the value contains, in the order of its pieces.</param>
+/// <param name="Lost">The writes that returned before the get began, are missing from the value, and can't have been overwritten.</param>
 internal sealed record Reading(ClientOperation Get, IReadOnlyList<ClientOperation> Kept, IReadOnlyList<ClientOperation> Lost)
 {
-    /// <summary>Reads all answered gets, and fails the run at a value that no order of the writes can produce.</summary>
-    /// <remarks>Only a handwritten plan can have a key whose values can't be split. Its gets are left out.</remarks>
+    /// <summary>Analyzes all gets that have returned, and fails the run at a value that no order of the writes can produce.</summary>
+    /// <remarks>A key is skipped if its values can't be split into one piece per write. That happens only if someone has written the
+    /// search's steps by hand.</remarks>
     public static IEnumerable<Reading> AllOf(ClientHistory history)
     {
         var writes = history.Operations.Where(operation => operation.Kind != OperationKind.Get).ToLookup(write => write.Key);
@@ -15,60 +24,66 @@ internal sealed record Reading(ClientOperation Get, IReadOnlyList<ClientOperatio
             .Select(get => Of(history, get, [.. writes[get.Key].Where(write => write.Called < get.Returned)]));
     }
 
-    public override string ToString() => Say(Get);
+    public override string ToString() => Describe(Get);
 
+    // "writes" are the writes to the get's key that began before the get returned.
     private static Reading Of(ClientHistory history, ClientOperation get, List<ClientOperation> writes)
     {
         var pieces = Split(get.Value!);
-        var writesOf = writes.ToLookup(write => write.Value!);
-        CheckPieces(history, get, pieces, writesOf);
-        List<ClientOperation> kept = [.. pieces.Where(piece => writesOf[piece].Count() == 1).SelectMany(piece => writesOf[piece])];
+        var writesByText = writes.ToLookup(write => write.Value!);
+        CheckPieces(history, get, pieces, writesByText);
+        List<ClientOperation> kept = [.. pieces.Where(piece => writesByText[piece].Count() == 1).SelectMany(piece => writesByText[piece])];
         CheckOrder(history, get, kept);
 
-        // A write that is missing may have been overwritten, unless it began after each put that the value can start with.
-        var puts = pieces.Take(1).SelectMany(piece => writesOf[piece]).Where(write => write.Kind == OperationKind.Put).ToList();
+        // If the value starts with a put, that put may have overwritten a missing write. So the write counts as lost only if it began after
+        // every put with that first text had returned.
+        var puts = pieces.Take(1).SelectMany(piece => writesByText[piece]).Where(write => write.Kind == OperationKind.Put).ToList();
         var shown = pieces.ToHashSet();
         var missing = writes.Where(write => write.Returned < get.Called && !shown.Contains(write.Value!));
         return new Reading(get, kept, [.. missing.Where(write => puts.TrueForAll(put => put.Returned < write.Called))]);
     }
 
+    // Each piece must come from a write, and must not occur more often than it was written.
     private static void CheckPieces(
-        ClientHistory history, ClientOperation get, List<string> pieces, ILookup<string, ClientOperation> writesOf)
+        ClientHistory history, ClientOperation get, List<string> pieces, ILookup<string, ClientOperation> writesByText)
     {
         foreach (var (piece, times) in pieces.CountBy(piece => piece))
         {
-            if (writesOf[piece].LastOrDefault() is { } twice && times > writesOf[piece].Count())
-                throw history.Unsafe($"{twice}, but {Say(get)}", "done-twice", twice, get);
+            if (writesByText[piece].LastOrDefault() is { } repeatedWrite && times > writesByText[piece].Count())
+                throw history.Unsafe($"{repeatedWrite}, but {Describe(get)}", "done-twice", repeatedWrite, get);
         }
 
         // Only the first piece can come from a put.
-        var isWritten = pieces.TrueForAll(writesOf.Contains);
-        var isAppended = pieces.Skip(1).All(piece => writesOf[piece].Any(write => write.Kind == OperationKind.Append));
+        var isWritten = pieces.TrueForAll(writesByText.Contains);
+        var isAppended = pieces.Skip(1).All(piece => writesByText[piece].Any(write => write.Kind == OperationKind.Append));
         if (!isWritten || !isAppended)
-            throw history.Unsafe($"{Say(get)}, which no order of the writes can produce", "wrong-answer", get);
+            throw history.Unsafe($"{Describe(get)}, which no order of the writes can produce", "wrong-answer", get);
     }
 
+    // The pieces must respect real time: a write that returned before another write began can't come after that write in the value.
     private static void CheckOrder(ClientHistory history, ClientOperation get, List<ClientOperation> kept)
     {
-        var lastCall = TimeSpan.MinValue;
+        var latestStart = TimeSpan.MinValue;
         foreach (var write in kept)
         {
-            if (write.Returned < lastCall)
-                throw history.Unsafe($"{write} before an earlier part of the value was written, but {Say(get)}", "hole", write, get);
-            if (write.Called > lastCall)
-                lastCall = write.Called;
+            if (write.Returned < latestStart)
+                throw history.Unsafe(
+                    $"{write} before an earlier part of the value was written, but {Describe(get)}", "hole", write, get);
+            if (write.Called > latestStart)
+                latestStart = write.Called;
         }
     }
 
-    // The text of a put comes first in its value, so it needs no bracket.
+    // Whether a write's text can be recognized in any value. A put's text is always at the start of the value, so it needs no bracket.
     private static bool IsOnePiece(ClientOperation write) =>
         Split(write.Value!) is [var piece] && (write.Kind == OperationKind.Put || piece.StartsWith('['));
 
+    // For example, "a[1][2]" gives "a", "[1]" and "[2]".
     private static List<string> Split(string value)
     {
         var parts = value.Split('[');
         return [.. parts.Take(1).Where(part => part.Length > 0), .. parts.Skip(1).Select(part => $"[{part}")];
     }
 
-    private static string Say(ClientOperation get) => $"{get} and is told \"{get.Value}\"";
+    private static string Describe(ClientOperation get) => $"{get} and is told \"{get.Value}\"";
 }

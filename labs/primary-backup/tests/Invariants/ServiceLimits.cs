@@ -1,19 +1,28 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Checks the limits of parts B and C in a service that works, and has no operation under way.</summary>
+/// <summary>Short scripted checks of the handout's limits on time and requests, for parts B and C.</summary>
+/// <remarks>
+/// <para>A search can run them after its random faults, to find a solution that still answers correctly but has become slow or wasteful.
+/// Each public method needs a service that works and has no pending operation.</para>
+/// <para>Time limits are mostly implicit. Setting the cluster's <c>PatienceRule</c> makes later operations fail the run if they exceed that
+/// rule's limit, and setting <c>Patience</c> to null removes the limit. <see cref="Service.Operator"/> is the client that the tests use for
+/// their own operations.</para>
+/// </remarks>
 internal static class ServiceLimits
 {
-    /// <summary>Checks the requests for 100 operations without faults. The client must know the primary.</summary>
+    /// <summary>Runs 100 operations without faults, and checks how much work they cause for the client, the view service and the servers.
+    /// The client must already know the primary.</summary>
     public static async Task CheckRequestsAsync(Service service, KvClient client)
     {
         var cluster = service.Cluster;
         var view = await service.SettleAsync(hasBackup: service.Servers.Count > 1);
-        var idle = service.ViewService.Turns;
+        // First measure the view service without operations, as a baseline. Turns counts the times that a node's code has run.
+        var idleTurns = service.ViewService.Turns;
         await cluster.PassAsync(10.Seconds());
-        idle = service.ViewService.Turns - idle;
+        idleTurns = service.ViewService.Turns - idleTurns;
 
-        var (calls, start) = (service.Servers.ToDictionary(node => node, node => node.Calls), cluster.World.Now);
-        var (before, turns) = (client.Node.Calls, service.ViewService.Turns);
+        var (serverCallsBefore, start) = (service.Servers.ToDictionary(node => node, node => node.Calls), cluster.World.Now);
+        var (before, turnsBefore) = (client.Node.Calls, service.ViewService.Turns);
         for (var number = 0; number < 50; number++)
         {
             await client.PutAsync("k", $"{number}");
@@ -22,26 +31,27 @@ internal static class ServiceLimits
 
         Rules.ClientRequests.Check(
             cluster.World, Math.Max(0, client.Node.Calls - before - 100), "extra requests from a client for 100 operations");
+        // The servers' limit and the baseline are per 10 s, so measure for at least that long.
         var left = 10.Seconds() - (cluster.World.Now - start);
         await cluster.PassAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero);
-        // Slow operations take longer than 10 s, and the pings go on meanwhile.
+        // Slow operations can take longer than 10 s, and the pings go on meanwhile. So the counts are scaled to the actual time.
         var time = cluster.World.Now - start;
         Rules.ViewServiceWork.Check(
             cluster.World,
-            Math.Max(0, service.ViewService.Turns - turns - (idle * time.Ticks / 10.Seconds().Ticks)),
+            Math.Max(0, service.ViewService.Turns - turnsBefore - (idleTurns * time.Ticks / 10.Seconds().Ticks)),
             "extra events on the view service during 100 operations");
         foreach (var server in service.Servers)
         {
-            // The primary sends an operation, or its backup asks for it.
-            var own = server == service.Node(view.Primary) || server == service.Node(view.Backup) ? 200 : 0;
+            // Both servers of the view get two requests per operation, because the primary may push operations or the backup may pull them.
+            var allowedForOperations = server == service.Node(view.Primary) || server == service.Node(view.Backup) ? 200 : 0;
             Rules.ServerRequests.Check(
                 cluster.World,
-                Math.Max(0, server.Calls - calls[server] - own) * 10.Seconds().Ticks / time.Ticks,
+                Math.Max(0, server.Calls - serverCallsBefore[server] - allowedForOperations) * 10.Seconds().Ticks / time.Ticks,
                 "requests from a server in 10 s, not counting two per operation");
         }
     }
 
-    /// <summary>Lets the messages between primary and backup be slow, and returns the average time of an append.</summary>
+    /// <summary>Slows down the link between primary and backup, and returns the average time of an append. The link stays slow.</summary>
     public static async Task<TimeSpan> TimeAppendsAsync(Service service)
     {
         var cluster = service.Cluster;
@@ -55,17 +65,19 @@ internal static class ServiceLimits
         return (cluster.World.Now - start) / 20;
     }
 
-    /// <summary>Checks that an asynchronous primary answers while its new backup has no data, and when it hears no other node.</summary>
+    /// <summary>Checks that an asynchronous primary answers while its new backup has no data, and then while it can reach only the
+    /// client.</summary>
     public static async Task CheckLonePrimaryAsync(Service service)
     {
         var (cluster, client) = (service.Cluster, service.Operator);
         var (primary, backup) = await SettleAsync(service);
+        // Restarting the backup forces a view with an empty backup, and the cut keeps the primary from sending it the data.
         service.Cut(primary, service.Except(primary));
         backup.Crash();
         backup.Start();
         await cluster.PassAsync(Rules.NextView.Limit);
         cluster.PatienceRule = Rules.Operation;
-        // A plan can use any key.
+        // The key must be empty, but a handwritten plan of the search may have used any key.
         var key = "alone";
         while (service.History.Keys.Contains(key))
             key += "'";
@@ -76,7 +88,8 @@ internal static class ServiceLimits
         await client.GetsAsync(key, "[1]");
     }
 
-    /// <summary>Checks the limits under one fault after the other, in synchronous mode. The last fault stops the service forever.</summary>
+    /// <summary>Checks the limits of synchronous mode under a series of faults, one at a time. It needs at least two servers.</summary>
+    /// <remarks>The last fault crashes all servers, which stops the service forever.</remarks>
     public static async Task CheckFaultsAsync(Service service)
     {
         await TimeAppendsAsync(service);
@@ -89,7 +102,7 @@ internal static class ServiceLimits
         service.CheckHistory();
     }
 
-    // Afterwards, the operator's clerk knows the primary.
+    // Ends all faults, removes the time limit, and waits until primary and backup both have the data. The operator then knows the primary.
     private static async Task<(SimulatedNode Primary, SimulatedNode Backup)> SettleAsync(Service service)
     {
         service.Cluster.EndFaults();
@@ -98,12 +111,13 @@ internal static class ServiceLimits
         return (service.Node(view.Primary), service.Node(view.Backup));
     }
 
+    // Delays only the replies to the primary's pings. A primary that waits for each reply pings too rarely, and is taken for dead.
     private static async Task CheckPingsAsync(Service service)
     {
-        var (cluster, late) = (service.Cluster, 3 * Pace.Death);
+        var (cluster, replyDelay) = (service.Cluster, 3 * Pace.Death);
         var (primary, _) = await SettleAsync(service);
         var before = await service.ViewAsync();
-        cluster.Network.SetLatency(service.ViewService, primary, late, late);
+        cluster.Network.SetLatency(service.ViewService, primary, replyDelay, replyDelay);
         await cluster.PassAsync(Rules.NextView.Limit);
         var after = await service.ViewAsync();
         Rules.Pings.Check(
@@ -111,9 +125,10 @@ internal static class ServiceLimits
             $"the service moved to {ViewWatch.Name(after)}, although the only fault was that the replies to the pings of "
             + $"{primary.Address} were slow; check that a server pings without waiting for the last reply");
         cluster.EndFaults();
-        await cluster.PassAsync(late);
+        await cluster.PassAsync(replyDelay);
     }
 
+    // Operations must return in time on a network that loses messages.
     private static async Task CheckLossesAsync(Service service)
     {
         await SettleAsync(service);
@@ -122,6 +137,7 @@ internal static class ServiceLimits
             await service.Operator.AppendAsync("lossy", $"[{number}]");
     }
 
+    // A primary that can't reach its backup must not answer, not even a get. It must answer once the link is back.
     private static async Task CheckCutBackupAsync(Service service)
     {
         var (primary, backup) = await SettleAsync(service);
@@ -133,28 +149,31 @@ internal static class ServiceLimits
         await service.FinishAsync(get);
     }
 
+    // Split brain: the primary is cut off from the view service and replaced without knowing it, and one client can reach only that old
+    // primary. The old primary must neither answer this client nor flood its former backup with requests.
     private static async Task CheckReplacedPrimaryAsync(Service service)
     {
-        var (cluster, asker, writer) = (service.Cluster, service.Operator, service.Clients[1]);
-        var (old, backup) = await SettleAsync(service);
+        var (cluster, staleClient, writer) = (service.Cluster, service.Operator, service.Clients[1]);
+        var (oldPrimary, backup) = await SettleAsync(service);
         await service.FinishAsync(writer.GetAsync("lossy"));
-        service.Cut(old, service.ViewService);
-        asker.ReachOnly(old);
-        cluster.Network.Cut(service.ViewService, asker.Node);
+        service.Cut(oldPrimary, service.ViewService);
+        staleClient.ReachOnly(oldPrimary);
+        cluster.Network.Cut(service.ViewService, staleClient.Node);
         await service.ViewAsync("the backup to become the primary", view => service.Node(view.Primary) == backup);
-        // A backup that doesn't know the new view yet still consents, which does no harm.
+        // Give the backup time to learn of its promotion. Until then, it may rightly confirm the old primary's operations.
         await cluster.PassAsync(3 * Pace.Ping);
         cluster.PatienceRule = Rules.Failover;
         await writer.PutAsync("replaced", "new");
         cluster.Patience = null;
-        var (get, before) = (asker.GetAsync("replaced"), old.Calls);
-        await service.StaysOpenAsync(get, "its client could reach only an old primary", asker);
+        var (get, before) = (staleClient.GetAsync("replaced"), oldPrimary.Calls);
+        await service.StaysOpenAsync(get, "its client could reach only an old primary", staleClient);
         Rules.ReplacedPrimaryRequests.Check(
-            cluster.World, old.Calls - before, "requests from a replaced primary in 3 s, while its former backup refuses them");
+            cluster.World, oldPrimary.Calls - before, "requests from a replaced primary in 3 s, while its former backup refuses them");
         cluster.EndFaults();
         await service.FinishAsync(get);
     }
 
+    // On this network, a lost message costs the caller its whole timeout. A minimum throughput catches timeouts that are too long.
     private static async Task CheckSilentLossesAsync(Service service)
     {
         await SettleAsync(service);
@@ -164,13 +183,15 @@ internal static class ServiceLimits
         var load = new KvWorkload(service, "a", "b") { PauseMax = 50.Milliseconds() };
         load.Start(clients);
         await service.Cluster.PassUntilAsync(Durations.SilentLosses, () => load.Done >= Rules.SilentLosses.Limit);
-        // The wait ends at the limit, so a passing run has no margin to note.
+        // Check also records how close a run came to the limit. The wait ends at the limit, so that margin would be meaningless for a pass.
         if (load.Done < Rules.SilentLosses.Limit)
             Rules.SilentLosses.Check(service.Cluster.World, load.Done, "operations in 30 s");
         service.Cluster.EndFaults();
         await load.FinishAsync();
     }
 
+    // First the primary crashes, and the failover must be quick. Then all servers restart empty. No server may answer after that, and the
+    // client must not flood the network while it retries.
     private static async Task CheckCrashesAsync(Service service)
     {
         var (cluster, client) = (service.Cluster, service.Operator);

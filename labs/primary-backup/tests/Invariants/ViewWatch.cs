@@ -1,31 +1,37 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Checks every view that the view service has told a caller against the rules, using the pings that the tester has
-/// sent.</summary>
+/// <summary>Checks every view that the student's view service returns in part A against the handout's safety rules.</summary>
+/// <remarks>
+/// <para>In part A, the tests play the servers, so they know each ping that is sent (<see cref="Pings"/>) and each view that comes back
+/// (<see cref="Told"/>). A view is checked by itself, and against the views numbered just before and after it.</para>
+/// <para>Replies can be lost or overtake each other, so views may be seen out of order, or never. A change is checked as soon as both of
+/// its views are known. A ping counts from the moment it is sent, because it may have arrived even if no reply comes.</para>
+/// </remarks>
 internal sealed class ViewWatch(World world)
 {
     private readonly Dictionary<long, View> _views = [];
     private readonly HashSet<ServerId> _pinged = [];
     private readonly HashSet<(ServerId Server, long View)> _acknowledged = [];
 
-    /// <summary>The checks that depend on when servers have pinged.</summary>
+    /// <summary>The checks that depend on the timing of pings: whether a server was alive or dead when the view changed.</summary>
     public LifeWatch Lives { get; } = new(world);
 
-    /// <summary>The number of the newest view that a caller was told.</summary>
+    /// <summary>The number of <see cref="Newest"/>.</summary>
     public long Highest { get; private set; }
 
-    /// <summary>The newest view that a caller was told.</summary>
+    /// <summary>The newest view that the view service has returned to any caller.</summary>
     public View Newest => _views.GetValueOrDefault(Highest, View.None);
 
     /// <summary>Whether the primary of a view has sent a ping that acknowledges it. That ping may have been lost.</summary>
     public bool IsAcknowledged(View view) => view.Primary is { } primary && _acknowledged.Contains((primary, view.Number));
 
     /// <summary>Records that a server is about to ping.</summary>
-    /// <returns>The number of the newest view so far. The answer to the ping can't be older.</returns>
+    /// <returns>The number of the newest view so far, to pass to <see cref="Told"/> with the reply. The reply must not be older.</returns>
     public long Pings(Ping ping)
     {
         _pinged.Add(ping.Server);
         Lives.Pings(ping.Server);
+        // The Add must come first, because it has to run even without logging. A primary's first acknowledgement is noted for the report.
         if (_acknowledged.Add((ping.Server, ping.View)) && world.Tester.IsLogging
             && _views.TryGetValue(ping.View, out var view) && view.Primary == ping.Server)
         {
@@ -35,11 +41,11 @@ internal sealed class ViewWatch(World world)
         return Highest;
     }
 
-    /// <summary>Checks a view that a caller was told.</summary>
-    /// <param name="view">The view.</param>
-    /// <param name="floor">The number of the newest view that any caller knew when this one asked.</param>
-    /// <param name="asked">The time at which it asked.</param>
-    /// <param name="to">The caller.</param>
+    /// <summary>Records a view that the view service has returned, and fails the run if the view breaks a rule.</summary>
+    /// <param name="view">The view in the reply.</param>
+    /// <param name="floor">The value of <see cref="Highest"/> when the request was sent.</param>
+    /// <param name="asked">The time at which the request was sent.</param>
+    /// <param name="to">The caller's name, for the failure message.</param>
     public void Told(View view, long floor, TimeSpan asked, string to)
     {
         Lives.Told(view, asked);
@@ -50,7 +56,7 @@ internal sealed class ViewWatch(World world)
         if (_views.TryGetValue(view.Number, out var known))
         {
             if (known != view)
-                throw Broken($"two views have the number {view.Number}: {SayWho(known)} and {SayWho(view)}", Rules.ViewNumbers);
+                throw Broken($"two views have the number {view.Number}: {SayServers(known)} and {SayServers(view)}", Rules.ViewNumbers);
             return;
         }
 
@@ -58,19 +64,20 @@ internal sealed class ViewWatch(World world)
         Highest = Math.Max(Highest, view.Number);
         if (world.Tester.IsLogging && view.Number > 0)
             world.Tell(Say(view));
-        CheckAlone(view);
+        CheckWellFormed(view);
         if (_views.TryGetValue(view.Number - 1, out var before))
         {
-            CheckStep(before, view);
+            CheckChange(before, view);
             if (Lives.FindMistake(before, view) is var (mistake, rule))
-                throw Broken($"{SayStep(before, view)}, but {mistake}", rule);
+                throw Broken($"{SayChange(before, view)}, but {mistake}", rule);
         }
 
+        // The next view is already known if this reply was overtaken.
         if (_views.TryGetValue(view.Number + 1, out var after))
-            CheckStep(view, after);
+            CheckChange(view, after);
     }
 
-    private void CheckAlone(View view)
+    private void CheckWellFormed(View view)
     {
         if (view.Number == 0 && (view.Primary ?? view.Backup) is not null)
             throw Broken(
@@ -79,7 +86,8 @@ internal sealed class ViewWatch(World world)
         if (view is { Number: > 0, Primary: null })
             throw Broken($"view {view.Number} has no primary", Rules.PrimaryHasData.WithHints("no-primary"));
         if (view.Primary is not null && view.Primary == view.Backup)
-            throw Broken($"{Say(view.Primary)} is both primary and backup in view {view.Number}", Rules.PrimaryHasData.WithHints("no-primary"));
+            throw Broken(
+                $"{Say(view.Primary)} is both primary and backup in view {view.Number}", Rules.PrimaryHasData.WithHints("no-primary"));
         foreach (var server in new[] { view.Primary, view.Backup })
         {
             if (server is not null && !_pinged.Contains(server))
@@ -87,23 +95,24 @@ internal sealed class ViewWatch(World world)
         }
     }
 
-    private void CheckStep(View before, View after)
+    private void CheckChange(View before, View after)
     {
+        // Any server that pings may become the first primary.
         if (before.Number == 0)
             return;
-        var step = SayStep(before, after);
+        var change = SayChange(before, after);
         if (before.Primary == after.Primary && before.Backup == after.Backup)
-            throw Broken($"{step}, but neither server has changed", Rules.Reason);
+            throw Broken($"{change}, but neither server has changed", Rules.Reason);
         if (after.Primary != before.Primary && after.Primary != before.Backup)
-            throw Broken($"{step}, but the new primary was neither primary nor backup, so it has no data", Rules.PrimaryHasData);
+            throw Broken($"{change}, but the new primary was neither primary nor backup, so it has no data", Rules.PrimaryHasData);
 
-        // A dead backup may be removed without an acknowledgement.
+        // A view may change only after its primary has acknowledged it. The exception is removing a dead backup without replacing it.
         var isRemoval = after.Primary == before.Primary && after.Backup is null;
         if (isRemoval || IsAcknowledged(before))
             return;
         var isReplacement = after.Primary == before.Primary && before.Backup is not null;
         throw Broken(
-            $"{step}, but the primary never acknowledged view {before.Number}"
+            $"{change}, but the primary never acknowledged view {before.Number}"
             + (isReplacement ? ": until it does, a crashed backup can be removed, but not replaced" : ""),
             Rules.Acknowledged);
     }
@@ -112,21 +121,23 @@ internal sealed class ViewWatch(World world)
     public static bool OnlyAddsBackup(View before, View after) =>
         before.Backup is null && after.Backup is not null && after.Primary == before.Primary;
 
-    /// <summary>Describes a view, with the last digits of each server's life.</summary>
-    public static string Say(View view) => $"view {view.Number} is {SayWho(view)}";
+    /// <summary>Describes a view as a sentence: "view 2 is (primary ..., backup ...)".</summary>
+    public static string Say(View view) => $"view {view.Number} is {SayServers(view)}";
 
     /// <summary>Returns a view's number and servers, for use inside a sentence.</summary>
-    internal static string Name(View view) => $"view {view.Number} {SayWho(view)}";
+    internal static string Name(View view) => $"view {view.Number} {SayServers(view)}";
 
-    private static string SayStep(View before, View after) => $"{Name(before)} changed to {Name(after)}";
+    private static string SayChange(View before, View after) => $"{Name(before)} changed to {Name(after)}";
 
-    private static string SayWho(View view) => $"({SayRole("primary", view.Primary)}, {SayRole("backup", view.Backup)})";
+    private static string SayServers(View view) => $"({SayRole("primary", view.Primary)}, {SayRole("backup", view.Backup)})";
 
     private static string SayRole(string role, ServerId? server) => server is null ? $"no {role}" : $"{role} {Say(server)}";
 
-    /// <summary>Describes a server and its life. A report shortens the number.</summary>
+    /// <summary>Describes a server by its address and its life, the random number that it picks at each start. Failure reports shorten that
+    /// number.</summary>
     public static string Say(ServerId? server) => server is null ? "no server" : $"{server.Address} life {server.Life}";
 
-    // No fault excuses this failure, so it is valid even if a shrunk run leaves faults out.
+    // Shrinking reruns a failed trial with fewer faults. Rule.Fail counts even in such a run, which is right because a wrong view is a bug
+    // under any faults.
     private FailureException Broken(string what, Rule rule) => rule.Fail(world, what);
 }

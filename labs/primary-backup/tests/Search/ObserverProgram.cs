@@ -1,9 +1,10 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The program on the observer's node, which asks view services for their views without being a server.</summary>
+/// <summary>Lets the tests read a view service's current view, by sending it <see cref="GetView"/> as a client would.</summary>
+/// <remarks>It runs on a node of its own, the <i>observer</i>, so that it still works while servers and clients are down.</remarks>
 internal sealed class ObserverProgram(INode node)
 {
-    /// <summary>Asks a view service until it answers.</summary>
+    /// <summary>Gets the current view from the view service at this address, and retries until there is a reply.</summary>
     public async Task<View> AskAsync(string viewService)
     {
         while (true)

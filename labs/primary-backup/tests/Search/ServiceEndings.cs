@@ -1,52 +1,61 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The ways in which the search of parts B and C ends. None demands an answer if crashes may have stopped the service.</summary>
-/// <remarks>The search first runs at most one of the endings with faults or without operations, then <see cref="FinishAsync"/>, and last
-/// perhaps the healthy ending.</remarks>
-/// <param name="views">The observer of the service's views.</param>
-/// <param name="asynchronous">The checks of part C; <see langword="null"/> in part B.</param>
-/// <param name="operations">Returns the operations under way.</param>
+/// <summary>The last phase of a trial in the search of parts B and C. After the random faults, it checks that the answers were right and
+/// that the service makes progress again.</summary>
+/// <remarks>
+/// <para>Every trial runs the <i>usual end</i>, <see cref="FinishAsync"/>. Some trials add stricter checks, called <i>endings</i>. At most
+/// one ending comes before the usual end: without new operations, without one server, or over bad links. The healthy ending can follow the
+/// usual end, and checks that the faults have not left the service slow or wasteful.</para>
+/// <para>Servers have no disk, so crashes can destroy the data and stop even a correct service forever. No check may demand an answer if
+/// that may have happened (<see cref="MayHaveStopped"/>). Operations can then stay pending, so don't await them unconditionally.</para>
+/// </remarks>
+/// <param name="views">Polls the view service for its current view.</param>
+/// <param name="asynchronous">The checks of asynchronous mode (part C); <see langword="null"/> in synchronous mode (part B).</param>
+/// <param name="operations">Returns a task that completes when all operations of the random steps have returned.</param>
 /// <param name="readAll">Waits for those operations, and then gets each key.</param>
 internal sealed class ServiceEndings(
     Service service, ViewObserver views, AsynchronousWatch? asynchronous, Func<Task> operations, Func<Task> readAll)
 {
-    // The get that ServeAsync has begun, which may still be under way.
+    // The get that DemandProgressAsync has begun, which may still be pending.
     private Task _getOfEnding = Task.CompletedTask;
     private bool _checksFaults;
 
-    // Whether the service has answered after the repair, and nothing has disturbed it since. Only then may a later check demand answers.
+    // Whether the service has answered since the faults ended, and nothing has disturbed it. Only then may a later check demand answers.
     private bool _isKnownToWork;
 
     private PbCluster Cluster => service.Cluster;
 
     private SimulatedNode? Primary => views.NodeOf(views.Newest.Primary);
 
-    /// <summary>Defines the endings in which the handout promises progress.</summary>
+    /// <summary>Registers the endings, one for each situation in which the handout promises progress.</summary>
     public void Define(SearchEndings endings)
     {
         endings.Quiet(ServiceOdds.QuietEnding, QuietAsync);
+        // One server stays down, paused or cut off. The list "away" holds the unavailable servers.
         endings.WithoutMinority(
             ServiceOdds.EndingWithoutServer,
             service.Servers,
             away => away.Count == 1 && service.Servers.Count > 1,
-            away => ServeAsync(Rules.AfterFaults, away[0]));
-        // The checks of part C must know of each lost message.
+            away => DemandProgressAsync(Rules.AfterFaults, away[0]));
+        // The checks of part C must be told of each lost message, and this ending's faults aren't reported to them.
         if (asynchronous is null)
-            endings.OverBadLinks(ServiceOdds.EndingOverBadLinks, service.Servers, Durations.SlowLink, _ => ServeAsync(Rules.BadLinks));
+            endings.OverBadLinks(
+                ServiceOdds.EndingOverBadLinks, service.Servers, Durations.SlowLink, _ => DemandProgressAsync(Rules.BadLinks));
         endings.HealthyAgain(ServiceOdds.HealthyEnding, HealthyAsync);
     }
 
-    /// <summary>Lets the usual end check the limits under single faults, too.</summary>
+    /// <summary>Makes the usual end also run <see cref="ServiceLimits.CheckFaultsAsync"/>.</summary>
     public void CheckFaultsAtEnd() => _checksFaults = true;
 
-    /// <summary>Runs the usual end: it checks the history, repairs all faults, and reads each key. Part B may then check the limits under
-    /// single faults. Part C crashes a first primary that is still in office, and demands that no write is lost.</summary>
+    /// <summary>Runs the usual end: checks the history, repairs all faults, and reads each key.</summary>
+    /// <remarks>Part B may then check the limits under single faults. In part C, if the first primary was never replaced, it gets time to
+    /// update its backup and is then crashed. That failover must lose no write.</remarks>
     /// <param name="repair">Ends all faults.</param>
     public async Task FinishAsync(Action repair)
     {
         Check();
         repair();
-        // Until then, a replaced primary may still answer.
+        // In asynchronous mode, a replaced primary may answer until it learns the current view. Keep it from answering the final reads.
         if (asynchronous is not null)
             await Cluster.PassAsync(3 * Pace.Death);
         _isKnownToWork = await TryReadAllAsync();
@@ -60,7 +69,7 @@ internal sealed class ServiceEndings(
         if (!_isKnownToWork || asynchronous is not { HasOnePrimary: true } || service.Servers.Count == 1)
             return;
 
-        // Nothing is lost if the primary has had time to send everything.
+        // Part C: once the primary has had time to send everything, a failover must leave the whole history linearizable.
         await Cluster.PassAsync(asynchronous.CatchUp);
         if (!asynchronous.HasOnePrimary || MayHaveStopped())
             return;
@@ -71,12 +80,13 @@ internal sealed class ServiceEndings(
         service.CheckHistory();
     }
 
-    // The backup must get the data without a client's help. Only its takeover shows that it has them.
+    // The ending without new operations: the backup must get the data even if no client sends anything. Only a takeover shows that the
+    // backup has the data, so this crashes the primary. The usual end then reads the keys.
     private async Task QuietAsync()
     {
         if (!await AwaitUnlessStoppedAsync(Rules.AfterFaults, operations(), null) || service.Servers.Count == 1)
             return;
-        // In both parts, a large trial gets 25 ms more for each repeated operation; see AsynchronousWatch.CatchUp.
+        // Allow time for the transfer. In both parts, Grace / 16 adds 25 ms per repeated operation; see AsynchronousWatch.CatchUp.
         await Cluster.PassAsync((asynchronous?.CatchUp ?? (Rules.Settled.Limit + (Cluster.Grace / 16))) + (2 * Pace.Ping));
         if (MayHaveStopped() || Primary is not { } primary)
             return;
@@ -88,20 +98,21 @@ internal sealed class ServiceEndings(
             view => service.Node(view.Primary) != primary,
             ViewWatch.Say);
         primary.Start();
-        // The observer must have seen the new view.
+        // Let the observer's next poll see the new view.
         await Cluster.PassAsync(2 * Pace.Ping);
     }
 
-    // Demands that the pending operations return, and then a new get, while the links are bad or one server stays away.
-    private async Task ServeAsync(TimeRule rule, SimulatedNode? away = null)
+    // Demands that the pending operations and then a new get return, while the links are bad or the server "away" is unavailable.
+    private async Task DemandProgressAsync(TimeRule rule, SimulatedNode? away = null)
     {
         if (!await AwaitUnlessStoppedAsync(rule, operations(), away))
             return;
-        // If the service has stopped, this get stays under way, so it needs a client that the usual end doesn't use.
+        // If the service has stopped, this get stays pending. So use the last client, because the usual end reads with the first.
         var client = service.Clients[^1];
         await AwaitUnlessStoppedAsync(rule, _getOfEnding = Cluster.RunAsync(() => client.GetAsync("k")), away);
     }
 
+    // The healthy ending: the limits for a service without faults must hold again.
     private async Task HealthyAsync()
     {
         if (!await CalmDownAsync())
@@ -121,7 +132,8 @@ internal sealed class ServiceEndings(
         }
     }
 
-    // Returns whether the service works. Right after the repair, a primary that was replaced may have answered.
+    // Waits until the effects of all faults have died down, and returns whether the service still works. The earlier reads don't prove
+    // that, because right after the repair a replaced primary may have answered them.
     private async Task<bool> CalmDownAsync()
     {
         if (!_isKnownToWork)
@@ -132,28 +144,28 @@ internal sealed class ServiceEndings(
         return _isKnownToWork = await AwaitUnlessStoppedAsync(Rules.AfterFaults, Task.WhenAll(_getOfEnding, get), null);
     }
 
-    // Returns true if the task ends, and false if the service may have stopped for good. If neither happens in time, the rule is broken.
-    // A view whose primary stays away may never be acknowledged, which stops the service, too.
+    // Returns true if the task completes, and false if the service may have stopped for good. If neither happens in time, the rule is
+    // broken. A view whose primary is the unavailable server ("away") may never be acknowledged, so that counts as stopped, too.
     private async Task<bool> AwaitUnlessStoppedAsync(TimeRule rule, Task task, SimulatedNode? away)
     {
-        var of = away is null ? "all clients" : $"without {away.Address}";
-        await Cluster.WithinAsync(rule, "the pending operations", of, Task.WhenAny(task, UntilStoppedAsync(task, away)));
+        var detail = away is null ? "all clients" : $"without {away.Address}";
+        await Cluster.WithinAsync(rule, "the pending operations", detail, Task.WhenAny(task, UntilStoppedAsync(task, away)));
         return task.IsCompleted;
     }
 
-    // Reads each key, and checks the history. Returns false if the reads are still under way, because the service may have stopped.
+    // Reads each key, and checks the history. Returns false if the reads are still pending, because the service may have stopped.
     private async Task<bool> TryReadAllAsync()
     {
         var reads = Cluster.RunAsync(readAll);
         await service.FinishAsync(Task.WhenAny(reads, UntilStoppedAsync(reads, null)));
-        // The observer must have seen the view of the last answers.
+        // Part C fully checks an answer only once a later poll has shown who the primary was.
         if (asynchronous is not null)
             await Cluster.PassAsync(2 * Pace.Ping);
         Check();
         return reads.IsCompleted;
     }
 
-    // Polls until the task has ended, the service may have stopped, or the server that stays away is the primary.
+    // Polls until the task has completed, the service may have stopped, or the unavailable server is the primary.
     private async Task UntilStoppedAsync(Task task, SimulatedNode? away)
     {
         do
@@ -161,10 +173,12 @@ internal sealed class ServiceEndings(
         while (!task.IsCompleted && !MayHaveStopped() && (away is null || away != Primary));
     }
 
-    // A view names its primary's life by a random number, which this check can't match to an incarnation. So if that server has restarted,
-    // the view may mean an earlier life, whose data are gone. The view service may then have to wait forever.
+    // Whether the primary's node has ever restarted. A view identifies each start of a server by a random number, which this class can't
+    // match to the node's count of starts. So the view may mean the server from before the restart, whose data are gone. The view service
+    // may then have to wait forever.
     private bool MayHaveStopped() => Primary is { Incarnation: > 1 };
 
+    // Checks the safety rules, which hold even if the service has stopped.
     private void Check()
     {
         var saver = service.Servers.FirstOrDefault(server => server.Saves > 0);

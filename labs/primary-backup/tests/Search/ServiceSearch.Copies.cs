@@ -1,47 +1,57 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <content>Draws the rounds that disturb what a primary sends to its backup: single operations, a backlog, or all data.</content>
+/// <content>
+/// <para>Generates the faults that aim at replication, to find a backup that lacks data when it takes over. They hit single operations, a
+/// backlog of operations, or a <i>transfer</i>, which is the copy of all data to a new backup.</para>
+/// <para>Students design their own messages, so any request from the primary to another server counts as replication. To <i>draw</i> is to
+/// choose steps at random and run them at once. A replay runs only the recorded steps, so this code must change the world only by calling
+/// steps. A crash with a duration of zero is an immediate restart, which empties the node.</para>
+/// </content>
 internal sealed partial class ServiceSearch
 {
-    // What happens at the requests from a primary to other servers. It gets each one with its number.
-    private (SimulatedNode Primary, Action<SearchMessage, int> Act)? _atCopy;
-    private int _copies;
+    // The primary whose requests to other servers are being intercepted, and what to do at each; null outside InterceptReplication.
+    private (SimulatedNode Primary, Action<SearchMessage, int> Act)? _interception;
+    private int _interceptedRequests;
 
+    // Called in the middle of a step, for example just before a message arrives. Messages.Hold and Messages.Lose then act on that message.
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
-        if (_atCopy is var (primary, act) && point.Message is { IsReply: false, IsHeld: false } request
+        if (_interception is var (primary, act) && point.Message is { IsReply: false, IsHeld: false } request
             && request.From == primary && _service.Servers.Contains(request.To))
         {
-            act(request, ++_copies);
+            act(request, ++_interceptedRequests);
         }
     }
 
-    private void AtCopies(SimulatedNode primary, Action<SearchMessage, int> act, Action meanwhile)
+    // Runs "meanwhile", and calls "act" just before each request of the primary reaches another server. The requests are numbered from 1.
+    private void InterceptReplication(SimulatedNode primary, Action<SearchMessage, int> act, Action meanwhile)
     {
-        (_atCopy, _copies) = ((primary, act), 0);
+        (_interception, _interceptedRequests) = ((primary, act), 0);
         meanwhile();
-        _atCopy = null;
+        _interception = null;
     }
 
-    // A write is on its way to the backup. Others may see it, but then it must survive the primary.
+    // Holds a write back on its way to the backup, lets other clients read, and crashes the primary. If a get has seen the write, the write
+    // must survive the failover.
     private void CrashDuringWrite()
     {
         AwaitSuccessor();
         if (Primary is not { } primary)
             return;
-        AtCopies(primary, (_, _) => Messages.Hold(SearchFaults.Forever), () => DrawOperation(AnyReady(), isWrite: true));
+        InterceptReplication(primary, (_, _) => Messages.Hold(SearchFaults.Forever), () => DrawOperation(AnyReady(), isWrite: true));
         for (var left = Dice.Between(1, ServiceOdds.LateOperationsMax); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: false);
-        // Otherwise the writer would repeat its request.
+        // Usually restart the clients that are still waiting. Otherwise the writer would retry, and hide that its write was lost.
         foreach (var client in Clients.Where(client => !IsReady(client) && Dice.Chance(ServiceOdds.WriterCrashes)))
             Faults.Crash(client.Node, TimeSpan.Zero);
         Crash(primary, TimeSpan.Zero);
         AwaitView();
-        DrawReads(RestartedClient());
+        DrawReads(RestartClient());
     }
 
-    // A primary answers writes that it can't send, and is replaced. Then it becomes the backup, and takes over again.
+    // Part C: an isolated primary answers writes that it can't send, and is replaced. It may then return as the backup, and take over
+    // again. The lost writes must not come back with it.
     private void ReplaceAndReturn()
     {
         AwaitSuccessor();
@@ -53,27 +63,29 @@ internal sealed partial class ServiceSearch
         AwaitView();
         DrawRecovery(100);
         Time.Wait(2 * Pace.Death);
-        DrawReads(RestartedClient());
+        DrawReads(RestartClient());
         FailOver();
     }
 
-    // Backups come and go. Clients write while the data is under way, and all transfers but the last may break off.
-    private void Transfers()
+    // Replaces the backup up to several times, while clients write. All transfers but the last break off after their first requests.
+    private void DisturbTransfers()
     {
         if (Primary is not { } primary)
             return;
         for (var left = Dice.Pick(ServiceOdds.Transfers); left > 0 && Backup is { } backup; left--)
         {
-            var last = left > 1 ? Dice.Pick(ServiceOdds.PartsThatArrive) : int.MaxValue;
+            var partsThatArrive = left > 1 ? Dice.Pick(ServiceOdds.PartsThatArrive) : int.MaxValue;
             var isSlow = Dice.Chance(ServiceOdds.SlowTransfer);
-            AtCopies(primary, (request, number) => Disturb(request, number, last, isSlow), () => ReplaceBackup(backup));
+            InterceptReplication(
+                primary, (request, number) => Disturb(request, number, partsThatArrive, isSlow), () => ReplaceBackup(backup));
         }
 
         if (_asynchronous is null)
             FailOver();
     }
 
-    // The data may need several messages. Some of them meet a fault, and then their receiver takes over.
+    // Writes so many keys that a transfer may need several messages. DrawFill also aims faults at the messages that carry much data. Then
+    // one primary after another crashes, so that the receiver of each transfer takes over.
     private void TransferManyKeys()
     {
         AwaitSuccessor();
@@ -87,15 +99,18 @@ internal sealed partial class ServiceSearch
             Time.Wait(Pace.Ping);
             DrawOperation(AnyReady(), isWrite: true, Pace.Death);
             Time.Wait(ServiceOdds.Reaction);
-            Crash(Primary ?? Pick(), TimeSpan.Zero);
+            Crash(Primary ?? PickServer(), TimeSpan.Zero);
             AwaitView();
         }
     }
 
+    // Causes a transfer: cuts the backup off from the view service until the view changes, and then ends all faults. The next backup is an
+    // idle server, or the same server again.
     private void ReplaceBackup(SimulatedNode backup)
     {
         Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
         AwaitView();
+        // Sometimes the old backup misses a write, and returns only after all nodes have slept for a long time.
         if (Faults.Allows(Harm.Pause, backup) && Dice.Chance(ServiceOdds.LongAbsence))
         {
             DrawOperation(AnyReady(), isWrite: true, ServiceOdds.Reaction);
@@ -108,9 +123,11 @@ internal sealed partial class ServiceSearch
         Time.Wait(ServiceOdds.TransferTime);
     }
 
-    private void Disturb(SearchMessage request, int number, int last, bool isSlow)
+    // Breaks the link once the allowed number of requests has arrived. A slow transfer has its first requests delayed, with a write at
+    // each.
+    private void Disturb(SearchMessage request, int number, int partsThatArrive, bool isSlow)
     {
-        if (number > last)
+        if (number > partsThatArrive)
         {
             Messages.Lose();
             Faults.CutLink(request.From, request.To, SearchFaults.Forever);
@@ -122,7 +139,7 @@ internal sealed partial class ServiceSearch
         }
     }
 
-    // The backup falls behind. The primary may crash while it sends what is missing.
+    // Part C: the backup misses some writes because of a cut. The primary may then crash in the middle of sending them.
     private void Backlog()
     {
         if ((Primary, Backup) is not ({ } primary, { } backup))
@@ -131,17 +148,19 @@ internal sealed partial class ServiceSearch
         for (var left = Dice.Between(ServiceOdds.BacklogMin, ServiceOdds.BacklogMax); left > 0; left--)
             DrawOperation(AnyReady(), isWrite: true);
         Faults.Recover(primary);
-        var last = Dice.Chance(ServiceOdds.BacklogArrives) ? 0 : Dice.Between(1, ServiceOdds.DisturbedPartsMax);
-        AtCopies(primary, CrashAt, () => Time.Wait(ServiceOdds.Reaction));
+        // Requests are numbered from 1, so 0 means no crash.
+        var crashAtRequest = Dice.Chance(ServiceOdds.BacklogArrives) ? 0 : Dice.Between(1, ServiceOdds.DisturbedPartsMax);
+        InterceptReplication(primary, CrashAt, () => Time.Wait(ServiceOdds.Reaction));
 
         void CrashAt(SearchMessage request, int number)
         {
-            if (number == last)
+            if (number == crashAtRequest)
                 Crash(request.From, TimeSpan.Zero);
         }
     }
 
-    // A new backup never gets the data, and is removed. Later, it may get another chance, and take over.
+    // The primary can reach no other server, so each new backup is removed again without having got the data. In the end, the faults are
+    // repaired, and the backup of that time must be able to take over.
     private void BreakTransfer()
     {
         if (Primary is not { } primary)
@@ -158,7 +177,8 @@ internal sealed partial class ServiceSearch
         FailOver();
     }
 
-    // Clients write without a long pause, until the primary crashes.
+    // Part C: clients write steadily for longer than the backup may lag, and then the primary crashes. This finds a primary that updates
+    // its backup only when its clients pause.
     private void WriteWithoutPause()
     {
         var (pause, end) = (Dice.Pick(ServiceOdds.PauseMilliseconds).Milliseconds(), World.Now + Durations.Lag + ServiceOdds.TransferTime);
@@ -169,6 +189,6 @@ internal sealed partial class ServiceSearch
             Time.Wait(pause);
         }
 
-        Crash(Primary ?? Pick(), TimeSpan.Zero);
+        Crash(Primary ?? PickServer(), TimeSpan.Zero);
     }
 }

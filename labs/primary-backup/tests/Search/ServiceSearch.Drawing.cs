@@ -1,18 +1,30 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <content>Draws plans. Most faults hit the servers of the current view, and operations come before, during and after each change of the
-/// view.</content>
+/// <content>
+/// <para>Generates the random steps of a trial: a few <i>rounds</i>, each with one pattern of faults, and often some final failovers. Bugs
+/// cluster around view changes. So most faults hit the servers of the current view, and operations come before, during and after each
+/// change. <see cref="ServiceOdds"/> has the probabilities.</para>
+/// <para>To <i>draw</i> is to choose steps at random and run them at once. A replay runs only the recorded steps, so this code must change
+/// the world only by calling steps. A crash with a duration of zero is an immediate restart, which empties the node.</para>
+/// </content>
 internal sealed partial class ServiceSearch
 {
+    // Whether this round may crash a primary that has no successor, which can stop the service forever.
     private bool _allowsAnyCrash;
+
+    // This round's probability of HinderServers before a view change.
     private int _hinderPercent;
+
+    // The number of the last view in which the method Crash has hit the primary or the backup.
     private long _lastCrashView;
 
     protected override void Draw()
     {
-        // A repeated step must do the same when it is replayed, and a replay has no such condition.
+        // Apply MayCrash to the framework's random crashes, too. The exception is a stress trial that repeats steps: a replay doesn't have
+        // this filter, so a repeated crash that the filter had refused would happen in the replay.
         if (Scale.Drawn != Dimensions.Repetitions)
             Faults.Permits = (harm, node, _) => harm != Harm.Crash || MayCrash(node);
+        // Part C identifies lost writes by their values, so its values must be unique.
         DrawInput(mayRepeat: _asynchronous is null);
         if (Dice.Chance(ServiceOdds.WaitAtStart))
             Time.Wait(Dice.Pick(ServiceOdds.StartMilliseconds).Milliseconds());
@@ -23,12 +35,13 @@ internal sealed partial class ServiceSearch
         for (var rounds = Dice.Between(1, ServiceOdds.RoundsMax); rounds > 0; rounds--)
             DrawRound(isLast: rounds == 1);
 
+        // The final failovers get no new random faults in the middle of their steps.
         DrawNothingAtPoints();
         for (var left = Dice.Pick(_asynchronous is null ? ServiceOdds.Failovers : ServiceOdds.AsynchronousFailovers); left > 0; left--)
             FailOver();
         Faults.Permits = null;
         if (_asynchronous is null && Dice.Chance(ServiceOdds.EndingWithFaultLimits))
-            _checkFaultsAtEnd();
+            _checkFaultsAtEndStep();
     }
 
     private void DrawRound(bool isLast)
@@ -36,22 +49,24 @@ internal sealed partial class ServiceSearch
         var isSynchronous = _asynchronous is null;
         DrawStyle();
         _allowsAnyCrash = Dice.Chance(isLast ? ServiceOdds.AnyCrashInLastRound : ServiceOdds.AnyCrashEarlier);
-        (_hinderPercent, RandomFaults.Pivot) = (Dice.Pick(ServiceOdds.Hinder), Pick());
+        // The pivot is a node at which random faults are more likely.
+        (_hinderPercent, RandomFaults.Pivot) = (Dice.Pick(ServiceOdds.Hinder), PickServer());
         if (!isSynchronous && Dice.Chance(ServiceOdds.Backlog))
             Dice.OneOf<Action>(Backlog, Backlog, Backlog, WriteWithoutPause)();
         else if (Dice.Chance(ServiceOdds.BrokenTransfer))
             BreakTransfer();
         else if (Dice.Chance(isSynchronous ? ServiceOdds.Copies : ServiceOdds.AsynchronousCopies))
-            Dice.OneOf<Action>(Transfers, isSynchronous ? CrashDuringWrite : ReplaceAndReturn)();
+            Dice.OneOf<Action>(DisturbTransfers, isSynchronous ? CrashDuringWrite : ReplaceAndReturn)();
         else
-            Dice.OneOf(Mix, Changes, Changes, Changes, () => DrawRetry(Dice.OneOf<Action>(Change, Change, Changes)))();
+            Dice.OneOf(MixAtRandom, Changes, Changes, Changes, () => DrawRetry(Dice.OneOf<Action>(Change, Change, Changes)))();
         DrawRecovery(ServiceOdds.Recovery);
         Time.Wait(Dice.Pick(isSynchronous ? ServiceOdds.RestMilliseconds : ServiceOdds.AsynchronousRestMilliseconds).Milliseconds());
         if (Dice.Chance(isSynchronous ? ServiceOdds.Reads : ServiceOdds.AsynchronousReads))
             DrawReads();
     }
 
-    // The long time or the many operations come before a retry, or while the backup falls behind.
+    // For a stress trial: places the long wait or the many repeated operations (Scale.DrawNow) where they are likely to expose a bug. In
+    // part C, that is usually while the backup falls behind. Otherwise, it is between a client's request and its retry.
     private void DrawLargeRound()
     {
         AwaitSuccessor();
@@ -68,36 +83,37 @@ internal sealed partial class ServiceSearch
             DrawLateRetry();
         }
 
-        // The first successor has got single operations, and the second one all data at once.
+        // Fail over twice: the first successor got the operations one by one, and the second gets all data in a transfer.
         FailOver();
         FailOver();
     }
 
-    // Operations and faults in any order.
-    private void Mix()
+    // Operations and faults in any order. Each round uses a random subset of the kinds of fault, so that these interact more often.
+    private void MixAtRandom()
     {
         List<Action> moves = [DrawOperation, DrawOperation, DrawOperation, DrawWait, .. Dice.SomeOf<Action>(
-            Replace,
+            ReplaceServer,
             HinderServers,
             DrawClientFault,
             DrawClientFault,
-            () => RandomFaults.HarmNode(Dice.Chance(ServiceOdds.FaultHitsServer) ? Pick() : _service.ViewService),
-            () => DrawOldMessages(Pick()),
-            () => DrawSlowLink(_service.ViewService, Pick()))];
+            () => RandomFaults.HarmNode(Dice.Chance(ServiceOdds.FaultHitsServer) ? PickServer() : _service.ViewService),
+            () => DrawOldMessages(PickServer()),
+            () => DrawSlowLink(_service.ViewService, PickServer()))];
         for (var left = Dice.Between(ServiceOdds.MovesMin, ServiceOdds.MovesMax); left > 0; left--)
             Dice.Pick(moves)();
     }
 
-    // One client sleeps through some changes of the view, and then asks the primary that it knows.
+    // One client stays idle through a series of view changes, and then sends its requests to the primary that it remembers.
     private void Changes()
     {
+        // An operation teaches each client the current primary. Reserving the sleeper then keeps AnyReady from picking it.
         foreach (var client in Clients)
             DrawOperation(client);
         var sleeper = Reserved = AnyReady();
         // The first primary may stay cut off from the view service during all changes, and never learn of them.
-        Change(Dice.Chance(ServiceOdds.PrimaryMissesViews) ? CutPrimaryFromViews
+        Change(Dice.Chance(ServiceOdds.PrimaryMissesViews) ? CutPrimaryFromViewService
             : Dice.Chance(ServiceOdds.ViewDuringOperation) ? ChangeViewDuringOperation
-            : Replace);
+            : ReplaceServer);
         for (var left = Dice.Pick(ServiceOdds.FurtherChanges); left > 0; left--)
         {
             Time.Wait(Dice.Between(ServiceOdds.BetweenChangesMin, Pace.Death));
@@ -108,13 +124,13 @@ internal sealed partial class ServiceSearch
             DrawWait();
         for (var left = Dice.Between(1, ServiceOdds.LateOperationsMax); left > 0; left--)
             DrawOperation(sleeper, within: ServiceOdds.Reaction);
-        DrawReads(RestartedClient());
+        DrawReads(RestartClient());
         Reserved = null;
     }
 
-    private void Change() => Change(Replace);
+    private void Change() => Change(ReplaceServer);
 
-    // Operations come before, during and after one change of the view.
+    // One view change, with operations before, during and after it. "replace" injects the fault that should cause the change.
     private void Change(Action replace)
     {
         if (Dice.Chance(_hinderPercent))
@@ -126,11 +142,12 @@ internal sealed partial class ServiceSearch
         replace();
         if (Dice.Chance(ServiceOdds.OperationDuringChange))
             DrawOperation();
-        // The view service has decided, but the servers may not know it yet.
+        // Sometimes delay the replies to a server's pings, so that the server learns of the new view late.
         var before = _views.Newest;
         if (Dice.Chance(ServiceOdds.LateView))
-            DrawSlowLink(_service.ViewService, Pick());
+            DrawSlowLink(_service.ViewService, PickServer());
         AwaitView();
+        // Sometimes delay the old backup's replies to the old primary, so that a confirmation arrives after its view has ended.
         if (Dice.Chance(ServiceOdds.LateConsent) && (Role(before.Primary), Role(before.Backup)) is ({ } primary, { } backup))
         {
             DrawSlowLink(backup, primary);
@@ -138,32 +155,35 @@ internal sealed partial class ServiceSearch
         }
 
         if (Dice.Chance(ServiceOdds.OldMessagesAtChange))
-            DrawOldMessages(Pick());
+            DrawOldMessages(PickServer());
         if (Dice.Chance(ServiceOdds.NewClientWrites))
         {
-            var client = RestartedClient();
+            var client = RestartClient();
             if (Dice.Chance(ServiceOdds.NewClientReadsFirst))
                 DrawOperation(client, isWrite: false, Pace.Death);
             DrawOperation(client, isWrite: true, Pace.Death);
         }
 
         if (Dice.Chance(ServiceOdds.OldMessagesAtChange))
-            DrawOldMessages(Pick());
+            DrawOldMessages(PickServer());
     }
 
-    private void CutPrimaryFromViews()
+    // The primary keeps running, but can't learn that it is replaced. Sometimes it can't reach the other servers either.
+    private void CutPrimaryFromViewService()
     {
-        var primary = Primary ?? Pick();
+        var primary = Primary ?? PickServer();
         var isAlone = Dice.Chance(_asynchronous is null ? ServiceOdds.PrimaryIsAlone : ServiceOdds.AsynchronousPrimaryIsAlone);
         Faults.Separate([primary], [_service.ViewService, .. isAlone ? _service.Except(primary) : []], SearchFaults.Forever);
     }
 
-    // A server hears of the next view just when it works on an operation of the last one.
+    // Makes a server hear of the next view just while it works on an operation of the old view.
     private void ChangeViewDuringOperation()
     {
-        CutPrimaryFromViews();
+        CutPrimaryFromViewService();
+        // Shortly before the primary counts as dead, begin to hold the view service's replies to one server. Ambush delivers them right
+        // after that server's next request from another node.
         Time.Wait(Pace.Death - (2 * Pace.Ping));
-        RandomFaults.Ambush(_service.ViewService, Dice.Chance(ServiceOdds.ViewSurprisesBackup) ? Backup ?? Pick() : Pick());
+        RandomFaults.Ambush(_service.ViewService, Dice.Chance(ServiceOdds.ViewSurprisesBackup) ? Backup ?? PickServer() : PickServer());
         AwaitView();
         Time.Wait(Pace.Ping);
         DrawOperation(AnyReady(), isWrite: true, Pace.Ping);
@@ -171,10 +191,10 @@ internal sealed partial class ServiceSearch
             FailOver();
     }
 
-    // The view service must count a server as dead. If the server is alive, it may go on in its old role.
-    private void Replace()
+    // Makes the view service take a server for dead, by a crash or a cut. After a cut, the server may go on in its old role.
+    private void ReplaceServer()
     {
-        var server = Pick();
+        var server = PickServer();
         if (Dice.Chance(ServiceOdds.ReplacedByCrash) && Faults.Allows(Harm.Crash, server))
         {
             Crash(server, Dice.Pick(ServiceOdds.DownTimes));
@@ -188,7 +208,7 @@ internal sealed partial class ServiceSearch
     // Messages between the primary and other servers are late or lost, in one direction or both.
     private void HinderServers()
     {
-        var primary = Primary ?? Pick();
+        var primary = Primary ?? PickServer();
         if (_service.Except(primary) is not { Count: > 0 } others)
             return;
         var other = Dice.Chance(ServiceOdds.BackupIsHindered) ? Backup ?? others[0] : Dice.Pick(others);
@@ -202,15 +222,15 @@ internal sealed partial class ServiceSearch
             () => Faults.Separate([primary], others, time))();
     }
 
-    // A client that has restarted asks the view service first.
-    private KvClient RestartedClient()
+    // Restarts a client and returns it. The client has forgotten the primary, so it asks the view service and finds the newest one.
+    private KvClient RestartClient()
     {
         var client = AnyReady() ?? Dice.Pick([.. Clients.Where(one => one != Reserved)]);
         Faults.Crash(client.Node, TimeSpan.Zero);
         return client;
     }
 
-    // The primary crashes when it has a successor, which must then have all data.
+    // Ends all faults, and crashes the primary if a successor turns up. Later reads then show what the successor lacks.
     private void FailOver()
     {
         DrawRecovery(100);
@@ -219,11 +239,12 @@ internal sealed partial class ServiceSearch
         if (Dice.Chance(ServiceOdds.ReadsBeforeFailover))
             DrawReads();
         if (Dice.Chance(ServiceOdds.OldMessagesBeforeFailover))
-            DrawOldMessages(Backup ?? Pick());
-        Crash(Primary ?? Pick(), TimeSpan.Zero);
+            DrawOldMessages(Backup ?? PickServer());
+        Crash(Primary ?? PickServer(), TimeSpan.Zero);
         AwaitView();
     }
 
+    // Crashes a server, unless MayCrash or the allowed faults forbid that now.
     private void Crash(SimulatedNode server, TimeSpan duration)
     {
         if (!MayCrash(server) || !Faults.Allows(Harm.Crash, server, duration))
@@ -241,10 +262,12 @@ internal sealed partial class ServiceSearch
             Time.Wait(ServiceOdds.Reaction);
     }
 
+    // Guesses whether the backup can take over: it is up, no server of this view has been crashed, and the view is old enough for the
+    // backup to have the data. A wrong guess only makes the trial less useful, because no check relies on it.
     private bool HasSuccessor() =>
         Backup is { IsUp: true } && _views.Newest.Number > _lastCrashView && World.Now - _views.Since >= ServiceOdds.Reaction;
 
     // Returns a server, usually one of the current view.
-    private SimulatedNode Pick() =>
+    private SimulatedNode PickServer() =>
         Dice.OneOf(Primary, Primary, Primary, Backup, Backup, null) ?? Dice.Pick(_service.Servers);
 }

@@ -1,14 +1,27 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The search in parts B and C. The clocks run, and all nodes can have faults, but the view service never crashes.</summary>
-/// <remarks>No crash excuses a wrong answer. But crashes can stop the service forever, so the end of the run demands answers only if the
-/// last view's primary has never crashed. That holds for any plan, however it was edited.</remarks>
+/// <summary>The search (randomized test) of the whole key/value service, in synchronous mode (part B) or asynchronous mode (part
+/// C).</summary>
+/// <remarks>
+/// <para>A trial runs random operations and faults, and records these <i>steps</i> as a <i>plan</i> that can be replayed, shrunk and
+/// edited. This file defines the allowed faults and the lab's own steps. The other parts of the class choose the steps, and
+/// <see cref="ServiceEndings"/> has the final checks. The clocks run, and any node can suffer faults, but the view service never
+/// crashes.</para>
+/// <para>No crash excuses a wrong answer. But servers have no disk, so crashes can stop even a correct service forever. The final checks
+/// therefore demand answers only if the last view's primary has never crashed. The checks must be fair for any plan, however it was edited,
+/// so they can't rely on how the steps are chosen.</para>
+/// </remarks>
 internal sealed partial class ServiceSearch : KvSearch
 {
     private readonly Service _service;
+
+    // The checks of part C. It is null in part B, so it also tells the two modes apart.
     private readonly AsynchronousWatch? _asynchronous;
-    private readonly Action<TimeSpan> _awaitView;
-    private readonly Action _checkFaultsAtEnd = () => { };
+
+    // Calling a step records it in the plan and runs it. The second step exists only in part B.
+    private readonly Action<TimeSpan> _awaitViewStep;
+    private readonly Action _checkFaultsAtEndStep = () => { };
+
     private readonly ViewObserver _views;
     private readonly ServiceEndings _endings;
 
@@ -24,7 +37,8 @@ internal sealed partial class ServiceSearch : KvSearch
         }
         else
         {
-            // A late request of a client, or one that waits at a paused server, would rightly bring a lost operation back.
+            // Servers don't pause here, and clients' requests are never late or duplicated. Such a request, or one that waits at a paused
+            // server, could make even a correct solution execute a lost operation again.
             Faults.Allow(Harm.Crash | Harm.Cut | Harm.Messages | Harm.Jump, service.Servers);
             Faults.Allow(Harm.Crash | Harm.Cut | Harm.Lose | Harm.Jump, Clients);
             Faults.Allow(Harm.Pause | Harm.Cut | Harm.Jump, service.ViewService);
@@ -33,18 +47,20 @@ internal sealed partial class ServiceSearch : KvSearch
             Faults.Changed = (harm, node, _) =>
             {
                 _asynchronous.Answers.NoteFault(harm, node);
+                // Faults of clients, and servers that stay down, don't excuse a primary from updating its backup.
                 if (!IsClient(node))
                     _asynchronous.NoteFaults(Faults.InForce.Any(fault => fault.Harm != Harm.Crash && !IsClient(fault.Node)));
             };
         }
 
         _views = new ViewObserver(service, _asynchronous);
-        _awaitView = Steps.Passive.Define("wait for the next view, at most {}", StepWord.Time, time =>
+        _awaitViewStep = Steps.Passive.Define("wait for the next view, at most {}", StepWord.Time, time =>
         {
             var before = _views.Newest;
             Time.WaitUntil(time, () => _views.Newest != before);
         });
         _ = service.Cluster.RunAsync(_views.RunAsync);
+        // A fixed opening for the exhaustive search, which systematically adds faults to these steps.
         DefineStart("a client appends, and its primary is cut off", () =>
         {
             Time.Wait(Pace.Ping);
@@ -55,6 +71,7 @@ internal sealed partial class ServiceSearch : KvSearch
             Faults.CutOff(Primary ?? service.Servers[0], SearchFaults.Forever);
             AwaitView();
         });
+        // Coverage goals: situations that some trials should reach.
         Sometimes("the service has had five views", _ => _views.Newest.Number >= 5);
         Sometimes("a request of a client reaches a replaced primary", point => point?.Message is { IsReply: false } message
             && IsClient(message.From) && service.Servers.Contains(message.To) && message.To != Primary && _views.Newest.Number > 2);
@@ -64,15 +81,17 @@ internal sealed partial class ServiceSearch : KvSearch
         _endings = new ServiceEndings(service, _views, _asynchronous, () => Operations, ReadAllAsync);
         _endings.Define(Endings);
         if (_asynchronous is null)
-            _checkFaultsAtEnd = Steps.Passive.Define("at the end, the limits under single faults must hold", _endings.CheckFaultsAtEnd);
+            _checkFaultsAtEndStep = Steps.Passive.Define("at the end, the limits under single faults must hold", _endings.CheckFaultsAtEnd);
+        // Lets some trials grow into stress tests. This call must come last.
         Scale.Allow(Dimensions.All, ServiceOdds.Large);
     }
 
+    // The servers of the last view that the observer has seen, which may be out of date; null if that view has no such server.
     private SimulatedNode? Primary => Role(_views.Newest.Primary);
 
     private SimulatedNode? Backup => Role(_views.Newest.Backup);
 
-    /// <summary>Starts a service with four clients, and searches it.</summary>
+    /// <summary>Starts a service with four clients, and runs one trial of the search on it.</summary>
     public static Task RunAsync(PbCluster cluster, ReplicationMode mode)
     {
         var service = cluster.NewService(mode);
@@ -83,7 +102,7 @@ internal sealed partial class ServiceSearch : KvSearch
 
     protected override Task FinishAsync() => _endings.FinishAsync(Repair);
 
-    private void AwaitView() => _awaitView(Rules.NextView.Limit);
+    private void AwaitView() => _awaitViewStep(Rules.NextView.Limit);
 
     private bool IsClient(SimulatedNode node) => Clients.Any(client => client.Node == node);
 

@@ -1,20 +1,22 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Asks the view service for its view during a search, ten times a second.</summary>
-/// <param name="service">The service.</param>
-/// <param name="asynchronous">The checks that need to know each view, in part C.</param>
+/// <summary>Polls the view service in the background, so that the search of parts B and C can aim faults at the current primary and backup,
+/// and judge whether the service must still work.</summary>
+/// <remarks>The polls are real requests, about one per <see cref="Pace.Ping"/>. So <see cref="Newest"/> lags behind the view service,
+/// especially while that is paused or cut off, and can skip short-lived views.</remarks>
+/// <param name="asynchronous">The checks of part C, which get the result of each poll; <see langword="null"/> in part B.</param>
 internal sealed class ViewObserver(Service service, AsynchronousWatch? asynchronous)
 {
-    /// <summary>The newest view that the observer was told.</summary>
+    /// <summary>The view that the latest poll returned.</summary>
     public View Newest { get; private set; } = View.None;
 
-    /// <summary>The time at which it was first told that view.</summary>
+    /// <summary>The time at which a poll first returned <see cref="Newest"/>.</summary>
     public TimeSpan Since { get; private set; }
 
-    /// <summary>Returns the node of a server, in whichever life; <see langword="null"/> for no server.</summary>
+    /// <summary>Returns the node at a server's address, even if it has restarted since; <see langword="null"/> if there is none.</summary>
     public SimulatedNode? NodeOf(ServerId? server) => service.Servers.FirstOrDefault(node => node.Address == server?.Address);
 
-    /// <summary>Asks until the end of the run.</summary>
+    /// <summary>Polls until the end of the run, and notes each new view for the failure report.</summary>
     public async Task RunAsync()
     {
         var world = service.Cluster.World;

@@ -1,62 +1,77 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The search in part A. Servers ping, fall silent, restart and withhold acknowledgements, while the clocks run.</summary>
-/// <remarks>The view service never crashes. At the end, it must make each change that the rules demand, and no other.</remarks>
+/// <summary>The search (randomized test) of the view service in part A. Servers played by the tests ping, fall silent, restart and withhold
+/// acknowledgements, while the clocks run. The view service suffers faults too, but never crashes.</summary>
+/// <remarks>
+/// <para>The cluster's <see cref="ViewWatch"/> checks throughout the run that no view is wrong. This class checks progress: at the end, the
+/// view service must have made every change that the rules demand.</para>
+/// <para><see cref="Draw"/> chooses <i>steps</i> at random, and runs them at once. A replay runs only the recorded steps, so that method
+/// must change the world only by calling steps.</para>
+/// </remarks>
 internal sealed class ViewSearch : PlanSearch
 {
     private readonly ViewCluster _cluster;
-    private readonly IReadOnlyList<Pinger> _all;
-    private readonly Action<Pinger> _start;
-    private readonly Action<Pinger> _stop;
-    private readonly Action<Pinger> _freeze;
-    private readonly Action<Pinger> _thaw;
-    private readonly Action<TimeSpan> _awaitView;
+    private readonly IReadOnlyList<Pinger> _servers;
+
+    // Calling one of these steps records it in the trial's plan and runs it. A frozen server pings, but acknowledges no newer view.
+    private readonly Action<Pinger> _startPingingStep;
+    private readonly Action<Pinger> _stopPingingStep;
+    private readonly Action<Pinger> _freezeStep;
+    private readonly Action<Pinger> _thawStep;
+    private readonly Action<TimeSpan> _awaitViewStep;
+
     private readonly List<SearchMessage> _oldPings = [];
 
     public ViewSearch(ViewCluster cluster)
         : base(cluster)
     {
-        (_cluster, _all) = (cluster, cluster.Servers);
+        (_cluster, _servers) = (cluster, cluster.Servers);
         RandomFaults.Timeout = Pace.Death;
-        Faults.Allow(Harm.Crash | Harm.Cut | Harm.Messages, _all.Select(server => server.Node));
+        Faults.Allow(Harm.Crash | Harm.Cut | Harm.Messages, _servers.Select(server => server.Node));
         Faults.Allow(Harm.Pause | Harm.Cut | Harm.Drift | Harm.Jump, cluster.ViewService);
+        // A late ping makes a dead server look alive. So tell the checks until when such pings can arrive: indefinitely during a fault that
+        // delays messages, and otherwise until the last such fault ended.
         cluster.Watch.Lives.LateUntil = TimeSpan.Zero;
         Faults.Changed = (harm, _, _) =>
         {
-            if (Delays(harm))
-                cluster.Watch.Lives.LateUntil = Faults.InForce.Any(fault => Delays(fault.Harm)) ? TimeSpan.MaxValue : World.Now;
+            if (CanDelayPings(harm))
+                cluster.Watch.Lives.LateUntil =
+                    Faults.InForce.Any(fault => CanDelayPings(fault.Harm)) ? TimeSpan.MaxValue : World.Now;
         };
 
-        var server = StepWord.Choice("SERVER", _all, one => $"{one}");
-        _start = Steps.Define("{} starts pinging", server, one => one.IsPinging = true);
-        _stop = Steps.Define("{} stops pinging", server, one => one.IsPinging = false);
-        _freeze = Steps.Define("{} stops acknowledging new views", server, one => one.Freeze(Newest.Number));
-        _thaw = Steps.Define("{} acknowledges views again", server, one => one.Thaw());
-        _awaitView = Steps.Passive.Define("wait for the next view, at most {}", StepWord.Time, time =>
+        var server = StepWord.Choice("SERVER", _servers, one => $"{one}");
+        _startPingingStep = Steps.Define("{} starts pinging", server, one => one.IsPinging = true);
+        _stopPingingStep = Steps.Define("{} stops pinging", server, one => one.IsPinging = false);
+        _freezeStep = Steps.Define("{} stops acknowledging new views", server, one => one.Freeze(Newest.Number));
+        _thawStep = Steps.Define("{} acknowledges views again", server, one => one.Thaw());
+        _awaitViewStep = Steps.Passive.Define("wait for the next view, at most {}", StepWord.Time, time =>
         {
             var number = Newest.Number;
             Time.WaitUntil(time, () => Newest.Number > number);
         });
 
-        Sometimes("a backup has become the primary", _ => Newest is { Number: > 2 } view && view.Primary?.Address != _all[0].Node.Address);
+        // Coverage goals: situations that some trials should reach. A "life" of a server lasts from a start to the next crash.
+        Sometimes("a backup has become the primary", _ =>
+            Newest is { Number: > 2 } view && view.Primary?.Address != _servers[0].Node.Address);
         Sometimes("the primary of a view has crashed before it acknowledged it", _ =>
-            Newest is { Primary: not null } view && !_all.Any(one => one.Id == view.Primary) && !cluster.Watch.IsAcknowledged(view));
+            Newest is { Primary: not null } view && !_servers.Any(one => one.Id == view.Primary) && !cluster.Watch.IsAcknowledged(view));
         Sometimes("a view has two lives of one server", _ => Newest.Backup is { } backup && backup.Address == Newest.Primary?.Address);
 
-        // The usual end is already a quiet one, and servers that have stopped pinging stay away in it.
+        // The framework also offers final checks without new operations, and without some servers. FinishAsync already covers both: there
+        // are no operations, and a server that has stopped pinging normally stays silent.
         Endings.HealthyAgain(ViewOdds.HealthyEnding, HealthyAsync);
         Scale.Allow(Dimensions.Repetitions | Dimensions.Losses | Dimensions.Durations, ViewOdds.Large);
 
-        static bool Delays(Harm harm) => harm is Harm.Hold or Harm.Duplicate or Harm.Pause;
+        static bool CanDelayPings(Harm harm) => harm is Harm.Hold or Harm.Duplicate or Harm.Pause;
     }
 
     private View Newest => _cluster.Watch.Newest;
 
     protected override void Draw()
     {
-        foreach (var server in _all.Take(Dice.Between(1, _all.Count)))
+        foreach (var server in _servers.Take(Dice.Between(1, _servers.Count)))
         {
-            _start(server);
+            _startPingingStep(server);
             Time.Wait(Dice.Pick(ViewOdds.StartMilliseconds).Milliseconds());
         }
 
@@ -64,26 +79,27 @@ internal sealed class ViewSearch : PlanSearch
         {
             RandomFaults.DrawStyle();
             (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(ViewOdds.FaultsPerMille), Dice.Pick(ViewOdds.FaultCounts));
-            List<Action> moves = [() => _start(Dice.Pick(_all)), .. Dice.SomeOf<Action>(
-                () => _stop(Pick()),
-                () => _stop(Pick()),
-                () => Faults.CutOff(Pick().Node, Dice.Between(Pace.Ping, Dice.Pick(ViewOdds.LostPingsMax) * Pace.Ping)),
-                () => Faults.Crash(Pick().Node, TimeSpan.Zero),
-                () => _freeze(Pick()),
-                () => _freeze(Pick()),
-                () => _thaw(Pick()),
-                () => RandomFaults.HarmNode(Pick().Node),
+            // Each round uses a random subset of the faults, so that these interact more often. A fault listed twice is more likely.
+            List<Action> moves = [() => _startPingingStep(Dice.Pick(_servers)), .. Dice.SomeOf<Action>(
+                () => _stopPingingStep(PickServer()),
+                () => _stopPingingStep(PickServer()),
+                () => Faults.CutOff(PickServer().Node, Dice.Between(Pace.Ping, Dice.Pick(ViewOdds.LostPingsMax) * Pace.Ping)),
+                () => Faults.Crash(PickServer().Node, TimeSpan.Zero),
+                () => _freezeStep(PickServer()),
+                () => _freezeStep(PickServer()),
+                () => _thawStep(PickServer()),
+                () => RandomFaults.HarmNode(PickServer().Node),
                 () => RandomFaults.HarmNode(_cluster.ViewService),
                 () => Faults.Jump(_cluster.ViewService, Dice.Pick(ViewOdds.JumpSeconds)),
-                DeliverOld,
-                DeliverOld)];
+                DeliverOldPings,
+                DeliverOldPings)];
             for (var left = Dice.Between(ViewOdds.MovesMin, ViewOdds.MovesMax); left > 0; left--)
             {
                 _oldPings.AddRange(Messages.All.TakeLast(ViewOdds.RecentMessages)
                     .Where(message => message is { Type: nameof(Ping), IsReply: false }).DistinctBy(ping => ping.From));
                 Dice.Pick(moves)();
                 if (Dice.Chance(ViewOdds.WaitForView))
-                    _awaitView(Rules.NextView.Limit);
+                    _awaitViewStep(Rules.NextView.Limit);
                 else if (Dice.Chance(ViewOdds.ShortWait))
                     Time.Wait(Dice.Between(1.Milliseconds(), Dice.Pick(ViewOdds.ShortWaitMillisecondsMax).Milliseconds()));
                 else if (Dice.Chance(ViewOdds.LongWait))
@@ -91,7 +107,7 @@ internal sealed class ViewSearch : PlanSearch
             }
         }
 
-        // By now, the view often must not change anymore, however much time passes.
+        // A stress trial lets a very long time pass here. By now, the view often must not change anymore, however long that time is.
         if (Scale.Drawn == Dimensions.Durations)
             Scale.DrawNow();
     }
@@ -99,24 +115,26 @@ internal sealed class ViewSearch : PlanSearch
     protected override async Task FinishAsync()
     {
         Repair();
-        if (!_all.Any(server => server.IsPinging))
-            _all[0].IsPinging = true;
-        // Late pings can keep a dead server alive for a moment. Then one change can make up to two more necessary.
+        if (!_servers.Any(server => server.IsPinging))
+            _servers[0].IsPinging = true;
+        // Late pings can keep a dead server alive for a moment. After that, one change can make up to two more necessary, so allow time for
+        // three.
         await _cluster.PassAsync(Pace.Death);
         await _cluster.UntilAsync(
             Rules.NextView.Plus(2 * Rules.NextView.Limit),
             "a view that needs no change",
             _cluster.ViewAsync,
-            view => DueChange(view) is null,
-            view => $"{ViewWatch.Say(view)}, but {DueChange(view)}");
+            view => WhyChangeIsDue(view) is null,
+            view => $"{ViewWatch.Say(view)}, but {WhyChangeIsDue(view)}");
     }
 
-    // The usual end allows time for three changes. A single one must be as quick as before the faults.
+    // Runs after FinishAsync in some trials. FinishAsync allows time for three changes, which could hide a view service that the faults
+    // have made slow. So this silences the backup, and demands its removal within the usual limit.
     private async Task HealthyAsync()
     {
         await _cluster.PassAsync(Rules.NextView.Limit);
         var view = await _cluster.ViewAsync();
-        var alive = _all.Where(server => server.IsPinging).ToList();
+        var alive = _servers.Where(server => server.IsPinging).ToList();
         if (!alive.Exists(server => server.Id == view.Primary) || alive.Find(server => server.Id == view.Backup) is not { } backup)
             return;
         backup.IsPinging = false;
@@ -128,16 +146,19 @@ internal sealed class ViewSearch : PlanSearch
             ViewWatch.Say);
     }
 
-    private string? DueChange(View view)
+    // Returns why the rules demand a change of this view, as a phrase for the failure message; null if the view may stay. It assumes that
+    // the faults have ended, so that exactly the pinging servers are alive.
+    private string? WhyChangeIsDue(View view)
     {
-        var alive = _all.Where(server => server.IsPinging).ToList();
+        var alive = _servers.Where(server => server.IsPinging).ToList();
         var primary = alive.Find(server => server.Id == view.Primary);
         var backup = alive.Find(server => server.Id == view.Backup);
         if (view.Number == 0)
             return "a server pings";
         if (primary is null)
         {
-            // A view service may wait until the backup, too, has pinged with the view's number.
+            // A view service may delay the promotion until the backup, too, has pinged with the view's number. Frozen is the highest number
+            // that a frozen server sends.
             bool isBackupReady = backup is not null && (backup.IsAcknowledging || backup.Frozen >= view.Number);
             return isBackupReady && _cluster.Watch.Lives.IsAcknowledged(view) ? "the primary has acknowledged it, and is dead" : null;
         }
@@ -148,50 +169,54 @@ internal sealed class ViewSearch : PlanSearch
     }
 
     // Returns a server, usually one of the current view.
-    private Pinger Pick() => Dice.OneOf(Newest.Primary, Newest.Primary, Newest.Backup, Newest.Backup, null) is { } id
-        ? _all.Single(server => server.Node.Address == id.Address)
-        : Dice.Pick(_all);
+    private Pinger PickServer() => Dice.OneOf(Newest.Primary, Newest.Primary, Newest.Backup, Newest.Backup, null) is { } id
+        ? _servers.Single(server => server.Node.Address == id.Address)
+        : Dice.Pick(_servers);
 
-    // A ping from before an earlier move arrives once more.
-    private void DeliverOld()
+    // Delivers duplicates of some earlier pings, which may carry an outdated view number or come from a server that is now dead.
+    private void DeliverOldPings()
     {
         foreach (var old in Dice.Shuffled(_oldPings).Take(Dice.Pick(ViewOdds.OldPings)))
             Messages.Deliver(old);
     }
 }
 
-/// <summary>The probabilities with which <see cref="ViewSearch"/> draws, in percent unless the name says otherwise.</summary>
+/// <summary>The probabilities, counts and times with which <see cref="ViewSearch"/> generates random steps.</summary>
+/// <remarks>A number is a probability in percent, unless its name or comment gives a unit or a count. From an array, one element is picked
+/// at random. A trial has a few rounds of <i>moves</i>, each of which is one fault or one change in a server's behavior.</remarks>
 internal static class ViewOdds
 {
     public const int RoundsMax = 3;
     public const int MovesMin = 2;
     public const int MovesMax = 6;
 
-    // Each move keeps one ping of each server from this many messages, to deliver it again later.
+    // Before each move, one ping per server is saved from among this many latest messages, to be delivered again later.
     public const int RecentMessages = 12;
 
-    // A service that notices a death later and later.
+    // Trials that end with HealthyAsync, which finds a view service that takes longer and longer to notice a death.
     public const int HealthyEnding = 12;
 
-    // Acknowledgements and waits that expire, and tables that hold only some lives.
+    // Stress trials. They find acknowledgements and waits that expire, and tables that can hold only a limited number of restarts.
     public const int Large = 10;
 
-    // The waits after a move, in this order: the next move hits a new view, comes around a death, or after all deaths are certain.
+    // The waits after a move, tried in this order. The next move then comes right after a new view, around the time at which a silent
+    // server counts as dead, or after the view service must have noticed all deaths.
     public const int WaitForView = 30;
     public const int ShortWait = 60;
     public const int LongWait = 40;
     public static readonly int[] ShortWaitMillisecondsMax = [150, 400, 900];
     public static readonly TimeSpan LongWaitTime = 3300.Milliseconds();
 
-    // The next server comes before or after the view was acknowledged.
+    // The wait after each server starts pinging. The next server comes either before or after the view is acknowledged.
     public static readonly int[] StartMilliseconds = [100, 100, 250, 400];
 
-    // A death that comes too early, by the time of day, or is undone by an old ping.
+    // These test failure detection. Short cuts (in ping intervals) find a death that is declared too early, clock jumps find a timeout that
+    // is measured by the time of day, and a number of duplicated pings finds a death that an old ping undoes.
     public static readonly int[] LostPingsMax = [2, 2, 9];
     public static readonly int[] JumpSeconds = [-3600, -1, 1, 3600];
     public static readonly int[] OldPings = [1, 3, 6];
 
-    // Lost, late and repeated pings. Each round draws one value from each list.
+    // The rate and the maximum number of random faults in the middle of steps, such as lost pings. Each round picks one value of each.
     public static readonly int[] FaultsPerMille = [0, 15, 80];
     public static readonly int[] FaultCounts = [1, 3];
 }
