@@ -5,8 +5,7 @@ namespace Labs.EventualLab.Tests;
 /// <para>A scenario makes changes directly on the servers, usually during faults. Then it calls <c>EndFaults</c>, which restores all links
 /// and restarts crashed servers, and waits for agreement. The cluster records every change, so its <c>AgreeOn...</c> methods also check
 /// that nothing was lost, invented or counted twice.</para>
-/// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers. <c>Draw(random, n)</c> picks n different
-/// servers.</para>
+/// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers.</para>
 /// </remarks>
 public sealed class MergeScenarios
 {
@@ -34,7 +33,7 @@ public sealed class MergeScenarios
         foreach (var server in cluster.Servers)
         {
             // Every server adds "common" twice, and must still show it only once. ShowsOnly expects exactly these changes, so isNeeded
-            // tells shrinking (the simplification of a failed trial) that the check means nothing without them.
+            // tells shrinking that the check means nothing without them.
             string[] elements = [$"{server.Id} a", $"{server.Id} b", "common"];
             foreach (var element in elements)
                 await cluster.AddAsync(server, element, isNeeded: true);
@@ -137,7 +136,6 @@ public sealed class MergeScenarios
                 server.CrashAt(null, random.Next(1, 4), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             await cluster.CountAsync(server, change);
             await cluster.AddAsync(server, $"element {round}");
-            // Sometimes crash right after the changes, and sometimes after a pause in which they may have spread.
             if (random.Next(2) == 0)
                 server.Crash();
             await cluster.PassAsync(pause);

@@ -8,7 +8,7 @@ namespace Labs.EventualLab.Tests;
 /// reveal a violation, so that a submission can't pass by refusing requests.</para>
 /// <para>Mind the "s": <c>GetAsync</c> and <c>PutAsync</c> make one attempt, which may be refused. <c>GetsAsync</c> and <c>PutsAsync</c>
 /// retry until they succeed, and fail the trial if that takes too long. <c>ConnectOnly()</c> without arguments cuts all links between the
-/// servers, but clients still reach every server. <c>Announce</c> names the current phase for the failure report, and "" ends it.</para>
+/// servers, but clients still reach every server.</para>
 /// </remarks>
 public sealed class SessionScenarios
 {
@@ -147,7 +147,7 @@ public sealed class SessionScenarios
             await clients[1].GetsAsync(servers[1], $"question {round}", IsThere);
             await clients[1].PutsAsync(servers[1], $"answer {round}", "because");
             await clients[2].GetsAsync(servers[2], $"answer {round}", IsThere);
-            // The answer is visible, so the history check demands that this get finds the question at once.
+            // The answer is visible, so the history check demands that the first result of this get shows the question.
             await clients[2].GetsAsync(servers[2], $"question {round}");
         }
 

@@ -32,7 +32,7 @@ public sealed class SiblingScenarios
             await cluster.AgreeAsync();
 
             cluster.World.Announce("two clients that have read the same values both write on one server");
-            // Neither client has read the other's write, so both values must survive. (ReadAsync returns null if the server is down.)
+            // Neither client has read the other's write, so both values must survive.
             var seen = await cluster.ReadAsync(servers[0], Cart) ?? SeenValues.None;
             await cluster.WriteAsync(servers[1], Cart, $"{round}: first client", seen);
             await cluster.WriteAsync(servers[1], Cart, $"{round}: second client", seen);

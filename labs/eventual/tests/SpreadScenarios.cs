@@ -1,8 +1,8 @@
 namespace Labs.EventualLab.Tests;
 
 /// <summary>Part A: changes must reach all servers, even indirectly, and without wasting requests or bytes.</summary>
-/// <remarks>Sending all data to everyone all the time would make the servers agree, so two of these scenarios measure the traffic. They
-/// read the network's running totals before and after a phase, and compare the difference with a budget from <see cref="Rules"/>.</remarks>
+/// <remarks>Sending all data to everyone all the time would make the servers agree, so two of these scenarios measure the
+/// traffic.</remarks>
 public sealed class SpreadScenarios
 {
     /// <summary>All changes reach all servers by being passed on, although only one link works at a time.</summary>

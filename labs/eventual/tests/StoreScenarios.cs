@@ -7,7 +7,7 @@ namespace Labs.EventualLab.Tests;
 /// results. <c>AgreeOnKeysAsync</c> waits for agreement, and then checks that each put got a new stamp, higher than the stamp it
 /// replaced.</para>
 /// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers. <c>EndFaults</c> restores the links, and restarts
-/// crashed servers. <c>Draw(random, n)</c> picks n different servers.</para>
+/// crashed servers.</para>
 /// </remarks>
 public sealed class StoreScenarios
 {
@@ -97,7 +97,6 @@ public sealed class StoreScenarios
             await cluster.PutAsync(cluster.Servers[0], key, "old");
         await cluster.AgreeOnKeysAsync();
 
-        // One server is cut off with the old values, while the others delete or replace all keys but one.
         var cutOff = cluster.Draw(cluster.RandomFor(0), 1);
         var others = cluster.Except(cutOff);
         cluster.Partition(cutOff, others);

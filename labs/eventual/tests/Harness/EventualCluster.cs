@@ -35,7 +35,6 @@ public sealed class EventualCluster : Cluster<Server>
         var nodes = World.AddGroup("server", trial.Servers, (node, _) => Subject.Create<IEventualServer>(node));
         Servers = [.. nodes.Select(node => new Server(node))];
         History = new StoreHistory(World);
-        // Tell failure reports how to display a server's data. Clients have no state to show.
         World.ShowState(node => nodes.Contains(node) ? ShownState.Of(Servers[node.Id], History.Keys, _usesTotal) : null);
     }
 

@@ -40,7 +40,8 @@ public sealed class EventualDeployment : Deployment
         return () => new ServerStatus("serves");
     }
 
-    /// <summary>Returns a function that performs a get or put through the client's session, retrying until a server accepts it.</summary>
+    /// <summary>Returns a function that performs a get or put through the client's session. It retries until a server accepts the
+    /// operation, unless a put gets no reply.</summary>
     /// <remarks>The clients start on different servers, round-robin. A client stays with its server until that server is behind or fails to
     /// reply, and then moves on to the next.</remarks>
     public override Func<Operation, Task<Operation>> StartClient(Subject subject, INode node, IReadOnlyList<string> servers)
