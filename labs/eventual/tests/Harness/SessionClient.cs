@@ -111,7 +111,6 @@ public sealed class SessionClient : NodeHandle
     private static string Describe(Answer answer) =>
         $"{answer.Status}, with {(answer.Value is null ? "no value" : TraceText.Excerpt(answer.Value, 0))} and stamp {answer.Stamp}";
 
-    // Calls the student's session on the client's node, under the time limit for one operation.
     private async Task<Answer> AskAsync(Server server, string key, string what, Func<ISession, Task<Answer>> ask)
     {
         var incarnationAtCall = server.Node.Incarnation;

@@ -2,7 +2,7 @@ namespace Labs.EventualLab.Tests;
 
 /// <summary>What a client of part D has learned by reading a key, which determines the values that its next write replaces.</summary>
 /// <remarks>The student's store gets only the context. The rest is the tests' own account of the same read, from which
-/// <see cref="SiblingHistory"/> works out the values that must remain. That class also numbers the writes.</remarks>
+/// <see cref="SiblingHistory"/> works out the values that must remain.</remarks>
 /// <param name="Values">The values that the client has read, and those that they had replaced, as far as that is certain.</param>
 /// <param name="Context">The opaque string that the student's store returned with the values.</param>
 public sealed record SeenValues(IReadOnlySet<string> Values, string Context)

@@ -6,7 +6,7 @@ namespace Labs.EventualLab.Tests;
 /// as <i>siblings</i>.</para>
 /// <para>Two things can be unknown. A write whose server crashed before it returned may or may not have happened. And a read shows only
 /// values, so if two writes both have the value "x", it may be unclear which of them the client has seen. So each write has a set of writes
-/// that it certainly replaces, and a larger set that it possibly replaces.</para>
+/// that it certainly replaces, and a superset of those that it possibly replaces.</para>
 /// <para>Any doubt must favor the submission: a value may be missing if it was possibly replaced, and may be present unless it was
 /// certainly replaced.</para>
 /// </remarks>

@@ -69,8 +69,8 @@ internal sealed class MergeSearch : ReplicaSearch
         await Operations;
         if (_absentServer is not null)
             await AgreeWithoutAsync(_absentServer);
-        // A server that has crashed may reuse a sequence number, so that the others take its next change for one that they already have.
-        // One last change of each kind on each server exposes this.
+        // A faulty server may reuse a sequence number after a crash, so that the others take its next change for one that they already
+        // have. One last change of each kind on each server exposes this.
         foreach (var server in _cluster.Servers)
         {
             await AddAsync(server, $"last of {server}");

@@ -1,9 +1,8 @@
 namespace Labs.EventualLab.Tests;
 
 /// <summary>The probabilities, in percent, and the sizes that tune the random plans of <see cref="ReplicaSearch"/>.</summary>
-/// <remarks>The constants hold for all trials. The three parameters are chosen anew for each trial (swarm testing), so that some trials are
-/// calm and others are full of faults. A <i>split</i> is a phase in which one server is cut off from the others, while all of them keep
-/// accepting changes.</remarks>
+/// <remarks>The three parameters are chosen anew for each trial (swarm testing), so that some trials are calm and others are full of
+/// faults. A <i>split</i> is a phase in which one server is cut off from the others, while all of them keep accepting changes.</remarks>
 /// <param name="Equal">The chance that a value comes from a small pool, which includes the empty string, instead of being unique. A faulty
 /// merge may mistake two changes with equal values for one.</param>
 /// <param name="Wait">The chance that time passes after an operation, so that the servers exchange their changes.</param>

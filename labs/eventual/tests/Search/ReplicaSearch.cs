@@ -111,8 +111,8 @@ internal abstract class ReplicaSearch : PlanSearch
     {
         if (Dice.Chance(ReplicaOdds.SplitInExchangePercent))
         {
-            // First leave an exchange half done, by losing the requests in one direction. The server that will be cut off is given the
-            // oldest change, and each other server two newer ones.
+            // First leave an exchange half done, by losing the requests in one direction. If DrawGrowth writes on the given server, the one
+            // that will be cut off has the oldest change, and each other server has two newer changes.
             _oneWayLoss = (isolated, Dice.Chance(ReplicaOdds.OwnRequestsAreLostPercent));
             DrawGrowth(isolated);
             foreach (var other in _servers.Concat(_servers).Where(server => server != isolated))

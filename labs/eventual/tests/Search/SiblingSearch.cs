@@ -57,7 +57,6 @@ internal sealed class SiblingSearch : ReplicaSearch
             _readStep(client, key, Dice.Pick(_cluster.Servers));
         if (Dice.Chance(WritePercent))
             _writeStep(client, DrawValue(), key, server);
-        // The rarer the read before a write is in this trial, the more frequent is the read after it.
         if (Dice.Chance(WritePercent - _readFirstPercent))
             _readStep(client, key, server);
     }
@@ -72,8 +71,8 @@ internal sealed class SiblingSearch : ReplicaSearch
         await _cluster.AgreeAsync();
     }
 
-    // Each of two clients writes and reads on its own server, often with the same value. Then each writes on the other's server, which
-    // replaces both first writes. This catches a merge that mistakes two writes with equal values for one.
+    // Each of two clients writes and reads on its own server, often with the same value. Then each client replaces what it has read, by a
+    // write on the other's server. This catches a merge that mistakes two writes with equal values for one.
     private void DrawCrossing(string key, SiblingServer[] servers)
     {
         string value = DrawValue();

@@ -109,12 +109,11 @@ internal sealed class StoreSearch : ReplicaSearch
         // The servers agree, so every session must be able to get a result again. Any key will do.
         foreach (var client in _clients)
             await client.GetsAsync(_cluster.Servers[client.Id % _cluster.Servers.Count], _cluster.History.Keys[0]);
-        // Check the session guarantees. A random plan may contain no useful get, so demand no minimum number of them.
+        // A random plan may contain no get that could show a violation, so demand no minimum.
         if (_clients.Count > 0)
             _cluster.History.Check(least: 0);
     }
 
-    // Begins an operation of a session, and notes an answer of Behind for the coverage goal.
     private void Ask(SessionClient client, Func<Task<Answer>> operation) => Operate(client, async () =>
     {
         var status = (await operation()).Status;
