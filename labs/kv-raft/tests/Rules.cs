@@ -3,9 +3,9 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>The requirements that this lab's tests check. Every failed check cites one of them.</summary>
 /// <remarks>
 /// <para>The arguments of a rule are its id, the README table that lists it (a part, or "all"), its text, its limit if it has one, and
-/// optionally the anchor of its hints in FAILURES.md. The limit replaces <c>{}</c> in the text, and all times are virtual. The command
-/// <c>labs rules</c> generates the README's tables from these fields, so regenerate them after a change. If you relax a check, set
-/// <see cref="Rule.LoosenedIn"/> to the release, so that older grades can still be verified.</para>
+/// optionally the anchor of its hints in FAILURES.md. The limit replaces <c>{}</c> in the text, and all times are virtual. After changing a
+/// rule, run <c>./lab rules kv-raft --write</c> to update the README's tables. If you relax a check, set <see cref="Rule.LoosenedIn"/> to
+/// the release, so that older grades can still be verified.</para>
 /// <para>In the comments, "Reference" is the reference solution's worst value in 2,000 trials of each scenario other than the searches
 /// (<c>soak kv-raft --trials 2000</c>). It shows how much slack a limit leaves. 6.5840 is MIT's course in distributed systems.</para>
 /// </remarks>
@@ -271,7 +271,7 @@ internal static class Rules
         "Restore a state machine only from a snapshot that some server's state machine has created. Never restore a snapshot that is "
         + "older than the machine's current state.");
 
-    // 6.5840 allows the same for a logLimit of 600, and twice our limit for a logLimit of 1,000.
+    // 6.5840 has a logLimit of 1,000. It allows 2,000 bytes when it tests the state machine, and 8,000 when it tests the service.
     // Reference: 612, 1,048 and 2,036 bytes for the three values of logLimit in the text.
     public static readonly AmountRule LogSize = Rule.AtMost(
         "log-size",

@@ -3,7 +3,7 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>The searches: scenarios that choose operations and faults at random, to find bugs that no hand-written scenario
 /// anticipates.</summary>
 /// <remarks><see cref="GroupSearch"/> chooses the faults, and its subclasses add the workload and the checks. Each trial picks its number
-/// of servers from <c>ServersFrom</c>, where repeating a number makes it more likely. So most trials have three servers.</remarks>
+/// of servers from <c>ServersFrom</c>, where repeating a number makes it more likely.</remarks>
 public sealed class SearchScenarios
 {
     /// <summary>Each caller gets the answer to its own command, or null once its server no longer leads, even if several callers submit

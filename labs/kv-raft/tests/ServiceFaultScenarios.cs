@@ -353,7 +353,8 @@ public sealed class ServiceFaultScenarios
         },
     }.RunAsync();
 
-    /// <summary>Clients see one copy of the data while links fail in one direction, losing only requests or only replies.</summary>
+    /// <summary>Clients see one copy of the data while links fail in one direction, so that a request may be executed although its reply is
+    /// lost.</summary>
     /// <remarks>Most of these links are a leader's. Usual bug: a leader that hears from no other server still answers.</remarks>
     [Scenario(Part = "B", Servers = 5)]
     public Task Clients_see_one_copy_while_links_fail_one_way(KvCluster cluster) => new StressRun(cluster)

@@ -44,7 +44,6 @@ public sealed class ServiceScenarios
             var key = $"key {random.Next()}";
             await one.FindsNoKeyAsync(key);
 
-            // Only version 0 can create the key.
             await one.PutsAsync(key, "too early", Math.Max(NeverReached, random.NextInt64(1, 1000)), PutResult.NoKey);
             await one.PutsAsync(key, "far too early", FarAhead, PutResult.NoKey);
             await other.FindsNoKeyAsync(key);

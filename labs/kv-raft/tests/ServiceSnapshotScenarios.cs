@@ -289,7 +289,6 @@ public sealed class ServiceSnapshotScenarios
         StrikeText = "bare majorities take turns",
         Strike = random =>
         {
-            // The current leader may stay in the majority with a probability of one in two.
             cluster.ConnectBareMajority(random, odds: 2);
         },
     });
@@ -358,7 +357,6 @@ public sealed class ServiceSnapshotScenarios
             node.Resume();
     }
 
-    // Runs a stress test with snapshots enabled, and then checks the size of the logs and the contents of the snapshots.
     private static async Task RunAsync(KvCluster cluster, StressRun run)
     {
         cluster.LogLimit = LogLimit;

@@ -35,7 +35,7 @@ public sealed class SnapshotRaceScenarios
             await cluster.PassAsync(100.Milliseconds());
             cluster.EndFaults();
 
-            // All calls must return, and all servers must execute a new command. The cluster checks each command that a machine executes.
+            // The cluster checks each command that a machine executes.
             await cluster.OverAsync(commands, Rules.Agreement, "the leader");
             await cluster.AgreeAsync(cluster.Servers);
         }

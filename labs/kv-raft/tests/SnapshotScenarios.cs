@@ -141,7 +141,7 @@ public sealed class SnapshotScenarios
                 await cluster.AnsweredAsync(command, "the answers to fifty commands");
             await cluster.ExecutedAsync(others);
 
-            // Raft never delivers those indexes to the old leader one by one, but its callers must still be released.
+            // The snapshot skips those indexes, but the old leader must still release its callers.
             cluster.EndFaults();
             await cluster.OverAsync(lost, Rules.Release, "the leader that was cut off");
             await cluster.AgreeAsync(cluster.Servers);

@@ -218,7 +218,7 @@ public sealed class SubmitFaultScenarios
             cluster.SlowDown(server, 2.Seconds(), 4.Seconds());
     }
 
-    // Picks the kind of effect at which a server crashes. Null stands for any kind.
+    // Null stands for an effect of any kind.
     private static EffectKind? PickEffectKind(Random random) => random.Next(5) switch
     {
         0 => EffectKind.Send,
