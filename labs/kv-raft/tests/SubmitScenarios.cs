@@ -188,7 +188,7 @@ public sealed class SubmitScenarios
             CheckUnanswered(commands);
         }
 
-        // Then the deposed leader is elected again, twice for each case. The round number selects the random numbers.
+        // Then the deposed leader is elected again, twice for each case.
         var cases = Enum.GetValues<OldIndexes>();
         foreach (var (i, indexes) in cases.Concat(cases).Index())
             await LeadAgainAsync(cluster, indexes, round: 3 + i);

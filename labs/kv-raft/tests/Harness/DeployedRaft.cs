@@ -4,9 +4,9 @@ namespace Labs.KvRaftLab.Tests;
 
 /// <summary>Runs the student's Raft in a real server process (<c>lab run</c>), and lets <see cref="GroupOperator"/> transfer the leadership
 /// or change the members from outside.</summary>
-/// <remarks>The student's service knows nothing of those operations, so this class handles the operator's requests itself. Raft's contract
-/// doesn't expose the commit index. To tell whether a change is committed, this class acts as Raft's host, and notes the last applied entry
-/// before it forwards each call to the service.</remarks>
+/// <remarks>The student's service knows nothing of those operations, so this class handles the operator's requests itself.
+/// <see cref="IRaft"/> doesn't expose the commit index. To tell whether a change is committed, this class acts as Raft's host, and notes
+/// the last applied entry before it forwards each call to the service.</remarks>
 public sealed class DeployedRaft : IRaftHost
 {
     private readonly INode _node;

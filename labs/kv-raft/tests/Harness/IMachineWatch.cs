@@ -10,6 +10,6 @@ public interface IMachineWatch
     /// <param name="command">The command's bytes, as one character per byte.</param>
     void Applied(int position, string command);
 
-    /// <summary>Called before the machine restores a snapshot, with the snapshot's text less its padding.</summary>
+    /// <summary>Called before the machine restores a snapshot, with the snapshot's text without its padding.</summary>
     void Restored(string snapshot);
 }

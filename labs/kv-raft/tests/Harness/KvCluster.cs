@@ -5,8 +5,8 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>Runs the student's key/value servers and their clients, for the scenarios that test the whole service.</summary>
 /// <remarks>
 /// <para>A scenario begins with <see cref="StartAsync"/>, injects faults while the clients work, and ends with <see cref="ConcludeAsync"/>.
-/// The <see cref="History"/> records every operation, and checks each result as it arrives. The full check of linearizability runs only in
-/// <see cref="ConcludeAsync"/>.</para>
+/// The <see cref="History"/> records every operation, and checks each result as it arrives. The check of linearizability, which needs all
+/// operations together, comes at the end.</para>
 /// <para>The inherited <c>PatienceRule</c> is the time limit for each operation that begins from then on. Setting <c>Patience</c> to null
 /// lifts the limit, for phases in which faults may prevent all progress.</para>
 /// </remarks>

@@ -54,8 +54,8 @@ public sealed class KvDeployment : Deployment
 
     public override IReadOnlyList<string> ReadModes => ["log", Index, Lease];
 
-    /// <summary>Maps each prompt command or read mode that needs an optional part which the submission lacks to a message that says
-    /// so.</summary>
+    /// <summary>Finds the prompt commands and read modes that are unavailable because the submission lacks an optional part. Each comes
+    /// with a message that names the part.</summary>
     public override IReadOnlyDictionary<string, string> FindMissing(Subject subject)
     {
         var missing = new Dictionary<string, string>(StringComparer.Ordinal);

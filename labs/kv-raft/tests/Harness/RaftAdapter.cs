@@ -7,8 +7,8 @@ namespace Labs.KvRaftLab.Tests;
 /// <remarks>
 /// <para>The service sees this object as its <see cref="IRaft"/>, and Raft sees it as its <see cref="IRaftHost"/>. Each start of a server
 /// (an <i>incarnation</i>) gets a new adapter.</para>
-/// <para>Whatever Raft applies is checked before the service gets it, so that a bug in Raft is not blamed on the service. It then passes
-/// through a <see cref="ProposeGuard"/>, which defers it if Raft is inside <c>Propose</c>.</para>
+/// <para>Whatever Raft applies is checked before the service gets it, so that a bug in Raft is not blamed on the service. A
+/// <see cref="ProposeGuard"/> then defers the call if Raft is inside <c>Propose</c>.</para>
 /// </remarks>
 /// <param name="node">The server's node.</param>
 /// <param name="server">The scenario's handle on the server, which keeps the counters that outlive a crash.</param>
@@ -70,7 +70,7 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
 
     void IRaft.Snapshot(int index, ReadOnlyMemory<byte> snapshot)
     {
-        // A crashed server's code runs on to the end of the current event, without any effect. Don't count its snapshots.
+        // A crashed server's code runs on until its next await, without any effect. Don't count its snapshots.
         if (server.IsUp && server.Node.Incarnation == _incarnation)
             server.Snapshots++;
         _snapshotDueSince = null;

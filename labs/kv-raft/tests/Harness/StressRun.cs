@@ -4,8 +4,8 @@ namespace Labs.KvRaftLab.Tests;
 /// of MIT's course 6.5840. Then the faults end, every operation must return, and the history must be linearizable.</summary>
 /// <remarks>A run proves little unless the clients complete some operations during the faults. But how many they complete in the usual five
 /// seconds depends on luck: even a correct solution may have no leader for all that time. So the run continues, with ever longer rounds,
-/// until <see cref="Least"/> operations are done. Only a solution that needs more than <see cref="Limits.Faults"/> fails for being
-/// slow.</remarks>
+/// until <see cref="Least"/> operations are done. The trial fails if that takes longer than <see cref="Limits.Faults"/>, which failed
+/// elections extend.</remarks>
 internal sealed class StressRun(KvCluster cluster)
 {
     // The minimum duration of the workload. Any time beyond it is overtime.
