@@ -100,7 +100,7 @@ internal sealed class ExecutionLog(World world)
 
         public void Restored(string snapshot)
         {
-            // A snapshot has the form "COUNT HASH". A malformed one gives a count of 0, and fails the comparison below.
+            // A snapshot has the form "COUNT HASH". A malformed snapshot fails the comparison below, whatever count is parsed here.
             _ = int.TryParse(snapshot.Split(' ')[0], out var count);
             // A count of 0 is legal: Raft's log may have entries that are not commands, so a snapshot may come before the first command.
             Rules.Snapshots.Check(

@@ -2,8 +2,8 @@ namespace Labs.KvRaftLab.Tests;
 
 /// <summary>Checks that the replicated state machine is as fast and frugal after the faults of a search (a randomized test) as it must be
 /// without any faults.</summary>
-/// <remarks>Faults can do lasting damage that no wrong answer reveals, such as a loop that never ends. So this class submits two bursts of
-/// commands, and checks that they are answered in time, leave no background work behind, and cause no needless snapshots.</remarks>
+/// <remarks>Faults can do lasting damage that no wrong answer reveals, such as a loop that never ends. So this class checks that bursts of
+/// commands are answered in time, leave no background work behind, and cause no needless snapshots.</remarks>
 /// <param name="cluster">The group. All faults must have ended, and no caller may still be waiting.</param>
 internal sealed class MachineLimits(MachineCluster cluster)
 {

@@ -57,8 +57,8 @@ internal sealed class ModelLog(IReadOnlyList<SimulatedNode> nodes)
         return _term = 1 + (nodes.Count == 1 ? server.Copy.Last().Term : _term);
     }
 
-    /// <summary>Notes that one more server, which may be the leader itself, has saved an offer. The save that completes a majority commits
-    /// all of the offer's entries.</summary>
+    /// <summary>Notes that one more server, which may be the leader itself, has saved an offer. The save that completes a majority can
+    /// commit all of the offer's entries.</summary>
     public void Saved(Offer offer)
     {
         var last = offer.Copy.Last();
@@ -75,7 +75,7 @@ internal sealed class ModelLog(IReadOnlyList<SimulatedNode> nodes)
         other == server || (!other.Node.IsHalted && server.Node.World.Network.IsConnected(server.Node, other.Node)));
 }
 
-/// <summary>The model's only message: a leader's whole log and snapshot on their way to the other servers. It takes the place of Raft's
+/// <summary>The model's only request: a leader's whole log and snapshot on their way to the other servers. It takes the place of Raft's
 /// AppendEntries, InstallSnapshot and heartbeats.</summary>
 /// <remarks>All receivers share the same object, so it also counts their responses.</remarks>
 /// <param name="leader">The leader, whose state is captured when the offer is created.</param>

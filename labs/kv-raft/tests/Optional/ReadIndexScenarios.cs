@@ -25,7 +25,6 @@ public sealed class ReadIndexScenarios
         for (var round = 0; round < 2; round++)
         {
             await CheckGetsUseReadIndexAsync(cluster);
-            // From here on, operations have the longer time limit that applies after faults.
             cluster.PatienceRule = Rules.AfterFaults;
             cluster.CrashAll();
             cluster.RestartAll();

@@ -59,7 +59,7 @@ internal abstract class GroupSearch : PlanSearch
             [.. Servers.Select(server => server.Node)],
             away => Servers.Count - away.Count >= cluster.Majority,
             away => WorksWithAsync([.. Servers.Where(server => !away.Contains(server.Node))]));
-        // Coverage goals: situations that some trials should reach. LogLimit is long.MaxValue in trials without snapshots.
+        // LogLimit is long.MaxValue in trials without snapshots.
         Sometimes("two servers believe that they lead", _ => Leaders.Count > 1);
         if (cluster.LogLimit < long.MaxValue)
             Sometimes("a server that has a snapshot is down", _ => Servers.Any(server => server is { IsUp: false, Snapshots: > 0 }));
@@ -237,8 +237,8 @@ internal abstract class GroupSearch : PlanSearch
         Connect(Servers);
     }
 
-    // Restarts all servers many times, with a little work in between and no other faults. No server runs for long, so a server that counts
-    // its log's growth only from its last start never takes a snapshot.
+    // Restarts all servers many times, with a little work in between, and with this class's faults at points turned off. No server runs for
+    // long, so a server that counts its log's growth only from its last start never takes a snapshot.
     private void RestartOften()
     {
         RandomFaults.PerMille = 0;
@@ -265,7 +265,7 @@ internal abstract class GroupSearch : PlanSearch
     }
 
     // Provokes a stale answer. The majority changes the state, and then callers, who may still reach the old leader, ask about that state.
-    // No new faults are injected at points meanwhile.
+    // This class injects no new faults at points meanwhile, but ServiceSearch still disturbs the clerks' messages.
     private void AskOldLeader(Server leader, IReadOnlyList<Server> others)
     {
         var savedRates = (_percents, RandomFaults.PerMille);
@@ -285,7 +285,6 @@ internal abstract class GroupSearch : PlanSearch
         (_percents, RandomFaults.PerMille) = savedRates;
     }
 
-    // The body of the step Connect.
     private void DoConnect(IReadOnlyList<Server> group)
     {
         foreach (var server in _cutOwner is null ? group : group.Append(_cutOwner))
@@ -307,7 +306,7 @@ internal abstract class GroupSearch : PlanSearch
         bool HasLeader() => group.Max(server => server.Term) is var term && group.Any(server => server.Leads && server.Term == term);
     }
 
-    // The body of _slowDownStep. A plan can be edited by hand, so a time outside the allowed range is ignored.
+    // A plan can be edited by hand, so a time outside the allowed range is ignored.
     private void SlowDown(SimulatedNode receiver, TimeSpan time)
     {
         _slowReceivers.Add(receiver);

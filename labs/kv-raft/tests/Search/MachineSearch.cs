@@ -56,7 +56,6 @@ internal sealed class MachineSearch : GroupSearch
         World.Tester.Start(CheckReleasesAsync);
         DefineStarts();
         NameSituations();
-        // Some trials end with further checks: that the machines catch up without a new command, or that the usual limits hold again.
         Endings.Quiet(Odds.Quiet, CatchUpAsync);
         Endings.HealthyAgain(Odds.HealthyAgain, new MachineLimits(cluster).CheckAsync);
         Scale.Allow(Dimensions.All, Odds.LargeTrial);
@@ -205,7 +204,7 @@ internal sealed class MachineSearch : GroupSearch
         WaitForAnswersUpTo(Rules.Release.Limit);
     });
 
-    // Coverage goals: situations that some trials should reach. They are reported, and never fail a trial.
+    // Coverage goals: situations that some trials should reach.
     private void NameSituations()
     {
         Sometimes("callers with equal commands wait at two servers", _ => _waiting.GroupBy(caller => caller.Command.Text)

@@ -4,8 +4,7 @@ namespace Labs.KvRaftLab.Tests;
 /// choice, and which bugs that choice is meant to find.</summary>
 /// <remarks>
 /// <para>A single number is a percentage, unless its name or comment says otherwise. From a list, the search picks one value, so a value
-/// that is listed twice is twice as likely. A <i>point</i> is a moment at which a fault can strike: just before a message arrives, or just
-/// after a node has sent or saved something.</para>
+/// that is listed twice is twice as likely. A <i>point</i> is a <see cref="SearchPoint"/>, at which a fault can strike.</para>
 /// <para>A change here changes the trial that each seed produces, and how often each bug is found.</para>
 /// </remarks>
 internal static class Odds

@@ -41,8 +41,7 @@ internal sealed class ServiceSearch : GroupSearch
             (client, run) => Operate(client, () => RunCountedAsync(run)));
         DefineStarts(cluster.Clients[0], cluster.Clients[1]);
         NameSituations();
-        // Some trials end with further checks. Endings.Quiet is not needed, because FinishAsync already begins no operation until the
-        // pending ones have returned.
+        // Endings.Quiet is not needed, because FinishAsync already begins no operation until the pending ones have returned.
         Endings.OverBadLinks(
             Odds.BadLinks, [.. Servers.Select(server => server.Node)], BadLinkDelay, _ => DemandAnswersAsync(Rules.BadLinks));
         Endings.HealthyAgain(Odds.HealthyAgain, new ServiceLimits(cluster).CheckAsync);
@@ -202,7 +201,7 @@ internal sealed class ServiceSearch : GroupSearch
         WaitForAnswersUpTo(AnswerWait);
     });
 
-    // Coverage goals: situations that some trials should reach. They are reported, and never fail a trial.
+    // Coverage goals: situations that some trials should reach.
     private void NameSituations()
     {
         Sometimes("a put returns Maybe", _ => Puts().Any(put => put is { Returned: not null, Result: OperationResult.Maybe }));
