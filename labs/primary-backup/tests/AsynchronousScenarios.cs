@@ -6,11 +6,10 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// scenarios run the same steps in both modes, and <i>require</i> these differences. The others check the guarantees that remain. To be
 /// sure that the backup has an operation, a scenario first waits for <see cref="Durations.Lag"/>, the longest replication lag allowed
 /// without faults.</para>
-/// <para><see cref="Service.SettleAsync"/> waits for a stable view whose primary and backup both have the data. <c>Network.Cut</c> cuts a
-/// link in one direction, and <c>service.Cut</c> in both. <c>EndFaults</c> repairs the network and restarts crashed nodes.
-/// <c>PatienceRule</c> sets the time limit for operations that begin from then on, and <c>Patience = null</c> removes the limit.
-/// <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that all operations were
-/// linearizable. The optional third argument of <c>GetsAsync</c> names the section of FAILURES.md for a wrong value.</para>
+/// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>EndFaults</c> repairs the network and restarts
+/// crashed nodes. <c>PatienceRule</c> sets the time limit for operations that begin from then on, and <c>Patience = null</c> removes the
+/// limit. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that all
+/// operations were linearizable. The optional third argument of <c>GetsAsync</c> names the section of FAILURES.md for a wrong value.</para>
 /// </remarks>
 public sealed class AsynchronousScenarios
 {
@@ -98,7 +97,6 @@ public sealed class AsynchronousScenarios
                 continue;
             }
 
-            // The answered append must be gone, which makes the history non-linearizable.
             Rules.OnlyLatestLost.WithHints("nothing-lost").Check(
                 value.Length == 0 && !service.IsLinearizable(),
                 $"the new primary returns \"{value}\", although the old primary could not have sent it that append");
@@ -173,8 +171,7 @@ public sealed class AsynchronousScenarios
     /// without a gap or a duplicate.</summary>
     /// <remarks>
     /// <para>In each round, a client appends while messages to the backup are reordered, and sometimes lost. Then the primary crashes,
-    /// often before the last appends have arrived, and sometimes after another server has replaced the backup. A round is skipped if the
-    /// view has changed unexpectedly, or has no live backup. Three special cases follow the rounds.</para>
+    /// often before the last appends have arrived, and sometimes after another server has replaced the backup.</para>
     /// <para>Usual bugs: messages to the backup arrive in the wrong order; the primary doesn't resend a lost message, and sends the next
     /// one; the backup executes a repeated message again; a new backup gets all the data, and then operations that the data already
     /// includes; the backup gets operations without their request numbers, or only the last operation for each key, or nothing until the

@@ -40,7 +40,6 @@ public sealed class FailoverScenarios
             service.Cut(otherClient.Node, service.ViewService);
             cluster.Network.Join(primary, backup);
             cluster.PatienceRule = Rules.Failover;
-            // Whatever this get sees must still be there after the crash.
             await client.GetAsync("k");
             primary.Crash();
             service.CheckAppends("k", await client.GetAsync("k"));

@@ -27,7 +27,7 @@ public sealed class FaultScenarios
             var random = cluster.RandomFor(round);
             var view = await service.ViewAsync();
             List<SimulatedNode> nodes = [service.ViewService, .. service.Servers];
-            // Cut up to three links, each in one direction. Cuts can accumulate, because only about half of the rounds end with a repair.
+            // Cuts can accumulate, because only about half of the rounds end with a repair.
             for (var cut = random.Next(1, 4); cut > 0; cut--)
             {
                 // Prefer links of the primary.

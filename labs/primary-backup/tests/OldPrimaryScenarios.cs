@@ -6,11 +6,9 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>Most scenarios follow one pattern. The primary is cut off from the view service, which promotes the backup. A client called
 /// <c>writer</c> changes a value at the new primary. A client called <c>staleClient</c> can reach only the old primary, and hears nothing
 /// from the view service. Its operation must stay unanswered until the links are repaired, and must then return.</para>
-/// <para><see cref="Service.SettleAsync"/> waits for a stable view whose primary and backup both have the data.
-/// <see cref="Service.StaysOpenAsync"/> waits a few seconds, and fails if an operation has returned. <c>Network.Cut</c> cuts a link in one
-/// direction, and <c>service.Cut</c> in both. <c>PatienceRule</c> sets the time limit for operations that begin from then on, and
-/// <c>Patience = null</c> removes the limit. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each
-/// crash, and checks that all operations were linearizable.</para>
+/// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>PatienceRule</c> sets the time limit for
+/// operations that begin from then on, and <c>Patience = null</c> removes the limit. <see cref="Service.ConcludeAsync"/> crashes two
+/// primaries in turn, reads every key after each crash, and checks that all operations were linearizable.</para>
 /// </remarks>
 public sealed class OldPrimaryScenarios
 {

@@ -1,7 +1,7 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The last scenario of each part: a search, which chooses operations and faults at random to find bugs that no hand-written
-/// scenario aims at.</summary>
+/// <summary>One search for each part. A search chooses operations and faults at random to find bugs that no hand-written scenario aims
+/// at.</summary>
 /// <remarks><see cref="ViewSearch"/> and <see cref="ServiceSearch"/> define the possible steps and the checks. Each trial picks its number
 /// of servers from <c>ServersFrom</c>, in which a number that is listed twice is twice as likely.</remarks>
 public sealed class SearchScenarios

@@ -6,9 +6,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>Every scenario also checks that the operations of all clients together are linearizable. The tests can't look inside a backup, so
 /// they check its data by crashing the primary and reading from its successor. <see cref="Service.ConcludeAsync"/> does this twice in a
 /// row, for every key.</para>
-/// <para><see cref="Service.SettleAsync"/> waits for a stable view whose primary and backup both have the data. <c>EndFaults</c> repairs
-/// the network and restarts crashed nodes. <c>PatienceRule</c> sets the time limit for operations that begin from then on. The optional
-/// third argument of <c>GetsAsync</c> names the section of FAILURES.md for a wrong value.</para>
+/// <para><c>EndFaults</c> repairs the network and restarts crashed nodes. <c>PatienceRule</c> sets the time limit for operations that begin
+/// from then on. The optional third argument of <c>GetsAsync</c> names the section of FAILURES.md for a wrong value.</para>
 /// </remarks>
 public sealed class ServiceScenarios
 {

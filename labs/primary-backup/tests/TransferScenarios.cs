@@ -3,9 +3,9 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>Part B: checks the state transfer, in which a primary copies all its data to a new backup, under crashes, late messages and
 /// concurrent operations.</summary>
 /// <remarks>
-/// <para>The tests can't look inside a backup. So a scenario disturbs a transfer, lets it finish, and then crashes the primary to see what
-/// the backup has. The crash usually follows <see cref="Service.SettleAsync"/>, which waits for a stable view whose two servers both have
-/// the data. A crash before the primary has acknowledged the view would stop even a correct service.</para>
+/// <para>The tests can't look inside a backup. So a scenario disturbs a transfer, and then crashes the primary to see what the backup has.
+/// The crash usually follows <see cref="Service.SettleAsync"/>, which waits for a stable view whose two servers both have the data. A crash
+/// before the primary has acknowledged the view would stop even a correct service.</para>
 /// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>EndFaults</c> repairs the network and restarts
 /// crashed nodes. <c>PatienceRule</c> sets the time limit for operations that begin from then on, and <c>Patience = null</c> removes the
 /// limit. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that all
@@ -13,7 +13,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// </remarks>
 public sealed class TransferScenarios
 {
-    // When the clients whose replies were lost get to resend their requests.
+    // The moment at which the clients whose replies were lost can resend their requests.
     private enum Retry
     {
         AtOnce,
