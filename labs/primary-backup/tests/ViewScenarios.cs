@@ -79,7 +79,6 @@ public sealed class ViewScenarios
         for (var round = 0; round < 4; round++)
         {
             var random = cluster.RandomFor(round);
-            // The primary either crashes or only falls silent, and returns once its backup has taken over. The roles swap in each round.
             var crashes = random.Next(2) == 0;
             if (crashes)
                 first.Node.Crash();
@@ -275,7 +274,7 @@ public sealed class ViewScenarios
         cluster.Servers[2].IsPinging = true;
         await cluster.PassAsync(random.Between(TimeSpan.Zero, 2.Seconds()));
         cluster.Servers[3].IsPinging = true;
-        // The rules allow a dead primary to get a backup, because that backup can't take over before the primary acknowledges the view.
+        // A dead primary may get a backup. That does no harm, because the backup can't take over before the primary acknowledges the view.
         await cluster.StaysAsync(3.Seconds(), "the servers that have the data don't ping", Rules.NextServers, mayAddBackup: true);
         cluster.World.Announce("one of the two silent servers, which still has the data, pings again");
         returning.IsPinging = true;

@@ -4,8 +4,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <remarks>
 /// <para>An asynchronous primary answers a client first, and sends the operation to its backup later. So a crash may lose the latest
 /// operations, but never an operation that had time to reach the backup, and never an earlier one while a later one survives.</para>
-/// <para>Each method starts a service of its own, and crashes the primary in one particular situation. It first calls <c>EndFaults</c>,
-/// which repairs the network and restarts every crashed node.</para>
+/// <para>Each method starts a service of its own, and crashes the primary in one particular situation.</para>
 /// </remarks>
 internal static class AsynchronousFailovers
 {

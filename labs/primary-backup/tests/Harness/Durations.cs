@@ -14,8 +14,8 @@ internal static class Durations
     /// alive.</summary>
     public static readonly TimeSpan LateView = 20.Seconds();
 
-    /// <summary>The replication lag that the README allows in asynchronous mode: without faults, the backup has an operation this long
-    /// after the primary has answered it.</summary>
+    /// <summary>The replication lag that the README allows in asynchronous mode: without faults, the backup has an operation at most this
+    /// long after the primary has answered it.</summary>
     public static readonly TimeSpan Lag = 1.Seconds();
 
     /// <summary>How long a test watches an operation that must not return, because no answer could be right.</summary>

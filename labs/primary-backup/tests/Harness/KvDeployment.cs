@@ -8,7 +8,6 @@ public sealed class KvDeployment : Deployment
 
     public override string Coordinator => "view";
 
-    /// <summary>The faults that the service survives, each with the scenarios that test it, the simplest first.</summary>
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; } =
         new Dictionary<FaultKind, IReadOnlyList<string>>
         {

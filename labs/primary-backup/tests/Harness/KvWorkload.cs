@@ -24,9 +24,9 @@ internal sealed class KvWorkload(Service service, params IReadOnlyList<string> k
 
     protected override async Task StepAsync(KvClient client, Random random)
     {
-        // The counter makes each written value unique. It is per client, so that a client's values don't depend on the other clients.
+        // The counter makes the values that this workload writes unique. It is per client, so that a client's values don't depend on the
+        // other clients.
         var number = _lastNumberByClient[client] = _lastNumberByClient.GetValueOrDefault(client) + 1;
-        // Of five operations, on average one is a put, two are appends, and two are gets.
         var (key, choice) = (keys[random.Next(keys.Count)], IsOnlyAppends ? 1 : random.Next(5));
         var value = Appends.Text(client.Id, number);
         var (description, perform) = choice switch

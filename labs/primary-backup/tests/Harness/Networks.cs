@@ -5,7 +5,8 @@ internal static class Networks
 {
     /// <summary>A network that loses nothing, but delivers some requests and replies twice, or seconds late.</summary>
     /// <remarks>It brings up messages from an earlier view, or from a server that has restarted since. Scenarios wait for
-    /// <see cref="Durations.LateMessages"/> to let them all arrive, so keep that duration above the delays here.</remarks>
+    /// <see cref="Durations.LateMessages"/> to let them all arrive, so keep that duration above the delay of a late message plus that of
+    /// its duplicate.</remarks>
     public static readonly NetworkProfile TwiceAndLate = NetworkProfile.Labrpc with
     {
         DuplicateRequestPerMille = 300,

@@ -71,7 +71,8 @@ public sealed partial class Service
     /// <summary>Waits until the primary and the backup both have the data, crashes one of them, and waits until it has left the
     /// view.</summary>
     /// <remarks>Call this only while there are no other faults. The crash comes either at once or in the middle of the server's work, at
-    /// one of its next few <i>effects</i>, such as sending a message.</remarks>
+    /// one of its next few <i>effects</i>, such as sending a message. If the server has too few effects meanwhile, it doesn't
+    /// crash.</remarks>
     public async Task CrashOneAsync(Random random)
     {
         var view = await SettleAsync();

@@ -72,7 +72,7 @@ public sealed partial class Service
         }));
     }
 
-    /// <summary>Starts all clients of a service that is set up without <see cref="StartAsync"/>.</summary>
+    /// <summary>Starts all clients of the service. <see cref="StartAsync"/> does this, too.</summary>
     /// <param name="count">The number of clients, including the <see cref="Operator"/>.</param>
     public void AddClients(int count)
     {

@@ -46,7 +46,7 @@ internal sealed class SilentViewChanges(Service service, KvClient client)
 
         Cluster.World.Announce($"{description}; then the primary of that view crashes, and a client gets its last value");
         service.Node(after.Primary).Crash();
-        // Each put writes the count of puts so far. "lost" selects the hints that a failure report links to.
+        // "lost" selects the hints that a failure report links to.
         await client.GetsAsync(Key, $"{_putCount}", "lost");
     }
 
