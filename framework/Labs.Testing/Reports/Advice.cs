@@ -2,18 +2,21 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Something that a trial has shown, but that costs no points.</summary>
-/// <param name="IsOfProbe">Whether it is a wrong state in the student's probe, and not a broken rule that only gives advice.</param>
+/// <summary>A problem that a trial has revealed, and that the student is told about although it costs no points.</summary>
+/// <remarks>Advice has two sources. A <i>probe</i>, the optional interface through which a student's server exposes its state, may show a
+/// wrong state in a trial that still passes. Or the trial may break a rule that the lab declares as advisory.</remarks>
+/// <param name="IsOfProbe">True for a wrong state that a probe showed; false for a broken advisory rule.</param>
 internal sealed record Advice(Scenario Scenario, ulong Seed, Violation Finding, bool IsOfProbe)
 {
-    /// <summary>Returns the wrong state of a trial that has passed; null if it has none.</summary>
+    /// <summary>Returns the first wrong state that a probe showed in a passed trial, worded for a report; otherwise null.</summary>
+    /// <remarks>In a failed trial, the wrong state is instead part of the failure's reason.</remarks>
     public static Violation? StateIn(TrialResult trial) =>
         trial is { Verdict: Verdict.Passed, Run.Explanation: { } state } ? ReasonWords.Of(state.Violation, trial) : null;
 
-    /// <summary>Returns the rule of advice that a trial has broken; null if it has broken none.</summary>
+    /// <summary>Returns a trial's violation of an advisory rule, worded for a report; null if there is none.</summary>
     public static Violation? RuleIn(TrialResult trial) => trial.Run.Advice is { } broken ? ReasonWords.Of(broken, trial) : null;
 
-    /// <summary>Lists the wrong states and the broken rules in some trials of a scenario.</summary>
+    /// <summary>Lists all advice from some trials of a scenario, without removing duplicates.</summary>
     public static IEnumerable<Advice> In(Scenario scenario, IEnumerable<TrialResult> trials)
     {
         foreach (var trial in trials)

@@ -2,24 +2,29 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The definition of "the same bug". Failures with equal keys share one report, one picture and one annotation.</summary>
-/// <remarks>Many bugs break one rule, so the words must be equal, too. A line that throws is one bug, whoever has called it.</remarks>
+/// <summary>Decides which failures probably come from the same bug, so that a student isn't shown one bug many times. Failures with equal
+/// keys share one report, one picture and one annotation.</summary>
+/// <remarks>Many different bugs can break one rule, so the wording of the reason must match too. An exception with a known line is
+/// identified by that line alone, whoever called it.</remarks>
 /// <param name="Rule">The kind of failure, and the broken rule.</param>
 /// <param name="Words">The reason without its names and numbers.</param>
-/// <param name="Code">The line that threw or looped; empty if there is none.</param>
+/// <param name="Code">The file name and line that threw or looped; empty if there is none.</param>
 internal sealed record BugKey(FailureMark Rule, FailureMark Words, string Code)
 {
+    /// <summary>Returns the key of a failure, given its kind as a word, its reason, and the submission's stack frames, innermost
+    /// first.</summary>
     public static BugKey Of(string kind, Violation violation, IEnumerable<CodePlace> frames)
     {
         string line = frames.FirstOrDefault() is { } frame ? $"{Path.GetFileName(frame.File)}:{frame.Line}" : "";
         if (line.Length > 0 && kind == FailureReport.Word(FailureKind.Exception))
         {
-            // The reason of an exception names the call that it escaped from.
+            // Ignore the reason, because it names the call from which the exception escaped, and so differs between callers.
             var anyReason = new FailureMark(kind, "");
             return new BugKey(anyReason, anyReason, line);
         }
 
-        // A wrong state is the same bug, whatever check it has broken later.
+        // If a wrong state (the Cause) preceded the failure, it identifies the bug, whichever check failed later. Copy only the text,
+        // because FailureMark would otherwise use the link to the handout instead of the wording.
         var words = new Violation((violation.Cause ?? violation).Text);
         return new BugKey(FailureMark.Of(kind, violation), FailureMark.Of(kind, words), line);
     }

@@ -2,7 +2,9 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Names and quotes the lines of a submission.</summary>
+/// <summary>Chooses which line of a submission a failure report points to, and quotes it with enough context to be understood.</summary>
+/// <remarks>This class doesn't parse C#. It guesses from the text of neighboring lines, and so assumes conventional formatting.</remarks>
+/// <param name="pathFor">Converts the path of a source file into one that the reader can open.</param>
 /// <param name="textOf">Returns the text of a line; null if it is unknown.</param>
 internal sealed class CodeQuote(Func<string, string> pathFor, Func<CodePlace, string?> textOf)
 {
@@ -12,16 +14,19 @@ internal sealed class CodeQuote(Func<string, string> pathFor, Func<CodePlace, st
 
     public string Place(SourceLine line) => $"{pathFor(line.File)}:{line.Line}";
 
-    /// <summary>Returns the line at which annotations and editors point; null unless the lead's kind has earned that.</summary>
+    /// <summary>Returns the line at which annotations and editors should point; null if no line is reliable enough.</summary>
+    /// <remarks>The <i>lead</i> is the fact that a report marks as the likely cause. Only some kinds of lead usually have a line inside the
+    /// buggy code, and <see cref="Ranking.TrustIn"/> knows which.</remarks>
     public SourceLine? LineOfBug(Diagnosis? diagnosis) =>
         diagnosis?.Lead is { } lead && Ranking.TrustIn(lead) == Trust.Line ? LineOf(lead) : null;
 
-    /// <summary>Returns the line to show for some evidence; null if it has none.</summary>
+    /// <summary>Returns the line to show for a fact of the report, which is usually the fact's own line; null if it has none.</summary>
     public SourceLine? LineOf(Evidence evidence)
     {
         if (evidence.Source is not { } line)
             return null;
-        // A method of one line leaves the decision to its caller.
+        // If the line begins with an access modifier, it is a whole one-line method. The decision was then made by its caller, so show the
+        // calling line instead, unless that line merely registers a handler.
         bool isWholeMethod = Quote(line)?.Split(' ')[0] is "public" or "private" or "internal";
         if (!isWholeMethod || evidence.Caller is not { } caller || Quote(caller) is not { } call)
             return line;
@@ -29,17 +34,18 @@ internal sealed class CodeQuote(Func<string, string> pathFor, Func<CodePlace, st
         return isRegistration ? line : caller;
     }
 
-    /// <summary>Returns the text of a line, after the condition that stands directly above it; null if the text is unknown.</summary>
+    /// <summary>Returns the text of a line; null if it is unknown. If a condition directly above guards the line, the quote includes it, as
+    /// in <c>if (term > _term) _votedFor = null;</c>.</summary>
     public string? Quote(SourceLine line)
     {
         if (TextAt(line.Line) is not [_, ..] text)
             return null;
         bool hasBraceLine = TextAt(line.Line - 1) == "{";
         string above = TextAt(line.Line - (hasBraceLine ? 2 : 1));
-        // A condition that has its statement on its own line doesn't guard the next one.
+        // A semicolon means that the condition has its statement on the same line, so it doesn't guard the next line.
         bool isGuard = Conditions.Any(start => above.StartsWith(start, StringComparison.Ordinal)) && !above.Contains(';');
         string condition = above.Split("//")[0].TrimEnd();
-        // Without its braces, the first statement of a longer block would seem to be all that the condition guards.
+        // If more statements follow in the block, write "{ statement ... }". Otherwise the line would seem to be all that is guarded.
         bool blockGoesOn = (hasBraceLine || condition.EndsWith('{')) && !TextAt(line.Line + 1).StartsWith('}');
         string guarded = blockGoesOn ? $"{{ {text} ... }}" : text;
         string quote = isGuard ? $"{condition.TrimEnd('{', ' ')} {guarded}" : text;

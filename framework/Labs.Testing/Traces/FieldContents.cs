@@ -2,27 +2,32 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Gives the exact content of the strings and buffers in a student's fields, so that a diagnosis can search in them.</summary>
-/// <remarks>The text that <see cref="FieldHistory"/> has for a value is meant for readers: it is escaped, and lacks the middle of a long
-/// value. This class restores such values from the run's <see cref="TextEdit"/>s.</remarks>
+/// <summary>Recovers the exact content of the strings and buffers in a student's fields, so that a failure report can search them, for
+/// example to find where an appended text was lost.</summary>
+/// <remarks><see cref="FieldHistory"/> records how the fields change, step by step, and identifies each value by a <i>path</i>. But its
+/// texts are meant for display: they are escaped, and a long value lacks its middle. For such values, the run also records
+/// <see cref="TextEdit"/>s, each of which says how much of the previous content to keep and what to append. This class replays
+/// them.</remarks>
 internal sealed class FieldContents(FieldHistory fields)
 {
     private readonly ILookup<(string Node, int Path), TextEdit> _edits =
         fields.Log.TextEdits.ToLookup(edit => (fields.Steps[edit.StepIndex].Node, edit.Path));
 
-    // For each node and path, the content after each step that has an edit.
-    private readonly Dictionary<(string Node, int Path), Dictionary<int, string?>> _restored = [];
+    // Caches Restore.
+    private readonly Dictionary<(string Node, int Path), Dictionary<int, string?>> _contentsByStep = [];
 
-    /// <summary>Returns the content of a path. It is empty if the path is absent or not a text, and null if it is unknown.</summary>
+    /// <summary>Returns the content at a path. It is empty if the path is absent or holds no text, and null if the content is unknown,
+    /// because the run had no room left to record it.</summary>
     public string? Of(NodeState state, int path)
     {
         if (state.TextOf(path) is not { } shown)
             return "";
+        // If the step that set the value recorded no edit, the displayed text is already exact.
         bool isEdited = Restore(state.Node, path).TryGetValue(fields.LastSetOf(state.Node, path, state.StepIndex), out string? content);
         return isEdited ? content : FieldText.PlainContentOf(shown);
     }
 
-    /// <summary>Lists the paths whose content has ever included a text, on any node.</summary>
+    /// <summary>Lists the paths whose content has ever included a text, on any node. Objects of earlier labs are not searched.</summary>
     public List<int> HoldersOf(string text)
     {
         HashSet<int> holders = [];
@@ -39,17 +44,18 @@ internal sealed class FieldContents(FieldHistory fields)
         return [.. holders.Order()];
     }
 
+    // Maps the index of each step that has an edit of the path to the content after that step, or to null if the content is unknown.
     private Dictionary<int, string?> Restore(string node, int path)
     {
-        if (_restored.TryGetValue((node, path), out var contents))
+        if (_contentsByStep.TryGetValue((node, path), out var contents))
             return contents;
-        _restored[(node, path)] = contents = [];
-        string last = "";
+        _contentsByStep[(node, path)] = contents = [];
+        string lastKnown = "";
         foreach (var edit in _edits[(node, path)])
         {
             if (edit.Added is not null)
-                last = last[..edit.Kept] + edit.Added;
-            contents[edit.StepIndex] = edit.Added is null ? null : last;
+                lastKnown = lastKnown[..edit.Kept] + edit.Added;
+            contents[edit.StepIndex] = edit.Added is null ? null : lastKnown;
         }
 
         return contents;

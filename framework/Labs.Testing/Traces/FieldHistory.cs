@@ -3,20 +3,32 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The look-ups in a run's <see cref="FieldLog"/>, which records how the student's fields have changed.</summary>
-/// <remarks>A <i>path</i> stands for one value, such as <c>Store._table["k"].Version</c>, and is an index into <see cref="Paths"/>. A
-/// <i>step</i> is the changes that one node's code has made without a pause. A <c>stepIndex</c> is an index into <see cref="Steps"/>,
-/// which has the steps of all nodes in order. A step's <see cref="FieldStep.Applied"/> is an index of the replicated log.</remarks>
+/// <summary>Answers questions about the past values of a student's fields, such as "what did this field hold at that event, and which line
+/// set it?", so that a failure report can show how a wrong state came about.</summary>
+/// <remarks>
+/// <para>The run's <see cref="FieldLog"/> stores only changes. This class indexes them by node and path, and looks up a value by finding
+/// its last change.</para>
+/// <para>A <i>path</i> identifies one value, such as <c>Store._table["k"].Version</c>, and is an index into <see cref="Paths"/>. All nodes
+/// share one tree of paths. Its roots are the <i>main objects</i>, the student's top-level objects such as <c>Store</c>. The children of a
+/// path, its <i>parts</i>, are an object's fields or a collection's items.</para>
+/// <para>A <i>step</i> holds the changes made by one uninterrupted stretch of a node's code. A <c>stepIndex</c> is an index into
+/// <see cref="Steps"/>, which interleaves the steps of all nodes in order. Don't confuse it with <see cref="FieldStep.Applied"/>, which is
+/// an index into the replicated log.</para>
+/// </remarks>
 internal sealed class FieldHistory
 {
-    /// <summary>The parent of all main objects.</summary>
+    /// <summary>A pseudo-path that is the parent of all main objects. It has no entry in <see cref="Paths"/>.</summary>
     public const int Top = -1;
 
     private static readonly ConditionalWeakTable<FieldLog, FieldHistory> Known = [];
 
     private readonly ILookup<int, int> _parts;
-    private readonly ILookup<string, int> _stepIndexes;
+    private readonly ILookup<string, int> _stepsByNode;
+
+    // The collections in which an item was left out, for example because of a size limit. The recorder marks such an omission as "cut".
     private readonly HashSet<int> _cutCollections;
+
+    // The steps that changed each path's own text, in ascending order, so that they can be binary searched.
     private readonly Dictionary<(string Node, int Path), List<int>> _changes = [];
 
     private FieldHistory(FieldLog log)
@@ -24,7 +36,7 @@ internal sealed class FieldHistory
         Log = log;
         _parts = AllPaths.ToLookup(path => Paths[path].Parent);
         _cutCollections = [.. Paths.Where(path => path.IsCut && path.Name.StartsWith('[')).Select(path => path.Parent)];
-        _stepIndexes = Enumerable.Range(0, Steps.Count).ToLookup(stepIndex => Steps[stepIndex].Node);
+        _stepsByNode = Enumerable.Range(0, Steps.Count).ToLookup(stepIndex => Steps[stepIndex].Node);
         foreach (var (stepIndex, step) in Steps.Index())
         {
             foreach (int path in step.Changes.Keys)
@@ -41,18 +53,19 @@ internal sealed class FieldHistory
 
     public IReadOnlyList<FieldStep> Steps => Log.Steps;
 
-    /// <summary>Whether the fields were recorded up to the end of the run.</summary>
+    /// <summary>Whether the fields were recorded up to the end of the run, without reaching the log's limit.</summary>
     public bool IsWhole => Log.FullAt is null;
 
-    /// <summary>The nodes that have fields.</summary>
+    /// <summary>The nodes for which any field was recorded.</summary>
     public IReadOnlyList<string> Nodes => field ??=
-        [.. _stepIndexes.Where(ofNode => ofNode.Any(stepIndex => Steps[stepIndex].Changes.Count > 0)).Select(ofNode => ofNode.Key)];
+        [.. _stepsByNode.Where(ofNode => ofNode.Any(stepIndex => Steps[stepIndex].Changes.Count > 0)).Select(ofNode => ofNode.Key)];
 
     public IEnumerable<int> AllPaths => Enumerable.Range(0, Paths.Count);
 
     /// <summary>The fields of all main objects.</summary>
     public IEnumerable<int> Fields => PartsOf(Top).SelectMany(PartsOf);
 
+    /// <summary>Returns the history of a log. It is built once, and then cached for as long as the log lives.</summary>
     public static FieldHistory Of(FieldLog log) => Known.GetValue(log, static log => new FieldHistory(log));
 
     /// <summary>Lists the fields or items that a path has ever had.</summary>
@@ -70,22 +83,28 @@ internal sealed class FieldHistory
 
     public FieldPath MainObjectOf(int path) => Paths[AncestryOf(path).Last()];
 
-    /// <summary>Returns the field of a main object that contains a path; for a main object, the object itself.</summary>
+    /// <summary>Returns the top-level field that contains a path, such as <c>Store._table</c> for <c>Store._table["k"].Version</c>. For a
+    /// main object, it returns the object itself.</summary>
     public int FieldOf(int path) => AncestryOf(path).TakeLast(2).First();
 
+    /// <summary>Whether a path is an item of a collection. An item's name is its key or index in square brackets.</summary>
     public bool IsItem(int path) => Paths[path].Name.StartsWith('[');
 
-    /// <summary>Whether nothing was ever left out inside a path, so that an item that is missing was really not there.</summary>
+    /// <summary>Whether the recorder never left out anything inside a path, so that a missing item was really not there.</summary>
     public bool IsComplete(int path) => !TreeOf(path).Any(inner => Paths[inner].IsCut);
 
-    /// <summary>Whether a path lies in no collection that was read only in part, so that it comes and goes only with its value.</summary>
+    /// <summary>Whether the recorder never left out a path, or a part of a collection around it.</summary>
+    /// <remarks>Otherwise the path may appear or vanish in the log although the student's code didn't change it. This looks at what
+    /// encloses the path, whereas <see cref="IsComplete"/> looks inside it.</remarks>
     public bool IsReadWhole(int path) =>
         !Paths[path].IsCut && !AncestryOf(path).Skip(1).Any(outer => Paths[outer].IsCut || _cutCollections.Contains(outer));
 
-    /// <summary>Whether a path lies inside a main object that doesn't belong to a lower lab.</summary>
+    /// <summary>Whether a path lies inside a main object of the lab under test, rather than of an earlier lab that it builds on, such as
+    /// Raft under a key-value store. It is false for a main object itself.</summary>
     public bool IsOfTestedLab(int path) => Paths[path].Parent != Top && !MainObjectOf(path).IsOfLowerLab;
 
-    /// <summary>Returns a text that is equal for the same member of all items of a collection.</summary>
+    /// <summary>Returns a grouping key that ignores the keys and indexes in a path, so that <c>_peers[0].Count</c> and
+    /// <c>_peers[1].Count</c> have the same shape.</summary>
     public string ShapeOf(int path) => string.Join('.', AncestryOf(path).Select(outer => IsItem(outer) ? "" : Paths[outer].Name));
 
     /// <summary>Names a path as the code would, such as <c>Store._table["k"].Version</c>.</summary>
@@ -94,21 +113,24 @@ internal sealed class FieldHistory
     /// <summary>Names a path without its main object, such as <c>_table["k"].Version</c>.</summary>
     public string NameOf(int path) => Paths[path].Parent == Top ? Paths[path].Name : Join(AncestryOf(path).SkipLast(1));
 
-    public IEnumerable<int> StepIndexesOf(string node) => _stepIndexes[node];
+    public IEnumerable<int> StepIndexesOf(string node) => _stepsByNode[node];
 
     /// <summary>Lists the indexes of the steps in which a path, or anything inside it, has changed on a node.</summary>
     public List<int> ChangesOf(string node, int path) =>
         [.. TreeOf(path).SelectMany(inner => _changes.GetValueOrDefault((node, inner), [])).Distinct().Order()];
 
-    /// <summary>Returns the line with which a step has changed one of some paths; null if none is known.</summary>
+    /// <summary>Returns the source line at which a step changed one of the paths, or a value that contains it; null if none is
+    /// known.</summary>
     public SourceLine? LineThatSets(int stepIndex, IEnumerable<int> paths) =>
         paths.SelectMany(AncestryOf).Select(Steps[stepIndex].Lines.GetValueOrDefault).FirstOrDefault(line => line is not null);
 
-    /// <summary>Returns the text of a path just after a step; null if the path didn't exist.</summary>
+    /// <summary>Returns the displayed text of a node's path just after a step of any node; null if the path didn't exist then.</summary>
     public string? TextAt(string node, int path, int stepIndex) =>
         LastSetOf(node, path, stepIndex) is >= 0 and int last ? Steps[last].Changes[path] : null;
 
-    /// <summary>Returns the index of the last step, up to a given one, that has changed a path's own text; -1 if there is none.</summary>
+    /// <summary>Returns the index of the last step, at or before the given one, that changed a path's own text; -1 if there is
+    /// none.</summary>
+    /// <remarks>The own text of an object or a collection is only its type or size, so changes to its parts need not count.</remarks>
     public int LastSetOf(string node, int path, int stepIndex)
     {
         if (!_changes.TryGetValue((node, path), out var stepIndexes))

@@ -4,15 +4,19 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Compares the messages of one type, and writes them as one, such as <c>Push(Number=7, Round=&lt;0 to 47&gt;)</c>.</summary>
-/// <remarks>A member that varies becomes <c>&lt;1 or 4&gt;</c>, <c>&lt;0 to 47&gt;</c> or <c>&lt;varies&gt;</c>.</remarks>
+/// <summary>Summarizes a series of similar messages as one, such as <c>Push(Number=7, Round=&lt;0 to 47&gt;)</c>, so that a failure report
+/// needs only one row for a retry loop.</summary>
+/// <remarks>The trace has only the messages' texts, so these are split with <see cref="ValueParts"/> and compared member by member. A
+/// member that varies becomes <c>&lt;1 or 4&gt;</c>, <c>&lt;0 to 47&gt;</c> or <c>&lt;varies&gt;</c>. The trace may have <i>cut</i>
+/// (truncated) a long text, so equal values don't always look equal.</remarks>
 internal static partial class MessageSeries
 {
     private const string Varies = "<varies>";
     private const int AlternativeLengthMax = 8;
     private const int NamesOfFormMax = 3;
 
-    /// <summary>Returns the short text of some messages or results, in which each member that varies is marked.</summary>
+    /// <summary>Merges one or more messages or results, in the order of the trace, into a short text. If their structures differ, it shows
+    /// only the last, followed by "and others".</summary>
     public static string Text(IEnumerable<TraceEvent> messages)
     {
         List<string> texts = [.. messages.Select(message => message.Value ?? "")];
@@ -22,10 +26,10 @@ internal static partial class MessageSeries
         return merged is null ? $"{ShortText.Of(texts[^1])} and others" : ShortText.Of(merged);
     }
 
-    /// <summary>Returns a key that is equal for messages that mean the same kind of thing. <c>Vote { Term = 3, Granted = true }</c> keeps
-    /// its key with another term, but not with <c>Granted = false</c>.</summary>
-    /// <remarks>One type may carry all commands of a service, so the key has the first names inside it, and all Booleans and enums. A value
-    /// without members is its own key.</remarks>
+    /// <summary>Returns a key for deciding which messages belong to one series. The key ignores data, but not outcomes:
+    /// <c>Vote { Term = 3, Granted = true }</c> keeps its key with another term, but not with <c>Granted = false</c>.</summary>
+    /// <remarks>One message type may carry all commands of a service, so the type alone is not enough. The key consists of the first few
+    /// member names, at any depth, and the record's Booleans and enums. A value without members is its own key.</remarks>
     public static string FormOf(string message)
     {
         string text = ShortText.InReportNotation(message);
@@ -33,7 +37,7 @@ internal static partial class MessageSeries
         return names.Any() ? $"{string.Concat(names)} {RecordText.Flags(text)}" : text;
     }
 
-    // Merges the texts member by member. Returns null unless all are records, JSON objects or tuples, with the same kind and members.
+    // Merges the texts member by member. Returns null unless all are records, JSON objects or tuples, with the same type and members.
     private static string? MergeRecords(List<string> texts)
     {
         List<ValueParts> records = [.. texts.Select(ValueParts.Of).OfType<ValueParts>()];
@@ -43,7 +47,7 @@ internal static partial class MessageSeries
         return records[0].With(records.Exists(record => record.IsCut) ? members.Append(ValueParts.Rest) : members);
     }
 
-    // Returns the labels, such as "Term=", that all records have; null if they differ, or if these are collections and not records.
+    // Returns the labels, such as "Term=", that the records share. Returns null if they differ, or if the values are really collections.
     private static List<string>? CommonLabels(List<ValueParts> records)
     {
         // The trace cuts long values, each at its own place. Then only the members before the first cut can be compared.
@@ -51,7 +55,7 @@ internal static partial class MessageSeries
         bool isCut = records.Exists(record => record.IsCut);
         var labels = LabelsOf(records[0]);
         bool areAlike = records.TrueForAll(record => record.Opening == records[0].Opening && LabelsOf(record).SequenceEqual(labels));
-        // The key of a dictionary ends with a colon, and an item of a list has no label.
+        // A record's labels end with '=', a dictionary's keys end with a colon, and the items of lists and tuples have no labels.
         bool areRecords = labels.TrueForAll(label => label.EndsWith('=')) || records.Exists(record => record.IsTuple());
         return keptByAll > 0 && areAlike && areRecords ? labels : null;
 
@@ -62,6 +66,7 @@ internal static partial class MessageSeries
         ? values[0]
         : AsOneCutValue(values) ?? AsAlternatives(values) ?? AsRange(values) ?? MergeRecords(values) ?? Varies;
 
+    // This and the following As... methods return null if their notation doesn't fit the values.
     // Equal values look different if they were cut at different places, such as "ab..." and "abcd...". The shortest one stands for all.
     private static string? AsOneCutValue(List<string> values)
     {
@@ -78,6 +83,7 @@ internal static partial class MessageSeries
         return areShort && values.Distinct().ToList() is [var first, var second] ? $"<{first} or {second}>" : null;
     }
 
+    // Fits only integers that never fall or never rise.
     private static string? AsRange(List<string> values)
     {
         var numbers = values.ConvertAll(value => int.TryParse(value, CultureInfo.InvariantCulture, out int number) ? (int?)number : null);
@@ -85,7 +91,7 @@ internal static partial class MessageSeries
         return isSorted && !numbers.Contains(null) ? $"<{values[0]} to {values[^1]}>" : null;
     }
 
-    // Matches Key=, Key=null and $type="Put".
+    // Matches a member's name as in Key=, including a null value as in Key=null, or JSON's type tag as in $type="Put".
     [GeneratedRegex("""\$type="[^"]*"|\w+=(?:null)?""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex MemberName();
 }

@@ -3,56 +3,65 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The fields of one node just after a step. See <see cref="FieldHistory"/> for paths and steps.</summary>
-/// <param name="StepIndex">The last step of any node that counts; -1 for the time before all steps.</param>
+/// <summary>A view of the student's fields on one node at one moment of a run, which can compare their values and format them for a failure
+/// report.</summary>
+/// <remarks>The view copies nothing, but looks each value up in the <see cref="FieldHistory"/>. A value is identified by a <i>path</i>,
+/// such as <c>Store._table["k"]</c>, and its <i>parts</i> are its fields or items. A moment is identified by a <i>step</i>, one
+/// uninterrupted stretch of a node's code. All lengths are in characters, and are goals rather than hard limits.</remarks>
+/// <param name="StepIndex">The view shows the fields just after this step, which may belong to any node; -1 for the time before all
+/// steps.</param>
 internal sealed record NodeState(FieldHistory History, string Node, int StepIndex)
 {
     private const int UsualLength = 64;
     private const int LengthMin = 24;
 
-    // A collection of numbers gets more room, because a number for each server is usually what the code has decided by.
+    // A collection of numbers gets more room, because the code usually bases its decisions on a number per server, such as a match index.
     private const int NumbersLength = 90;
 
-    // A text that is too long by at most this many characters is not worth a cut.
+    // A text that is too long by at most this many characters is not worth shortening.
     private const int Tolerance = 16;
 
     public bool Has(int path) => TextOf(path) is not null;
 
     public bool IsNullOrAbsent(int path) => TextOf(path) is null or ValueText.Null;
 
-    /// <summary>Returns a value, or only the size or type of one with parts; null if the path doesn't exist.</summary>
+    /// <summary>Returns a simple value's text, a collection's size or an object's type; null if the path doesn't exist right now.</summary>
     public string? TextOf(int path) => History.TextAt(Node, path, StepIndex);
 
+    /// <summary>Lists the fields or items that a path has right now.</summary>
     public List<int> PartsOf(int path) => [.. History.PartsOf(path).Where(Has)];
 
     /// <summary>Returns the index of the last step that has changed a path, or anything inside it; -1 if there is none.</summary>
     public int LastChangeOf(int path) => History.ChangesOf(Node, path).LastOrDefault(stepIndex => stepIndex <= StepIndex, defaultValue: -1);
 
-    /// <summary>Lists the paths inside a path whose values differ from those of another state. Times are not compared.</summary>
+    /// <summary>Lists the innermost paths, at or inside a path, whose values differ in another state. Times and durations are
+    /// ignored.</summary>
     public IEnumerable<int> Differences(int path, NodeState other)
     {
         if (History.Paths[path].IsTime)
             return [];
         bool isEqual = TextOf(path) == other.TextOf(path);
-        // If one side lacks the whole value, its parts say nothing more.
+        // If one side lacks the whole value, listing each of its parts would add nothing.
         if (!isEqual && (IsNullOrAbsent(path) || other.IsNullOrAbsent(path)))
             return [path];
         List<int> inner = [.. History.PartsOf(path).SelectMany(part => Differences(part, other))];
         return isEqual || inner.Count > 0 ? inner : [path];
     }
 
-    /// <summary>Writes a value on one line, with as many of its parts as fit into about this many characters.</summary>
+    /// <summary>Formats a value and its parts on one line of about the given length. A collection that doesn't fit shows only its
+    /// size.</summary>
     public string Describe(int path, int length = UsualLength)
     {
         if (TextOf(path) is not { } text)
             return "absent";
         var parts = PartsOf(path);
         if (parts.Count == 0)
-            return DescribePlain(text, Math.Max(length, LengthMin));
+            return DescribeLeaf(text, Math.Max(length, LengthMin));
         return History.IsItem(parts[^1]) ? DescribeItems(parts, length) ?? text : DescribeObject(text, parts, length);
     }
 
-    /// <summary>Writes a value that differs from that of another state. If both would look alike, it shows where they differ.</summary>
+    /// <summary>Formats a value that will be shown next to its counterpart in another state. If shortening would hide their difference, it
+    /// shows the part around the difference instead.</summary>
     public string DescribeBeside(int path, NodeState other)
     {
         bool looksAlike = Describe(path) == other.Describe(path);
@@ -61,10 +70,12 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
             : Describe(path);
     }
 
-    /// <summary>Whether a path is a member of a set, which has no value besides its name.</summary>
+    /// <summary>Whether a path is an element of a set. A set is recorded like a dictionary, with the elements as keys and a dummy
+    /// value.</summary>
     public bool IsMember(int path) => TextOf(path) == FieldText.Member;
 
-    /// <summary>Writes an item of a collection with its key or index.</summary>
+    /// <summary>Formats an item of a collection with its key or index, as in <c>[0]=5</c>. An element of a set is shown without brackets or
+    /// value.</summary>
     public string DescribeItem(int item, int length = UsualLength)
     {
         string name = History.Paths[item].Name;
@@ -76,12 +87,13 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
     {
         bool areNumbers = items.TrueForAll(item => TextOf(item) is [.., >= '0' and <= '9']);
         int room = areNumbers ? Math.Max(length, NumbersLength) : length;
-        // Each item needs at least one character, so no more items are written than there is room for characters.
+        // Each item needs at least one character, so Take drops items only if the text is too long anyway. It saves formatting all of them.
         string text = $"{{{string.Join(", ", items.Take(room).Select(item => DescribeItem(item, room)))}}}";
         return text.Length <= room && !items.Exists(item => History.Paths[item].IsCut) ? text : null;
     }
 
-    // For example: (Term=2, Command="a"). Each of several members gets two thirds of the room, so deep objects end as Entry(...).
+    // For example: (Term=2, Command="a"). If there are several members, each gets two thirds of the length. So the length shrinks with the
+    // depth, until an object is reduced to Entry(...). The type is otherwise shown only for a subtype, such as Command.Put.
     private string DescribeObject(string type, List<int> members, int length)
     {
         if (length < LengthMin)
@@ -91,8 +103,8 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
         return $"{FieldText.KindIn(type)}({string.Join(", ", texts)})";
     }
 
-    // A long value loses its middle. Its end stays, because that is where appends go.
-    private static string DescribePlain(string value, int length)
+    // Formats a value without parts, which may be JSON. A long value loses its middle. Its end stays, because that is where appends go.
+    private static string DescribeLeaf(string value, int length)
     {
         string text = value is ['{' or '[', ..] ? ShortText.InReportNotation(value) : value;
         return text switch

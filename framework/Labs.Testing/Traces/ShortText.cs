@@ -4,45 +4,47 @@ using Labs.Checking.Models;
 
 namespace Labs.Testing;
 
-/// <summary>Shortens a student's messages and commands for a report. What says least is left out first.</summary>
-/// <remarks>The input is in the notation that <see cref="RecordText"/> describes, and the trace may have cut it already. A text that is too
-/// long first loses the types of its inner records, then parts of its longest values, and only at last its middle.</remarks>
+/// <summary>Shortens the text of a student's message or command to fit into a row of a failure report, by dropping the least informative
+/// parts first.</summary>
+/// <remarks>The input is in the notation that <see cref="RecordText"/> describes, and the trace may already have <i>cut</i> (truncated) it.
+/// A text that is too long first loses the type names of its nested records, then parts of its longest values, and only as a last resort
+/// its middle. Below, <c>room</c> is the number of characters that a value should fit into.</remarks>
 internal static partial class ShortText
 {
     // The length to aim for. A record may stay twice as long, so that it keeps the names of all its fields.
     private const int GoalLength = 160;
     private const int LengthMax = 2 * GoalLength;
 
-    // Of a text that is longer still, this many characters stay after the dots.
+    // If a text exceeds even LengthMax, its middle is replaced by dots, and this many characters of its end remain.
     private const int TailLength = 35;
 
     // The least room for a field's value, and for the only item of a list.
     private const int ValueRoomMin = 20;
     private const int ItemRoomMin = 28;
 
-    // A text that is too long by at most this many characters is not worth a cut.
+    // A text that is too long by at most this many characters is not worth shortening.
     private const int Tolerance = 10;
 
     /// <summary>Shortens a record such as <c>Vote { Term = 3 }</c>, or a call with its arguments.</summary>
     public static string Of(string record)
     {
-        string full = WithoutCutList(LaterBytes().Replace(InReportNotation(record), ""));
+        string full = WithCutListAsCount(SurplusHexDigits().Replace(InReportNotation(record), ""));
         if (full.Length <= GoalLength + Tolerance)
             return full;
-        string shorter = WithShorterValues(MemberType().Replace(full, KeepQuoted));
+        string shorter = WithShorterValues(MemberType().Replace(full, DeleteUnlessQuoted));
         return shorter.Length <= LengthMax ? shorter : Shortening.InMiddle(shorter, LengthMax - TailLength, TailLength);
     }
 
-    /// <summary>Gives a record, and any JSON in it, the notation of reports. Records in lists lose their types, but no field is left out.
-    /// For example, <c>Add { Log = [Entry { Op = {"k":1} }] }</c> becomes <c>Add(Log=[(Op={k=1})])</c>.</summary>
+    /// <summary>Converts a record, and any JSON in it, to the notation of reports. Records in lists lose their type names, but no field is
+    /// left out. For example, <c>Add { Log = [Entry { Op = {"k":1} }] }</c> becomes <c>Add(Log=[(Op={k=1})])</c>.</summary>
     public static string InReportNotation(string record)
     {
         // ItemType recognizes only the compact form.
         string compact = RecordText.Compact(record);
-        return JsonName().Replace(ItemType().Replace(compact, KeepQuoted), WithoutQuotes);
+        return JsonName().Replace(ItemType().Replace(compact, DeleteUnlessQuoted), AsRecordLabel);
     }
 
-    // Gives all values the same room, and lowers it until the record fits. So the longest values are cut first.
+    // Limits all fields' values to the same room, and lowers that limit until the record fits. So the longest values are cut first.
     private static string WithShorterValues(string record)
     {
         string name = record.Split('(')[0];
@@ -53,9 +55,9 @@ internal static partial class ShortText
         return text;
     }
 
-    // The trace cuts a very long message, usually inside a list. The length of that list says more than its first characters, so it
-    // becomes "[at least 61 items]". That includes the item in which the cut lies.
-    private static string WithoutCutList(string text)
+    // The trace cuts a very long message, usually inside a list. The length of that list says more than its first characters, so the list
+    // becomes "[at least 61 items]". The + 1 counts the unfinished item in which the cut lies.
+    private static string WithCutListAsCount(string text)
     {
         if (RecordText.BeforeCut(text) is not { } kept || RecordText.OpenListIn(kept) is not { } start)
             return text;
@@ -64,10 +66,12 @@ internal static partial class ShortText
         return text[..start] + list + text[RecordText.EndOfList(text, start)..];
     }
 
-    // MemberType and ItemType also match a whole quoted text, so that nothing inside one is changed. This removes any other match.
-    private static string KeepQuoted(Match match) => match.Groups["quoted"].Value;
+    // Deletes a matched type name. MemberType and ItemType also match a whole quoted string, so that nothing inside it is taken for a type.
+    // Such a match is put back unchanged.
+    private static string DeleteUnlessQuoted(Match match) => match.Groups["quoted"].Value;
 
-    private static string WithoutQuotes(Match match)
+    // Rewrites a match of JsonName: {"Key": becomes {Key=, and ,"Key": likewise, with a space after the comma.
+    private static string AsRecordLabel(Match match)
     {
         if (match.Groups["quoted"].Success)
             return match.Value;
@@ -77,7 +81,8 @@ internal static partial class ShortText
     private static string CutAll(List<(string Label, string Value)> parts, int room, bool isInJson) =>
         string.Join(", ", parts.Select(part => part.Label + Cut(part.Value, room, isInJson)));
 
-    // The first case that fits counts. Three of them recognize the size that Labs.Wire.Notation.Short writes after a value that it has cut.
+    // Shortens one value according to what it looks like, so the order of the cases matters. The cases about sizes depend on the suffixes
+    // that Labs.Wire.Notation.Short writes after a value that it has cut. isInJson says that the value is nested in JSON.
     private static string Cut(string value, int room, bool isInJson = false)
     {
         if (value.Length <= room + Tolerance)
@@ -93,15 +98,16 @@ internal static partial class ShortText
         if (value.StartsWith('{') && !value.EndsWith('}') && value.Contains('}'))
             return Cut(value[..(value.LastIndexOf('}') + 1)], room);
 
-        // Of other bytes, only "300 bytes" stays.
+        // Of other bytes with a size, only the size stays, as in "300 bytes".
         if (value.EndsWith(" bytes", StringComparison.Ordinal))
             return string.Join(' ', value.Split(' ').TakeLast(2));
 
-        // A text with its size, such as "abcd"... 300 characters, keeps the size and less of its beginning.
+        // A string with its size, such as "abcd"... 300 characters, keeps the size and less of its beginning. A trailing backslash is
+        // removed, because it could escape the closing quotation mark.
         if (value.EndsWith(" characters", StringComparison.Ordinal) && value.LastIndexOf('"') is > 0 and int quote)
             return value[..Math.Min(quote, room / 2)].TrimEnd('\\') + value[quote..];
 
-        // An inner record, such as Command.Put(Key=1), keeps its kind and the names of its fields.
+        // A nested record, such as Command.Put(Key=1), keeps the name of its subtype and the names of its fields.
         if (RecordText.KindOf(value) is { Length: > 0 } kind)
             return kind + Cut(value[kind.Length..], room);
         if (value is ['(' or '{', .. var inner, ')' or '}'] && ValueParts.Split(inner) is [{ Label.Length: > 0 }, ..] fields)
@@ -125,15 +131,16 @@ internal static partial class ShortText
     // The item "... 59 more" counts as 59.
     private static int CountOf(string item)
     {
-        var gap = Gap().Match(item);
-        return gap.Success ? int.Parse(gap.Groups["count"].Value, CultureInfo.InvariantCulture) : 1;
+        var omitted = OmittedItems().Match(item);
+        return omitted.Success ? int.Parse(omitted.Groups["count"].Value, CultureInfo.InvariantCulture) : 1;
     }
 
-    // Matches all but the first six of some bytes that the trace has cut already.
+    // Matches the hexadecimal digits after the first six bytes of a binary value that the trace has already cut.
     [GeneratedRegex(@"(?<=\b0x[0-9A-F]{12})[0-9A-F]+(?=\.\.\. )", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex LaterBytes();
+    private static partial Regex SurplusHexDigits();
 
-    // Matches {"Key": and ,"Key": in JSON. That gets the notation of records, which has spaces to wrap at.
+    // Matches {"Key": and ,"Key": in JSON, or else a quoted string, to skip it. Reports show JSON in the notation of records, because that
+    // has spaces at which a line can wrap.
     [GeneratedRegex("""[{,]"(?<name>[$\w]+)":|(?<quoted>"(?:[^"\\]|\\.)*")""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex JsonName();
 
@@ -145,6 +152,7 @@ internal static partial class ShortText
     [GeneratedRegex("""(?<quoted>"(?:[^"\\]|\\.)*")|(?<=\[|\), )[A-Z]\w*(?=\()""", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex ItemType();
 
+    // Matches the item that stands for the omitted part of a list, such as "... 59 more".
     [GeneratedRegex(@"\A\.\.\. (?<count>[0-9]{1,8}) more", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Gap();
+    private static partial Regex OmittedItems();
 }

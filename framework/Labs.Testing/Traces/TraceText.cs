@@ -5,7 +5,9 @@ using Labs.Wire;
 
 namespace Labs.Testing;
 
-/// <summary>Formats a run's events as lines with virtual times.</summary>
+/// <summary>Formats trace events, virtual times and students' values for logs and failure messages.</summary>
+/// <remarks>A student's text may be very long or contain control characters. So it goes through <see cref="Plain"/> before it is printed,
+/// and long texts that should be equal are shortened to the part where they differ.</remarks>
 public static class TraceText
 {
     /// <summary>Formats an event, such as <c>     1.234567 s  raft/2    send      RequestVote { Term = 3 } to raft/0</c>.</summary>
@@ -17,12 +19,13 @@ public static class TraceText
         return $"{Time(happened.At),14}  {happened.Node,-8}  {happened.Kind,-8}  {text}".TrimEnd();
     }
 
-    /// <summary>Formats parts of a node's state, such as <c>role leader, term 2</c>.</summary>
+    /// <summary>Formats values of a node's state, such as <c>role leader, term 2</c>.</summary>
     public static string State(IEnumerable<StateValue> state)
     {
         ArgumentNullException.ThrowIfNull(state);
         return string.Join(", ", state.Select(value => value switch
         {
+            // This value lists the nodes from which the node is cut off.
             { Role: StateRole.Cut, Text: "" } => "connected to all",
             { Text: "" } => $"no {value.Name}",
             _ => $"{value.Name} {Plain(value.Text)}",
@@ -39,8 +42,8 @@ public static class TraceText
     /// <summary>Formats a duration without losing precision, such as <c>5 s</c>, <c>1.5 s</c> or <c>150 ms</c>.</summary>
     public static string Seconds(TimeSpan time) => Notation.Of(time);
 
-    /// <summary>Describes the difference between two texts, such as <c>"a b" instead of "a c"</c>. Long texts are cut to the part around
-    /// the first difference.</summary>
+    /// <summary>Describes how an actual text differs from the expected one, as in <c>"a b" instead of "a c"</c>. Long texts are shortened
+    /// to the part around the first difference.</summary>
     public static string Difference(string seen, string right)
     {
         ArgumentNullException.ThrowIfNull(seen);
@@ -48,15 +51,15 @@ public static class TraceText
         return $"{Contrast(seen, right)} instead of {Contrast(right, seen)}";
     }
 
-    /// <summary>Formats a text in quotation marks. A long text is cut to the part around a position.</summary>
+    /// <summary>Quotes a text. A long text is shortened to the part around the index <paramref name="at"/>.</summary>
     public static string Excerpt(string text, int at)
     {
         ArgumentNullException.ThrowIfNull(text);
         return Plain(Notation.Of(TextContrast.Around(text, at)));
     }
 
-    /// <summary>Formats a text in quotation marks. A long text is cut to the part in which it begins to differ from another.</summary>
-    /// <remarks>If one of the two texts is the beginning of the other, a text that is cut is followed by its length.</remarks>
+    /// <summary>Quotes a text. A long text is shortened to the part where it begins to differ from <paramref name="other"/>.</summary>
+    /// <remarks>If one text is a prefix of the other, they differ only in length, so a shortened text is followed by its length.</remarks>
     public static string Contrast(string text, string other)
     {
         ArgumentNullException.ThrowIfNull(text);

@@ -2,25 +2,30 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Testing;
 
-/// <summary>A student's record, JSON object, tuple or list in the notation of reports, split into its members.</summary>
-/// <param name="Opening">The text before the first member, such as <c>Put(</c>.</param>
-/// <param name="Members">The members. A label is a name with its '=' or colon, and may be empty.</param>
+/// <summary>The text of a student's record, JSON object, tuple or list, split into its top-level members, so that a report can compare or
+/// shorten them one by one.</summary>
+/// <remarks>For example, <c>Put(Key="a", Version=2)</c> has the opening <c>Put(</c>, the labels <c>Key=</c> and <c>Version=</c>, and the
+/// closing <c>)</c>. The text must be in the notation of <see cref="ShortText.InReportNotation"/>. The trace may have <i>cut</i>
+/// (truncated) it, as in <c>Put(Key="a", ...)</c>.</remarks>
+/// <param name="Opening">The text before the first member.</param>
+/// <param name="Members">At least one member. A label is a name with its '=' or colon, and is empty for an item of a list or tuple.</param>
 internal sealed partial record ValueParts(string Opening, List<(string Label, string Value)> Members, char Closing)
 {
-    /// <summary>The member that stands for those which were cut off.</summary>
+    /// <summary>The placeholder for the members that were cut off.</summary>
     public const string Rest = "...";
 
-    private const int TupleMax = 8;
-    private const int AlikeMax = 3;
+    // Limits for IsTuple: the most items in any tuple, and in a tuple whose items all look alike.
+    private const int TupleItemsMax = 8;
+    private const int UniformTupleItemsMax = 3;
 
-    /// <summary>Whether members may be missing, because a cut is after or inside the last one.</summary>
+    /// <summary>Whether members may be missing, because the text was cut inside or after the last member.</summary>
     public bool IsCut => Members[^1].Value.TrimEnd('"', ')', ']', '}').EndsWith(Rest, StringComparison.Ordinal);
 
     /// <summary>The members without <see cref="Rest"/>.</summary>
     public List<(string Label, string Value)> Kept => Members[^1].Value == Rest ? Members[..^1] : Members;
 
-    /// <summary>Splits a value; null if it is a quoted text or has no brackets. The length that follows cut JSON is dropped.</summary>
-    /// <remarks>Empty brackets have one empty member.</remarks>
+    /// <summary>Splits a value; null if it is a quoted string or has no brackets.</summary>
+    /// <remarks>Empty brackets yield one empty member. Text after the closing bracket, such as the size of cut JSON, is dropped.</remarks>
     public static ValueParts? Of(string value)
     {
         int open = value.AsSpan().IndexOfAny("([{\"");
@@ -31,7 +36,7 @@ internal sealed partial record ValueParts(string Opening, List<(string Label, st
         return members.Count == 0 ? null : new ValueParts(value[..(open + 1)], members, value[close]);
     }
 
-    /// <summary>Splits the inside of brackets into fields or arguments.</summary>
+    /// <summary>Splits the text between a pair of brackets into its fields or arguments.</summary>
     public static List<(string Label, string Value)> Split(string inner) =>
     [
         .. from part in RecordText.Items($"[{inner}]")
@@ -39,27 +44,31 @@ internal sealed partial record ValueParts(string Opening, List<(string Label, st
            select (label, part[label.Length..]),
     ];
 
-    /// <summary>Whether each item of an array has its own meaning. JSON writes a tuple like a list, so this is a guess.</summary>
+    /// <summary>Guesses whether a JSON array is a tuple, in which each position has its own meaning, rather than a list.</summary>
+    /// <remarks>JSON writes both alike. A short array counts as a tuple if its items have different types, as in <c>[7,"put"]</c>. A very
+    /// short one also counts if it has several strings or objects, as in <c>["put","k"]</c>.</remarks>
     public bool IsTuple()
     {
-        if (Opening != "[" || Members.Count > TupleMax)
+        if (Opening != "[" || Members.Count > TupleItemsMax)
             return false;
+        // Nulls and the dots for omitted items reveal no type.
         var items = Members.Select(member => member.Value).Where(item => item is not ("null" or "" or ['.', ..]));
-        var sorts = items.Select(SortOf).Distinct().ToList();
-        return sorts.Count > 1 || (sorts is [['"' or '{', ..]] && Members.Count is > 1 and <= AlikeMax);
+        var types = items.Select(ApparentTypeOf).Distinct().ToList();
+        return types.Count > 1 || (types is [['"' or '{', ..]] && Members.Count is > 1 and <= UniformTupleItemsMax);
     }
 
-    /// <summary>Writes a value of the same type with other members.</summary>
+    /// <summary>Joins other members into a text with the same opening and closing.</summary>
     public string With(IEnumerable<string> members) => $"{Opening}{string.Join(", ", members)}{Closing}";
 
-    // The items of a list have the same bracket and first member.
-    private static string SortOf(string item) => item[0] switch
+    // Approximates an item's type by its first character and, for an object, its first label. Numbers, Booleans and the rest yield "".
+    private static string ApparentTypeOf(string item) => item[0] switch
     {
         '{' => "{" + Label().Match(item[1..]).Value,
         '"' or '[' => item[..1],
         _ => "",
     };
 
+    // Matches a label at the start of a member, such as "Term=", "$type=" or a dictionary's "3: ".
     [GeneratedRegex(@"\A[$\w]+(?:=|: )", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Label();
 }
