@@ -2,41 +2,50 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Words the reason of a failure. Terminals, <c>dotnet test</c>, result files and pictures all get it from here.</summary>
+/// <summary>Phrases the reason for a failure, so that it reads the same in terminals, <c>dotnet test</c>, result files and
+/// diagrams.</summary>
+/// <remarks>A reason can have two parts. The <see cref="Violation"/> itself is what the failed check saw. Its
+/// <see cref="Violation.Cause"/>, if any, is an earlier wrong state, seen through a <i>probe</i> (an optional method by which a student's
+/// server exposes its state). The cause is told first, and the check's finding follows after the words "After that".</remarks>
 internal static class ReasonWords
 {
     private const string NotWritten = "not written yet";
 
-    /// <summary>Returns what a check has found, in texts of one line that name nodes and records as a timeline does.</summary>
+    /// <summary>Rewrites a violation in the notation of the rest of the report, such as <c>server 0</c> for <c>raft/0</c>, and makes each
+    /// of its texts a single printable line.</summary>
     public static Violation Of(Violation found, TrialResult trial)
     {
-        string? group = trial.ServerGroup ?? NodeNames.OnlyGroup(trial.Run.Trace.Where(TracedEvents.IsAtNode).Select(one => one.Node));
+        // "server 0" is unambiguous only if the run has a single group of servers.
+        string? group = trial.ServerGroup ?? NodeNames.OnlyGroup(trial.Run.Trace.Where(TracedEvents.IsAtNode).Select(e => e.Node));
         var worded = Wording.In(found, group).WithTexts(TraceText.Plain);
-        return worded with { Text = TextOf(worded) };
+        return worded with { Text = WithUnwrittenLabel(worded) };
     }
 
-    /// <summary>Returns the same for the reason why a trial has failed, or was not checked.</summary>
+    /// <summary>Returns the reason why a trial failed or was inconclusive, rewritten in the same way.</summary>
     public static Violation Of(TrialResult trial) => Of(trial.Run.Failure?.Violation ?? new Violation(trial.Run.Inconclusive ?? ""), trial);
 
-    /// <summary>Returns the first line of a report: the kind and the reason, after the first wrong state if a probe showed one.</summary>
+    /// <summary>Returns the line of a report that says what went wrong: the kind of failure and the reason, beginning with the earlier
+    /// wrong state if one is known.</summary>
     public static string Headline(string kind, Violation found)
     {
         if (found.IsUnwritten())
-            return TextOf(found);
+            return WithUnwrittenLabel(found);
         if (found.Cause is not { } cause || cause.Text == found.Text)
             return $"{kind}: {found.Text}";
         return IsSafety(kind) ? $"{kind}: {cause.Text}. {Sequel(kind, found)}" : $"{cause.Text}. {Sequel(kind, found)}";
     }
 
-    /// <summary>Returns the sentence that follows the first wrong state. A wrong state is not a matter of time or of a budget, so such a
-    /// kind stands only before what it describes.</summary>
+    /// <summary>Returns the "After that" sentence, which follows the earlier wrong state and gives the check's own finding.</summary>
+    /// <remarks>The kind <c>safety</c> also describes the wrong state, so it goes in front of the whole reason. A kind such as
+    /// <c>liveness</c> or <c>budget</c> describes only the check's finding, so it goes into this sentence.</remarks>
     public static string Sequel(string kind, Violation found) =>
         IsSafety(kind) ? $"After that: {found.Text}" : $"After that, {kind}: {found.Text}";
 
     private static bool IsSafety(string kind) => kind == FailureReport.Word(FailureKind.Safety);
 
-    // The skeleton's exceptions already say that code is missing, and a missing class has a separate message.
-    private static string TextOf(Violation found) =>
+    // Labels a missing method as "not written yet", unless the message says so already, as the exceptions in the starter code do. A missing
+    // class needs no label, because it has a message of its own.
+    private static string WithUnwrittenLabel(Violation found) =>
         found.Topic == ViolationTopic.MissingMethod && !found.Text.Contains(NotWritten, StringComparison.Ordinal)
             ? $"{NotWritten}: {found.Text}"
             : found.Text;

@@ -2,14 +2,15 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Testing;
 
-/// <summary>The links to sections of a course's pages, in the form that a terminal can open.</summary>
-/// <remarks>The form is <c>FAILURES.md:12 #votes</c>. Without the line, Visual Studio Code takes the heading for a part of the file's
-/// name. Without the blank, Rider makes no link.</remarks>
+/// <summary>Rewrites links to sections of the course's Markdown pages, so that a click in an editor's terminal opens the right
+/// line.</summary>
+/// <remarks>For example, <c>labs/raft/FAILURES.md#votes</c> becomes <c>labs/raft/FAILURES.md:12 #votes</c>. Without the line number, Visual
+/// Studio Code takes the anchor for a part of the file's name. Without the space, Rider doesn't recognize the link.</remarks>
 internal static partial class SectionLinks
 {
-    /// <summary>Adds the line of its heading to each link in a text. A link to a page that can't be read stays as it is.</summary>
-    /// <param name="text">The text. Its paths begin at the course's folder.</param>
-    /// <param name="course">The course's folder; null if it is unknown.</param>
+    /// <summary>Adds the line number of the linked heading to each link in a text. A link to an unreadable page stays as it is.</summary>
+    /// <param name="text">The text, whose paths are relative to the course's folder.</param>
+    /// <param name="course">The course's folder; null if it is unknown, which leaves the text unchanged.</param>
     public static string WithLines(string text, string? course) =>
         course is null ? text : Link().Replace(text, link => WithLine(link, course));
 
@@ -29,6 +30,7 @@ internal static partial class SectionLinks
         }
     }
 
+    // Matches "folder/page.md#anchor", with at least one folder. The lookbehind rejects absolute paths, "../" paths and URLs.
     [GeneratedRegex(
         @"(?<![\w./\\-])(?<page>(?:[\w-]+/)+[\w-]+\.md)#(?<anchor>[\w-]+)",
         RegexOptions.CultureInvariant,

@@ -2,13 +2,23 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Lays out a diagnosis as rows in the order of time. Each row has a time, a node and one fact.</summary>
+/// <summary>Lays out the facts that explain a failure as a table in order of time, with a virtual time, a node and a sentence in each
+/// row.</summary>
+/// <remarks>
+/// <para>A fact's details and its source location go below its row. The <i>lead</i>, the fact that the diagnosis considers the likely
+/// cause, is marked with <c>&gt;</c>. The caller chooses which facts to show.</para>
+/// <para>To keep the report short, a location is normally printed only the first time it occurs, and the code itself is quoted only for the
+/// most important facts.</para>
+/// </remarks>
+/// <param name="code">Formats source locations, and fetches the code at them.</param>
 internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
 {
     private readonly Evidence? _lead = diagnosis.Lead;
-    private readonly Evidence? _first = diagnosis.Cause ?? diagnosis.Shown.FirstOrDefault();
 
-    /// <summary>Whether each fact has its event, its code and its caller.</summary>
+    // The best known cause, even if it isn't reliable enough to be the lead; without a cause, the most relevant fact.
+    private readonly Evidence? _mainFact = diagnosis.Cause ?? diagnosis.Shown.FirstOrDefault();
+
+    /// <summary>Whether every fact also shows its event's number, its line of code, and that line's caller.</summary>
     public bool IsVerbose { get; init; }
 
     public List<ReportLine> Lines(IReadOnlyList<Evidence> facts)
@@ -18,36 +28,40 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
         int timeWidth = facts.Max(fact => Wording.When(fact.At).Length);
         int nodeWidth = facts.Max(fact => NameOf(fact).Length);
         List<ReportLine> lines = [];
-        HashSet<(SourceLine?, SourceLine?)> named = [];
+        HashSet<(SourceLine?, SourceLine?)> shownLocations = [];
         foreach (var fact in Diagnosis.InOrderOfTime(facts))
         {
             bool isLead = fact == _lead;
             string head = $"{(isLead ? '>' : ' ')} {Wording.When(fact.At).PadLeft(timeWidth)}  ";
+            // A fact about several nodes has no node column. A fact inside nested request handlers is indented by its depth.
             if (fact.Node.Length > 0)
                 head += $"{NameOf(fact).PadRight(nodeWidth + (2 * fact.Depth))}  ";
-            string number = IsVerbose ? $" (event {fact.Event.Id})" : "";
+            string eventNumber = IsVerbose ? $" (event {fact.Event.Id})" : "";
             string sentence = TraceText.Plain(fact.Text + fact.Sequel);
-            lines.Add(new ReportLine(head, sentence + number, isLead ? LineStyle.Lead : LineStyle.Plain));
+            lines.Add(new ReportLine(head, sentence + eventNumber, isLead ? LineStyle.Lead : LineStyle.Plain));
             string indent = new(' ', head.Length);
             lines.AddRange(fact.Lines.Select(text => new ReportLine(indent, TraceText.Plain(text))));
-            bool isNewLine = named.Add((fact.Source, fact.Outer));
-            if (isNewLine || fact.IsBlankTurn || IsQuoted(fact) || isLead)
+            bool isNewLocation = shownLocations.Add((fact.Source, fact.Outer));
+            // A "blank turn" says only that the node's code ran, so it would be useless without its location.
+            if (isNewLocation || fact.IsBlankTurn || ShouldQuoteCode(fact) || isLead)
                 lines.AddRange(CodeOf(fact).Select(text => new ReportLine(indent, TraceText.Plain(text), LineStyle.Code)));
         }
 
         return lines;
     }
 
-    // The line of a whole turn only shows which method has run.
-    private bool IsQuoted(Evidence fact) => IsVerbose || (!fact.IsOfTurn && (fact == _first || fact.IsCited));
+    // Quotes the main fact, and the facts that the failure's message refers to (IsCited). A fact about a whole turn (all that a node did in
+    // response to one input) is not quoted, because its line shows little more than which method ran.
+    private bool ShouldQuoteCode(Evidence fact) => IsVerbose || (!fact.IsOfTurn && (fact == _mainFact || fact.IsCited));
 
     private IEnumerable<string> CodeOf(Evidence fact)
     {
         if (code.LineOf(fact) is not { } line)
             yield break;
         yield return code.Place(line);
-        if (IsQuoted(fact) && code.Quote(line) is { } quote)
+        if (ShouldQuoteCode(fact) && code.Quote(line) is { } quote)
             yield return $"| {quote}";
+        // Outer is set if one class sent a request on behalf of another, as a client stub does for a lock. It is the line in the lock.
         SourceLine?[] callers = [IsVerbose ? fact.Caller : null, fact.Outer];
         foreach (var caller in callers.OfType<SourceLine>().Except([line]))
             yield return $"called from {code.Place(caller)}";

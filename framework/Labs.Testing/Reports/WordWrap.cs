@@ -3,21 +3,23 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Testing;
 
-/// <summary>Breaks text into rows, for terminals and for report files.</summary>
-/// <remarks><c>Labs.Reporting</c> references no project, so it compiles this file, too.</remarks>
+/// <summary>Wraps text into rows of a given width, for terminals and for report files.</summary>
+/// <remarks>This file is also compiled into <c>Labs.Reporting</c>, which references no other project. So it must not use any other type of
+/// Labs.</remarks>
 internal static partial class WordWrap
 {
     /// <summary>Breaks a text between its words. A word that is wider than a row stays whole.</summary>
-    /// <param name="head">The columns before the text, which are never broken.</param>
-    /// <param name="indent">The number of spaces before each later row. A long word gets fewer, but keeps one.</param>
+    /// <param name="head">The columns before the text in the first row, which are never broken.</param>
+    /// <param name="indent">The number of spaces before each later row. If this is positive and a long word wouldn't fit, it is reduced,
+    /// but not below one.</param>
     public static List<string> Rows(string head, string text, int indent, int width)
     {
-        string[] words = Break().Split(text);
+        string[] words = BreakableSpace().Split(text);
         List<string> rows = [];
         var row = new StringBuilder(head + words[0]);
         foreach (string word in words.Skip(1))
         {
-            // At the start of a row, two colons would be a command for GitHub's runner.
+            // GitHub Actions would execute a row that starts with "::" as a workflow command. Empty words come from repeated spaces.
             bool canBeginRow = word.Length > 0 && !word.TrimStart().StartsWith("::", StringComparison.Ordinal);
             if (canBeginRow && row.Length + 1 + word.Length > width)
             {
@@ -34,18 +36,20 @@ internal static partial class WordWrap
         return rows;
     }
 
-    /// <summary>Breaks a line of a block of code, which nothing else will wrap. A word that is wider than a row is broken, too.</summary>
+    /// <summary>Wraps a line of a Markdown code block, which no viewer will wrap, so even a word is split if it is wider than a
+    /// row.</summary>
     public static IEnumerable<string> RowsOfBlock(string line, int width)
     {
-        const int Hang = 4;
+        const int HangingIndent = 4;
         string text = line.TrimStart(' ');
         string head = line[..^text.Length];
-        int indent = Math.Min(head.Length + Hang, width / 2);
+        int indent = Math.Min(head.Length + HangingIndent, width / 2);
         foreach (string row in Rows(head, text, indent, width))
         {
             string rest = row.TrimEnd(' ');
             while (rest.Length > width)
             {
+                // Don't split a surrogate pair.
                 int end = char.IsLowSurrogate(rest[width]) ? width - 1 : width;
                 yield return rest[..end];
                 rest = new string(' ', indent) + rest[end..];
@@ -55,8 +59,8 @@ internal static partial class WordWrap
         }
     }
 
-    // A number stays with its unit and with its noun.
+    // Matches a space, except between a noun and its number or letter ("server 2", "part A"), or before a unit of time ("5 ms", "2 s").
     [GeneratedRegex(@"(?<!\b(?:server|client|term|index|view|part)(?= [0-9A-Z])) (?!m?s\b)",
         RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Break();
+    private static partial Regex BreakableSpace();
 }

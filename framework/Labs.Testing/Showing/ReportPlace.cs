@@ -2,37 +2,45 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The place where a failure is read, such as a terminal or a result file, with all that differs between these.</summary>
+/// <summary>Describes where a failure's report will be read, so that the same code can produce it for a terminal, for <c>dotnet test</c>
+/// and for a result file.</summary>
+/// <remarks>A student at a terminal needs paths that open from the current folder, commands that replay the trial, and files in the
+/// repository. A result file is read on another machine, and may have to keep the seed secret. The defaults suit the result file: they
+/// offer no commands and save nothing.</remarks>
 internal sealed record ReportPlace(string Lab)
 {
-    /// <summary>Converts the path of a source file or a handout's page into one that the reader can open.</summary>
+    /// <summary>Converts the path of a source file or a documentation page into one that the reader can open.</summary>
+    /// <remarks>It is also applied to whole messages that may contain paths, so it must leave other text alone.</remarks>
     public required Func<string, string> PathFor { get; init; }
 
     /// <summary>Returns the text of a line of the submission; null if it is unknown.</summary>
     public required Func<CodePlace, string?> TextOf { get; init; }
 
-    /// <summary>Whether a line is the student's. No file quotes the code of a reference solution.</summary>
+    /// <summary>Tells whether a line is the student's own. Other lines may be from a secret reference solution of an earlier lab, which no
+    /// file may quote.</summary>
     public Func<SourceLine, bool> IsOwn { get; init; } = static _ => true;
 
-    /// <summary>Returns the commands that a failure's report and picture offer. Without any, they don't reveal the seed.</summary>
+    /// <summary>Returns the commands to offer for rerunning a failure. Without any, neither the report nor the <i>picture</i> (the HTML
+    /// diagram of the run) reveals the seed.</summary>
     public Func<Scenario, FailureReport, IReadOnlyList<string>> CommandsFor { get; init; } = static (_, _) => [];
 
-    /// <summary>Returns the advice to run a scenario on the suite's models; null if there is none.</summary>
+    /// <summary>Returns the advice to rerun a scenario with the suite's stand-ins for earlier labs; null if there is none.</summary>
     public Func<Scenario, ModelAdvice?> ModelAdviceFor { get; init; } = static _ => null;
 
     /// <summary>The command that shrinks the last failure; null if reports don't offer it.</summary>
     public string? ShrinkCommand { get; init; }
 
-    /// <summary>What to do if the replay for a report has exceeded its limits.</summary>
+    /// <summary>What to tell the reader if the traced rerun, from which a report gets its evidence, has exceeded its limits.</summary>
     public string AdviceForSlowReplay { get; init; } = "a shorter run or scenario may show more";
 
     /// <summary>The folder to which the results of <see cref="PathFor"/> are relative; null for a reader on another machine.</summary>
     public string? Folder { get; init; }
 
-    /// <summary>The repository that keeps pictures and shown trials; null if none may be kept, as with a secret seed.</summary>
+    /// <summary>The root of the repository in which pictures and <see cref="ShownTrials"/> are saved; null if nothing may be saved, as with
+    /// a secret seed.</summary>
     public string? Root { get; init; }
 
-    /// <summary>Converts a path in <see cref="Root"/> into one that the reader can open.</summary>
+    /// <summary>Converts the path of a saved file, relative to <see cref="Root"/>, into one that the reader can open.</summary>
     public Func<string, string> FileFor { get; init; } = static path => path;
 
     /// <inheritdoc cref="ShownTrial.Models"/>
@@ -50,10 +58,10 @@ internal sealed record ReportPlace(string Lab)
     public static FailureReport WithPaths(FailureReport report, string lab, Scenario scenario, Func<string, string> pathFor) =>
         report with { Handout = HandoutOf(lab), Source = TestSource.Of(lab, scenario), PathFor = pathFor, PagePathFor = pathFor };
 
-    /// <summary>Returns this place with one command for any failure, such as the one that repeats a saved run.</summary>
+    /// <summary>Returns a copy that offers the same command for every failure, such as the command that replays a saved run.</summary>
     public ReportPlace Offering(string command) => this with { CommandsFor = (_, _) => [command] };
 
-    /// <summary>Gives a report the paths and the commands of this place.</summary>
+    /// <summary>Returns a copy of a report with the paths and the commands for this place.</summary>
     public FailureReport Adapt(Scenario scenario, FailureReport report) => WithPaths(report, Lab, scenario, PathFor) with
     {
         Violation = report.Violation.WithTexts(PathFor),

@@ -1,7 +1,8 @@
 namespace Labs.Testing;
 
-/// <summary>The origin of a shown run that is not simply the trial of its seed.</summary>
-/// <param name="Attempt">The shrunk or planned run; null for the trial of the seed.</param>
+/// <summary>Says where a reported run came from, for runs that the seed alone doesn't reproduce, such as a shrunk run or a saved
+/// plan.</summary>
+/// <param name="Attempt">The seed, servers and schedule that reproduce the run; null for the ordinary trial of the seed.</param>
 internal sealed record RunOrigin(Attempt? Attempt)
 {
     /// <inheritdoc cref="ShownTrial.ShrunkFrom"/>
