@@ -2,49 +2,54 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds all work of some students that a results folder has recorded, whether or not the download still has it.</summary>
+/// <summary>Recovers the work that earlier runs recorded in the results folder, so that a student doesn't lose points for work that is
+/// missing from the current download of the class.</summary>
 /// <remarks>
-/// <para>For example, Moodle keeps only a student's latest upload. If Ana's punctual upload got 30 points, and she replaces it with a late
-/// one, only the results folder still knows the better work. It has three records of that work: an entry in the
-/// <see cref="AttemptLog"/>, a copy of the sources (<see cref="AttemptCopies"/>), and a result.</para>
-/// <para>Any of the three may be missing. A commit that was never checked out has only a result, a dry run stores no result, and earlier
-/// releases kept no copies.</para>
+/// <para>For example, Moodle keeps only a student's latest upload. If Ana's on-time upload got 30 points, and she replaces it with a late
+/// one, only the results folder still knows the better work. The folder has three records of that work: an entry in the
+/// <see cref="AttemptLog"/>, a copy of the sources (<see cref="AttemptCopies"/>), and a grading result. This class joins them by the hash
+/// of the sources, and turns them into a <see cref="SubmittedVersion"/>: one state of a student's work that may count.</para>
+/// <para>Any of the three records may be missing. A commit that was never checked out has only a result, a dry run stores no result, and
+/// earlier releases kept no copies.</para>
 /// </remarks>
-/// <param name="resultsOf">Reads the latest result of each version of a submission.</param>
+/// <param name="resultsOf">Given a submission's name, reads the latest result of each of its versions.</param>
 internal sealed class StoredWork(
     ClassImport import, AttemptLog log, AttemptCopies savedSources, Func<string, List<EarlierResult>> resultsOf)
 {
     private readonly ILookup<string, ClassSubmission> _downloaded = import.Listing.Submissions.ToLookup(submission => submission.Name);
 
-    /// <summary>The attempts of earlier downloads.</summary>
+    /// <summary>The attempts (uploads) that earlier runs saw.</summary>
     public AttemptLog Log => log;
 
-    // Such a class has no uploads: the instructor keeps a folder or a clone for each student.
-    private bool IsOfFolders => import.Listing.Platform is FolderPlatform;
+    // True if the instructor keeps a folder or a Git clone for each student, instead of downloading uploads from a platform such as Moodle.
+    private bool HasFolderPerStudent => import.Listing.Platform is FolderPlatform;
 
-    /// <summary>Copies the attempts of some submissions into the results folder. A clone has its own history.</summary>
+    /// <summary>Copies the submissions' sources into the results folder, so that they outlive the next download. Clones that the instructor
+    /// keeps are skipped, because their history already preserves earlier work.</summary>
     /// <exception cref="GraderException">A copy can't be written.</exception>
     public void Keep(IEnumerable<ClassSubmission> submissions) => savedSources.Write(
         from submission in submissions
         from version in submission.Versions
-        where version.Hash.Length > 0 && (version.Git is null || !IsOfFolders)
+        where version.Hash.Length > 0 && (version.Git is null || !HasFolderPerStudent)
         select (submission.Name, (Inspection)version),
         import.Settings.Cancel);
 
-    /// <summary>Returns the copy of an upload to a platform; null for a student's own folder or commit.</summary>
+    /// <summary>Returns the folder with the saved copy of an upload. Returns null if there is no copy, or if the class has a folder or a
+    /// clone for each student.</summary>
     public UserPath? CopyOf(ClassSubmission submission, SubmittedVersion version)
     {
         var copy = savedSources.PathOf(submission.Name, version.Hash);
-        return !IsOfFolders && Directory.Exists(copy) ? copy : null;
+        return !HasFolderPerStudent && Directory.Exists(copy) ? copy : null;
     }
 
-    /// <summary>Reads the work that has points, or may. Each version has its <see cref="SubmittedVersion.Recorded"/>.</summary>
-    /// <remarks>Each record has one of three outcomes. If the download still has its sources, that version is returned. If not, a version
-    /// is built from the record (<see cref="GoneWork"/>). But gone work that can't be worth any points, such as a skeleton, is
-    /// dropped.</remarks>
-    /// <param name="counting">The names of the team's submissions, or of those that an open question is about.</param>
+    /// <summary>Reads the recorded work of some students, as versions whose <see cref="SubmittedVersion.Recorded"/> is set.</summary>
+    /// <remarks>If the download still has the recorded work, the downloaded version is returned. Otherwise <see cref="GoneWork"/> builds a
+    /// version from the records, unless the work can't be worth any points, like an unchanged skeleton.</remarks>
+    /// <param name="counting">The names of the submissions that count for the students, or that an open question is about.</param>
     public List<SubmittedVersion> Read(IReadOnlyList<string> counting, IEnumerable<RosterStudent> students)
     {
+        // Also look at the students' other submissions: those that were superseded or have several authors, and those that only an earlier
+        // download had.
         var notCounting = students.SelectMany(import.Authorship.OtherSubmissionsOf).Except(counting).ToList();
         var removed = students.SelectMany(student => log.ByLogin[student.Login]).Where(IsRemoved);
         var downloaded = counting.Concat(notCounting).SelectMany(name => _downloaded[name])
@@ -53,27 +58,28 @@ internal sealed class StoredWork(
             .Select(past => VersionOf(past, downloaded, isOfCountingSubmission: !notCounting.Contains(past.Submission)))
             .OfType<SubmittedVersion>();
 
-        // Of several records with one label, one with a result is kept.
+        // If several records have the same label, prefer one that has a result.
         return [.. versions.OrderBy(version => version.Recorded?.Result is null).DistinctBy(version => version.Label)];
     }
 
-    /// <summary>Lists the names by which a decision can ignore the submissions that only earlier downloads had.</summary>
+    /// <summary>Lists the names by which a row of <c>decisions.csv</c> can ignore a submission that only earlier downloads had.</summary>
     public IEnumerable<string> NamesOfRemoved() =>
         log.BySubmission.Select(attempts => attempts.Key).Where(IsRemoved).SelectMany(name => PastWorkOf([name]))
             .SelectMany(past => past.RowNames);
 
-    /// <summary>Lists the names by which a decision can refer to any work that an earlier run has seen.</summary>
+    /// <summary>Lists the names by which a row of <c>decisions.csv</c> can refer to any work that an earlier run saw.</summary>
     public IEnumerable<string> NamesOfAll() =>
         log.BySubmission.Select(attempts => attempts.Key).SelectMany(name => PastWorkOf([name])).SelectMany(past => past.RowNames);
 
     private bool IsRemoved(string submission) => !_downloaded.Contains(submission);
 
-    // If a team's submission gets a new name, an attempt that is logged under the old name may be graded under the new one. Its result
-    // belongs to that entry, which has the attempt's time.
+    // Pairs the logged attempts of the named submissions with their results, preferring results that are not outdated.
+    // A team's submission can be renamed between downloads, so an attempt may be logged under the old name, but graded under the new one.
+    // Only the log entry is sure to have the attempt's own time, so OwnerOf assigns the result to the submission that logged its sources.
     private IEnumerable<PastWork> PastWorkOf(string[] submissions)
     {
         var results = submissions.SelectMany(resultsOf, (name, earlier) => (Owner: OwnerOf(earlier.Result, name), Earlier: earlier))
-            .OrderBy(one => one.Earlier.IsOutdated).ToLookup(one => one.Owner, one => one.Earlier);
+            .OrderBy(owned => owned.Earlier.IsOutdated).ToLookup(owned => owned.Owner, owned => owned.Earlier);
         return submissions.SelectMany(name => PastWork.Join(name, [.. log.BySubmission[name]], [.. results[name]]));
 
         string OwnerOf(LabResult result, string gradedAs) => result.Commit is not null
@@ -82,6 +88,7 @@ internal sealed class StoredWork(
                 .FirstOrDefault(name => log.BySubmission[name].Any(entry => entry.Hash == result.SubmissionHash), gradedAs);
     }
 
+    // Returns null if the work is gone from the download and can't be worth any points.
     private SubmittedVersion? VersionOf(PastWork past, List<SubmittedVersion> downloaded, bool isOfCountingSubmission)
     {
         var (sources, withSameSources) = FindSources(past, downloaded);
@@ -96,32 +103,34 @@ internal sealed class StoredWork(
         {
             Sources = sources,
             MayCount = isOfCountingSubmission && WasUpload(past, downloaded),
-            MayBeGoneOnPurpose = IsOfFolders || IsRemoved(past.Submission),
+            MayBeGoneOnPurpose = HasFolderPerStudent || IsRemoved(past.Submission),
         };
         return gone.ToVersion(savedSources.PathOf(past.Submission, past.Attempt.Hash));
     }
 
-    // A clone's earlier states compete as its commits, and not as replaced uploads. But if a student has uploaded a whole clone to a
-    // platform, each logged attempt is an upload all the same.
+    // Whether the past work was a separate upload, which may still count after a later upload has replaced it. The earlier states of a
+    // clone are not uploads, because they already compete as its commits. The exception is a student who uploads a whole clone to a
+    // platform: each logged attempt is then an upload.
     private bool WasUpload(PastWork past, List<SubmittedVersion> downloaded)
     {
         bool hasClone = downloaded.Exists(version => version.Git is not null);
-        return !hasClone || (past.IsLogged && !IsOfFolders);
+        return !hasClone || (past.IsLogged && !HasFolderPerStudent);
     }
 
-    // The sources come from the download if it has them, or else from the copy. They are null if that is missing, too.
+    // Looks for the past work's sources in the download, and then in the saved copy. Sources is null if neither has them. WithSameSources
+    // lists the downloaded versions that have these sources.
     private (Inspection? Sources, List<SubmittedVersion> WithSameSources) FindSources(PastWork past, List<SubmittedVersion> downloaded)
     {
         var withSameSources = downloaded.FindAll(past.HasSourcesOf);
         if (withSameSources.Count > 0)
             return (withSameSources[0], withSameSources);
 
-        // The copy may have another hash today than when it was logged, and that hash may be in the download.
+        // The same files can get another hash if the batch's lab or models have changed, so search the download again with today's hash.
         var copy = savedSources.Read(past.Submission, past.Attempt.Hash);
         return (copy, downloaded.FindAll(version => version.Hash == copy?.Hash));
     }
 }
 
-/// <summary>The latest result of some sources.</summary>
+/// <summary>The latest stored result for one version of a submission.</summary>
 /// <param name="IsOutdated">Whether a later release or suite has graded other work of the submission, or will with --regrade.</param>
 internal sealed record EarlierResult(LabResult Result, bool IsOutdated);

@@ -1,23 +1,32 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>The points that count for one student, and how they come about.</summary>
-/// <param name="Score">The points after the penalty and the adjustments; null if none can be entered.</param>
-/// <param name="State">Why there is a score or none; one of <see cref="GradeState"/>.</param>
+/// <summary>One student's final score for a lab, with the arithmetic and the facts that explain it to the instructor.</summary>
+/// <remarks>
+/// <para>The score is the points of the scenarios, minus the late penalty, plus the instructor's adjustments. The instructor can also set a
+/// score outright, or excuse the student. <see cref="Of"/> applies these rules.</para>
+/// <para>A course may give each student <i>shared late days</i>: penalty-free days to spend on any lab. They are spent only when the term's
+/// total is calculated, so <see cref="Score"/> ignores them, and <see cref="WithLateDays"/> records what they would gain.</para>
+/// </remarks>
+/// <param name="Recipient">The student, with any adjustments and excuse.</param>
+/// <param name="Score">The points after the penalty and the adjustments, or null if the student has no score.</param>
+/// <param name="State">Whether there is a score, or why there is none. It is a constant of <see cref="GradeState"/>.</param>
 internal sealed record StudentGrade(Recipient Recipient, decimal? Score, int MaxScore, string State)
 {
-    /// <summary>The scores that the student would have with one more free late day, with two, and so on while they help.</summary>
+    /// <summary>The scores with one shared late day, with two, and so on, up to the last day that raises the score.</summary>
     public IReadOnlyList<decimal> WithLateDays { get; init; } = [];
 
-    /// <summary>The fewest shared late days with which the score is not settled, and the question; null for most.</summary>
+    /// <summary>The smallest number of shared late days at which the score would depend on a question for the instructor, and that
+    /// question. It is null if late days raise no question.</summary>
     public (int Days, OpenQuestion Question)? OpenLateDays { get; init; }
 
     /// <summary>The score with its terms, as in "24 = 30 - 6"; empty if there is no score.</summary>
     public string Sum { get; init; } = "";
 
-    /// <summary>The score before the points that the instructor adds or takes away.</summary>
+    /// <summary>The points after the late penalty, or the score that the instructor has set, before points are added or deducted.</summary>
     public decimal AfterPenalty { get; init; }
 
-    /// <summary>The most points that other graded work would get; null unless that is more.</summary>
+    /// <summary>The most points that other graded work of the student would get, or null if none beats
+    /// <see cref="AfterPenalty"/>.</summary>
     public decimal? BetterPoints { get; init; }
 
     /// <summary>The facts behind the score.</summary>
@@ -29,22 +38,22 @@ internal sealed record StudentGrade(Recipient Recipient, decimal? Score, int Max
     /// <summary>The sum and the facts, as in "24 = 30 - 6 (2 days late)".</summary>
     public string Arithmetic => Sum.Length > 0 && Facts.Count > 0 ? $"{Sum} ({Explanation})" : Sum + Explanation;
 
-    /// <summary>The main reason to check the score; null if it is simply the points of the student's own work, handed in on time.</summary>
+    /// <summary>The most important of the <see cref="Reasons"/> why the instructor should check this score. It is null if the score is
+    /// simply the points of the student's own work, handed in on time.</summary>
     public string? Reason => Array.Find(Reasons.All, reason => Facts.Any(fact => fact.Reason == reason));
 
-    /// <summary>Turns the facts about a student into the score. Every gradebook's score, and so every total, comes from here.</summary>
-    /// <param name="recipient">The student, with the adjustments.</param>
-    /// <param name="points">The points of the scenarios; null if there are none that count.</param>
-    /// <param name="work">The work that counts; null if there is none.</param>
-    /// <param name="facts">What else is known about the work.</param>
-    /// <param name="state">The state if there is no score.</param>
+    /// <summary>Calculates a student's grade. Every score in a gradebook, and so every total, comes from here.</summary>
+    /// <param name="points">The points of the scenarios before the penalty, or null if no points count.</param>
+    /// <param name="work">The chosen version of the student's work, which supplies the late penalty, or null if there is no work.</param>
+    /// <param name="facts">Facts about the work. They are dropped if the instructor has set the score or excused the student.</param>
+    /// <param name="state">The <see cref="GradeState"/> to report if there turns out to be no score.</param>
     public static StudentGrade Of(Recipient recipient, int? points, int maxScore, CountedWork? work, IEnumerable<Fact> facts, string state)
     {
         if (recipient.Excuse is { } excuse)
             return new StudentGrade(recipient, null, maxScore, GradeState.Excused) { Facts = [new Fact(excuse, Reasons.Excused)] };
 
-        // A score that the instructor has set doesn't depend on the work, or on its time.
-        decimal[] added = [.. recipient.Adjustments.Where(one => !one.IsOverride).Select(one => one.Points)];
+        // A score that the instructor has set replaces the work's points and the late penalty, but other adjustments still add to it.
+        decimal[] added = [.. recipient.Adjustments.Where(adjustment => !adjustment.IsOverride).Select(adjustment => adjustment.Points)];
         if (recipient.ScoreOverride is { } set)
             return Graded(recipient, new ScoreSum(set.Points, AfterPenalty: set.Points, added), maxScore, facts: []);
 
@@ -52,15 +61,17 @@ internal sealed record StudentGrade(Recipient Recipient, decimal? Score, int Max
             return new StudentGrade(recipient, null, maxScore, state) { Facts = WithAdjustments(facts, recipient) };
 
         var sum = new ScoreSum(earned, AfterPenalty: work?.Counted.Lateness.ScoreOf(earned) ?? earned, added);
-        var later = work?.WithLateDays ?? LateDayScores.None;
+        var lateDayScores = work?.WithLateDays ?? LateDayScores.None;
         return Graded(recipient, sum, maxScore, facts) with
         {
-            WithLateDays = ScoresWithLateDays(sum, later),
-            OpenLateDays = later.Question is { } question ? (later.Points.Count + 1, question) : null,
+            WithLateDays = ScoresWithLateDays(sum, lateDayScores),
+            OpenLateDays = lateDayScores.Question is { } question ? (lateDayScores.Points.Count + 1, question) : null,
         };
     }
 
-    /// <summary>Names the work that would get more points. A set score sets no work aside, because it may be older than the work.</summary>
+    /// <summary>Adds a fact for each graded version of the student's work that would get more points than this grade.</summary>
+    /// <remarks>Such a fact is flagged for checking unless the instructor left the version out on purpose. If the instructor has set the
+    /// score, it is always flagged, because the better work may have arrived after the score was set.</remarks>
     public StudentGrade With(IReadOnlyList<BetterWork> better)
     {
         var facts = better.Select(work =>
@@ -76,27 +87,28 @@ internal sealed record StudentGrade(Recipient Recipient, decimal? Score, int Max
             Facts = WithAdjustments(facts, recipient),
         };
 
-    // What needs a check comes first.
+    // Appends a fact for each adjustment, and moves the facts that need checking to the front.
     private static Fact[] WithAdjustments(IEnumerable<Fact> facts, Recipient recipient)
     {
-        var adjustments = recipient.Adjustments.Select(one => new Fact(one.Fact, Reasons.Adjusted));
+        var adjustments = recipient.Adjustments.Select(adjustment => new Fact(adjustment.Fact, Reasons.Adjusted));
         return [.. facts.Concat(adjustments).OrderBy(fact => fact.Reason is null)];
     }
 
-    private static List<decimal> ScoresWithLateDays(ScoreSum sum, LateDayScores later)
+    private static List<decimal> ScoresWithLateDays(ScoreSum sum, LateDayScores lateDayScores)
     {
-        List<decimal> scores = [sum.Total, .. later.Points.Select(points => (sum with { AfterPenalty = points }).Total)];
-        int useful = scores.IndexOf(scores.Max());
-        return scores.GetRange(1, useful);
+        // The index is the number of late days. Drop the entry for 0 days, and those after the first maximum, where more days gain nothing.
+        List<decimal> scores = [sum.Total, .. lateDayScores.Points.Select(points => (sum with { AfterPenalty = points }).Total)];
+        int usefulDays = scores.IndexOf(scores.Max());
+        return scores.GetRange(1, usefulDays);
     }
 }
 
-/// <summary>Something that decides a score.</summary>
+/// <summary>One item in the explanation of a score, such as the submission time or an adjustment.</summary>
 /// <param name="Text">The fact and its source, as a clause.</param>
-/// <param name="Reason">Why the instructor should check it, one of <see cref="Reasons"/>; null if there is no need.</param>
+/// <param name="Reason">Why the instructor should check it, as a constant of <see cref="Reasons"/>, or null if it needs no check.</param>
 internal sealed record Fact(string Text, string? Reason = null);
 
-/// <summary>The reasons to check a score, as headings.</summary>
+/// <summary>The reasons to check a score. Each is a heading in the list that the instructor reviews before uploading grades.</summary>
 internal static class Reasons
 {
     public const string Open = "No final score yet";
@@ -115,7 +127,7 @@ internal static class Reasons
     public static readonly string[] All = [Open, Excused, Better, NoPoints, Adjusted, Penalty, Waived, DecidedTime, Version, Team, NoTime];
 }
 
-/// <summary>The values of the gradebook's column <c>state</c>. Programs read them, so they never change.</summary>
+/// <summary>The values of the gradebook's column <c>state</c>. Other programs read these strings, so they must not change.</summary>
 internal static class GradeState
 {
     public const string Graded = "graded";

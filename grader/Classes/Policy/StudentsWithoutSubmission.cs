@@ -1,26 +1,27 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Gives grades to the students for whom no submission counts. They get points only by an adjustment.</summary>
-/// <remarks>Such a student's state is "no submission" only if it is certain that there is no work. If a question concerns the student, or
-/// if any submission's author is unknown, the state is "unresolved". An excuse or a score that the instructor has set comes before
-/// both.</remarks>
+/// <summary>Grades the students for whom no submission counts, taking care not to overlook work that they did hand in.</summary>
+/// <remarks>A student's state is "no submission" only if it is certain that there is no work. The state is "unresolved" while the
+/// instructor has an open question about the student, or while any submission's author is unknown. An excuse, or a score that the
+/// instructor has set (both make <see cref="Recipient.IsSet"/> true), takes precedence over either state. These students can get points
+/// only through the instructor's adjustments.</remarks>
+/// <param name="versions">Used to find work that earlier runs recorded, but that the current download lacks.</param>
 internal sealed class StudentsWithoutSubmission(IReadOnlyList<Recipient> students, Authorship authorship, VersionCollector versions)
 {
-    /// <summary>The questions that these students wait for: about an author, an excuse, or work that an earlier download had.</summary>
+    /// <summary>The questions that hold up these students' grades: about an author, an excuse, or work that has vanished.</summary>
     public IEnumerable<OpenQuestion> Questions => WithAllQuestions.Select(student => student.Question).OfType<OpenQuestion>();
 
-    // This reads the results folder, so it is done only once.
+    // All the students, each with the first question that applies, if any. It is cached, because it reads the results folder.
     private List<Recipient> WithAllQuestions => field ??=
     [
         .. students.Select(student =>
             student with { Question = student.Question ?? student.QuestionAboutExcuse ?? QuestionAboutVanishedWork(student) }),
     ];
 
-    /// <summary>Lists the grades.</summary>
     public IEnumerable<StudentGrade> Grades(int maxScore) => WithAllQuestions.Select(student => GradeOf(student, maxScore));
 
-    /// <summary>Whether a question about authors needs no answer, because it affects only these students, and their scores are
-    /// set.</summary>
+    /// <summary>Whether a question about authors needs no answer: it holds back no submission's points, and the instructor has excused, or
+    /// set a score for, each student here whom it concerns.</summary>
     public bool IsSettledBySetScores(OpenQuestion question)
     {
         bool holdsBackSubmission = question.Rows.Any(name => authorship.QuestionAbout(name) is not null);
@@ -28,7 +29,8 @@ internal sealed class StudentsWithoutSubmission(IReadOnlyList<Recipient> student
         return !holdsBackSubmission && affected.All(student => student.IsSet);
     }
 
-    // A new download lacks the files that the instructor had added, and a submission that was removed on the platform.
+    // Asks about work that an earlier download had for this student, or returns null if there is none that may count. Work vanishes if the
+    // instructor had added its files to the old download by hand, or if the submission was removed on the platform.
     private OpenQuestion? QuestionAboutVanishedWork(Recipient recipient)
     {
         if (recipient is not { IsSet: false, Member: { } student })

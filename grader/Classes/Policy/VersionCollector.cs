@@ -2,23 +2,29 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Collects all work of a submission's students, and gives each version its time. It grades nothing.</summary>
-/// <remarks>The work has three origins: the submission and its teammates' copies (<see cref="VersionFinder"/>), the records of earlier
-/// runs (<see cref="StoredWork"/>), and other submissions that the instructor has overruled in favor of this one.</remarks>
-/// <param name="stored">Null only in tests.</param>
+/// <summary>Gathers all versions of a submission (its uploads, folders and commits) and attaches a <see cref="Lateness"/> to each, so that
+/// <see cref="CountedWork"/> can choose the version that counts. It grades nothing.</summary>
+/// <remarks>The versions come from three places: the submission itself and its teammates' identical copies (<see cref="VersionFinder"/>),
+/// the records of earlier runs (<see cref="StoredWork"/>), and the same students' <i>overruled</i> submissions, which the instructor has
+/// rejected in favor of this one.</remarks>
+/// <param name="stored">The work that earlier runs recorded. It is null only in tests.</param>
+/// <param name="seen">Tells whether a version arrived before or after a decision of the instructor.</param>
 internal sealed class VersionCollector(Authorship authorship, TeamTimes times, StoredWork? stored, SeenWork seen, int maxScore)
 {
-    /// <summary>Whether a result is that of a version's sources.</summary>
-    /// <remarks>Tests import classes without opening any sources. Such a version has no hash, and any result counts as its own.</remarks>
+    /// <summary>Whether a result was produced by grading this version's sources.</summary>
+    /// <remarks>Tests import classes without opening any sources. Such a version has neither a hash nor a refusal (a reason why it couldn't
+    /// be opened), and matches any result.</remarks>
     public static bool IsFor(LabResult? result, SubmittedVersion version) =>
         result is not null && (version is { Hash: "", Refusal: null } || version.IsSourceOf(result));
 
     /// <summary>Lists the versions of a submission.</summary>
-    /// <param name="lastResult">The result that counted in the last run, which has the time that its sources had then; or null.</param>
+    /// <param name="results">Grades the versions later, on demand, and caches their results.</param>
+    /// <param name="lastResult">The result that counted in the last run, or null. It has the submission time used in that run.</param>
     public VersionList Of(ClassSubmission submission, VersionResults results, LabResult? lastResult, AttemptPolicy policy)
     {
         ClassSubmission[] teamCopies = [.. authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
         var recorded = Recorded([.. teamCopies.Select(copy => copy.Name)], [.. teamCopies.SelectMany(authorship.StudentsOf)], results);
+        // An upload that a newer download has replaced still competes with the current ones.
         var replaced = recorded.FindAll(version => version.Recorded is { MayCount: true });
 
         var versions = new VersionFinder(submission, teamCopies, LatenessOf, results, seen).Find(replaced, policy);
@@ -28,11 +34,13 @@ internal sealed class VersionCollector(Authorship authorship, TeamTimes times, S
             times.LatenessOf(submission, teamCopies, version, TimeWhenGraded(submission, version, lastResult));
     }
 
-    /// <summary>Lists the recorded work of some submissions and students, as versions that can't be graded.</summary>
+    /// <summary>Lists the work that earlier runs recorded for some submissions and students. The versions are only for inspection: asking
+    /// to grade one does nothing.</summary>
     public List<WorkVersion> RecordedWithoutGrading(IReadOnlyList<string> submissions, RosterStudent[] team) =>
         Recorded(submissions, team, new VersionResults(maxScore, grade: _ => null));
 
-    // With several attempts, the result's time may be that of another attempt with the same sources.
+    // Returns the submission time that the last run used for this version, or null if that is unknown. A result is matched only by its
+    // sources, so if there are several attempts or commits, its time could belong to another one with the same sources.
     private static DateTimeOffset? TimeWhenGraded(ClassSubmission submission, SubmittedVersion version, LabResult? lastResult)
     {
         bool isOnlyVersion = submission.Labels.Count < 2 && !version.IsOtherCommit;
@@ -45,7 +53,8 @@ internal sealed class VersionCollector(Authorship authorship, TeamTimes times, S
            select new WorkVersion(times.LatenessOfRecorded(version, team), () => version, results) { Recorded = version.Recorded },
     ];
 
-    // The answers by which the instructor has preferred this submission to other ones of its authors.
+    // Lists the instructor's decisions that prefer this submission to others of the same students, each with the versions that it leaves
+    // out. If one of those versions arrived after the decision and could get more points, the instructor is asked again.
     private IEnumerable<Answer> AnswersThatOverrule(ClassSubmission submission, VersionResults results)
     {
         RosterStudent[] team = [.. authorship.StudentsOf(submission)];

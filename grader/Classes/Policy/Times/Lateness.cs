@@ -4,13 +4,19 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>How late one version of a submission is, and what that costs.</summary>
-/// <remarks>It compares the version's time (<see cref="VersionTimes"/>) with the team's deadline, which is the class's deadline, moved by
-/// the longest extension of any member. If the time or an extension is unclear, <see cref="TimeDoubts"/> makes the question.</remarks>
+/// <summary>Calculates how late one version of a submission (an upload, a folder or a commit) is, and how many points that costs.</summary>
+/// <remarks>
+/// <para>It compares the version's submission time, which <see cref="VersionTimes"/> determines, with the team's deadline: the class's
+/// deadline, moved by the longest extension of any member. A student who works alone is a team of one. If the time or an extension is
+/// unclear in a way that affects the score, <see cref="TimeDoubts"/> produces a question for the instructor.</para>
+/// <para>Several methods take <c>lateDays</c>, the number of <i>shared late days</i> spent on this lab. These are penalty-free days from an
+/// allowance for the whole term. They reduce the penalty, but don't move the deadline.</para>
+/// </remarks>
 /// <param name="submission">The submission's name.</param>
-/// <param name="authors">The students who have handed in the version, and whose times in the roster are about it.</param>
-/// <param name="team">The students who share its score, and so their extensions.</param>
-/// <param name="classDeadline">Null if there is no deadline.</param>
+/// <param name="authors">The students whose submission times in the roster refer to this version.</param>
+/// <param name="team">The students who share the version's score, and therefore their extensions.</param>
+/// <param name="classDeadline">The deadline without extensions, or null if the lab has none.</param>
+/// <param name="bindings">Records which sources each time from the roster or the instructor belonged to in earlier runs.</param>
 internal sealed class Lateness(
     string submission,
     SubmittedVersion version,
@@ -19,13 +25,14 @@ internal sealed class Lateness(
     Deadline? classDeadline,
     TimeBindings bindings)
 {
+    // A student can have a row in the roster and another in the grade file (the LMS's export), and either may grant an extension.
     private readonly RosterStudent[] _teamRows = [.. team.SelectMany(member => member.Rows())];
     private readonly Deadline? _teamDeadline = classDeadline?.With(team.SelectMany(member => member.Extensions));
 
     /// <inheritdoc cref="VersionTimes.TimeWhenGraded"/>
     public DateTimeOffset? TimeWhenGraded { get; init; }
 
-    /// <summary>The version that has this time. It may be a teammate's copy.</summary>
+    /// <summary>The version whose time is used. If teammates handed in the same sources, it may be a teammate's copy.</summary>
     public SubmittedVersion Version => version;
 
     /// <summary>All evidence of the version's time.</summary>
@@ -37,18 +44,16 @@ internal sealed class Lateness(
     /// <summary>The time that counts, as an instant; null if it is unknown.</summary>
     public DateTimeOffset? At => Time?.In(Zone);
 
-    /// <summary>The number of late days, after any extension.</summary>
+    /// <summary>The number of days late, counting a started day, after any extension. It is 0 if the time is unknown.</summary>
     public int Days => At is { } at ? DaysAt(at) : 0;
 
-    /// <summary>The lateness that an attempt would have without the instructor's time override.</summary>
+    /// <summary>The lateness that an upload would have without the time entered for it in <c>decisions.csv</c>.</summary>
     public Lateness WithoutOverride =>
         field ??= new(submission, version with { TimeOverride = null }, authors, team, classDeadline, bindings);
 
     private DateTimeZone Zone => classDeadline?.Zone ?? Zones.OfMachine;
 
-    /// <summary>Subtracts the penalty from a score. Work without a known time has none.</summary>
-    /// <param name="score">The points of the scenarios.</param>
-    /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
+    /// <summary>Subtracts the late penalty from the points of the scenarios. Work without a known time gets no penalty.</summary>
     public decimal ScoreOf(int score, int lateDays = 0)
     {
         if (At is not { } at || _teamDeadline is null)
@@ -57,8 +62,7 @@ internal sealed class Lateness(
         return _teamDeadline.WithLateDays(lateDays).ScoreOf(score, at);
     }
 
-    /// <summary>Returns the most that a score could keep, however the instructor answers the question about the time.</summary>
-    /// <inheritdoc cref="ScoreOf"/>
+    /// <summary>Returns an upper bound for <see cref="ScoreOf"/> that holds for any answer to a question about the time.</summary>
     public decimal HighestScoreOf(int score, int lateDays)
     {
         decimal kept = ScoreOf(score, lateDays);
@@ -68,19 +72,19 @@ internal sealed class Lateness(
         return doubts.Highest(at, _teamRows);
     }
 
-    /// <summary>Returns the <i>penalty period</i> of a time: a day or an hour in which the penalty stays the same.</summary>
-    /// <remarks>All time before the deadline is one period. Periods are counted from both deadlines. Otherwise an extension would merge
-    /// periods, and the last commit before the class's deadline would no longer compete.</remarks>
+    /// <summary>Returns the <i>penalty period</i> of a time: the day or hour within which the penalty stays the same.</summary>
+    /// <remarks>All time before the deadline is one period. In a Git clone, the last commit of each period competes for the score. Periods
+    /// are therefore counted from both deadlines: with only the team's, an extension would merge periods, and the last commit before the
+    /// class's deadline would no longer compete.</remarks>
     public (LatePeriod? OfClass, LatePeriod? OfTeam) PeriodOf(DateTimeOffset at) =>
         (classDeadline?.LatePeriodOf(at), _teamDeadline?.LatePeriodOf(at));
 
     /// <summary>Whether a time is late without any extension.</summary>
     public bool IsAfterClassDeadline(DateTimeOffset at) => classDeadline?.DaysLate(at) > 0;
 
-    /// <summary>Returns the question if some evidence leads to another score; null if none does.</summary>
+    /// <summary>Returns a question for the instructor if the time or an extension is unclear, or null if the penalty is settled.</summary>
     /// <param name="score">The points of the scenarios, or the lab's maximum if they are not known yet.</param>
-    /// <param name="othersHaveTimes">Whether most submissions have a time.</param>
-    /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
+    /// <param name="othersHaveTimes">Whether most submissions have a time, which makes a missing time suspicious.</param>
     public OpenQuestion? Question(int score, bool othersHaveTimes, int lateDays = 0)
     {
         if (DoubtsAbout(score, lateDays) is not { } doubts)
@@ -92,13 +96,15 @@ internal sealed class Lateness(
         return doubts.AboutTime(at) ?? doubts.AboutExtensions(at, _teamRows);
     }
 
-    /// <summary>Says how late this team's work would be at any time, as in "24 Oct 20:00, on time".</summary>
+    /// <summary>Formats a time and says how late it would be for this team, as in "24 Oct 20:00, on time".</summary>
     public string DescribeTime(DateTimeOffset at) =>
         classDeadline is null ? Moment.Write(at) : $"{Write(at, classDeadline)}, {InWords(DaysAt(at))}";
 
-    /// <summary>Says for the gradebook how late the version is, with the source of each fact; null if that can't matter.</summary>
+    /// <summary>Explains for the gradebook how late the version is, citing the sources of the time and the extension. Returns null if there
+    /// is no deadline and Canvas doesn't mark the work as late.</summary>
     public Fact? ToFact(int score)
     {
+        // Canvas exports no times, only a late mark. IsLate is that mark, and is null on other platforms.
         bool canHavePenalty = classDeadline is not null && At is not null;
         if (version.IsLate == true && !canHavePenalty)
             return new Fact("marked as late by Canvas, but no penalty applies", Reasons.Waived);
@@ -119,6 +125,7 @@ internal sealed class Lateness(
 
     private static string InWords(int daysLate) => daysLate == 0 ? "on time" : $"{Count(daysLate, "day")} late";
 
+    // Uses the deadline's time zone, and omits the year if it is the deadline's.
     private static string Write(DateTimeOffset time, Deadline classDeadline)
     {
         var clock = Moment.Of(time, classDeadline.Zone).Clock;
@@ -128,7 +135,7 @@ internal sealed class Lateness(
 
     private int DaysAt(DateTimeOffset at) => _teamDeadline?.DaysLate(at) ?? 0;
 
-    // Without a penalty, no doubt about a time can change a score, and this returns null.
+    // Returns null if there is no late penalty, because no doubt about a time can then change a score.
     private TimeDoubts? DoubtsAbout(int score, int lateDays)
     {
         if (classDeadline is null || _teamDeadline is not { HasPenalty: true })
@@ -141,11 +148,13 @@ internal sealed class Lateness(
         };
     }
 
+    // Returns the heading under which the instructor should review this score, or null if the work was plainly on time.
     private string? ReasonToCheck(int score, DateTimeOffset at, Deadline classDeadline)
     {
         if (ScoreOf(score) < score)
             return Reasons.Penalty;
 
+        // The work lost nothing although it came after the class's deadline, for example thanks to an extension or the grace period.
         bool isAfterDeadline = (classDeadline with { GraceMinutes = 0 }).DaysLate(at) > 0;
         if (isAfterDeadline)
             return Reasons.Waived;
@@ -166,8 +175,9 @@ internal sealed class Lateness(
         if (teamDeadline.End <= classDeadline.End)
             return "no extension";
 
+        // Cite the extension that determines the team's deadline, with the file and line (Place) that granted it.
         var extensions = _teamRows.SelectMany(row => row.Extensions, (row, extension) => (Extension: extension, row.Place));
-        var longest = extensions.LastOrDefault(one => classDeadline.With([one.Extension]).End == teamDeadline.End);
+        var longest = extensions.LastOrDefault(entry => classDeadline.With([entry.Extension]).End == teamDeadline.End);
         return $"an extension {longest.Extension} ({longest.Place})";
     }
 }

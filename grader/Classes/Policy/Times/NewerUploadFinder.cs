@@ -2,17 +2,25 @@ using NodaTime;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Notices that a student has uploaded again after the instructor downloaded the class.</summary>
-/// <remarks>For example, the instructor downloads Ana's work of Monday, she uploads again on Tuesday, and Moodle's worksheet of Wednesday
-/// says Tuesday. That time must not go to Monday's work. Labs can notice this only if the roster or an earlier run shows that the
-/// downloaded sources had an earlier time.</remarks>
-/// <param name="zone">The zone of times that have none.</param>
+/// <summary>Detects that a student uploaded again after the instructor downloaded the class's submissions, so that the old work is not
+/// graded with the new upload's time.</summary>
+/// <remarks>
+/// <para>For example, the instructor downloads Ana's work on Monday, she uploads again on Tuesday, and Moodle's grading worksheet, exported
+/// on Wednesday, says Tuesday. The new upload can be detected only if something shows that the downloaded sources had an earlier time:
+/// either the roster, or the records of an earlier run.</para>
+/// <para>A student can have two rows with a time, one in the roster and one in the grade file (the LMS's export that receives the scores).
+/// Either file may be a worksheet from Moodle.</para>
+/// </remarks>
+/// <param name="authors">The authors' rows in the roster. <see cref="RosterStudent.Rows"/> adds their rows in the grade file.</param>
+/// <param name="zone">The time zone to assume for times that were written without one.</param>
+/// <param name="bindings">Records which sources each roster time belonged to in earlier runs.</param>
 internal sealed class NewerUploadFinder(
     SubmittedVersion version, IReadOnlyList<RosterStudent> authors, DateTimeZone zone, TimeBindings bindings)
 {
-    /// <summary>Returns the upload that the download seems to lack; null for most.</summary>
+    /// <summary>Returns the upload that seems to be missing from the download, or null if there is no sign of one.</summary>
     public NewerUpload? Find()
     {
+        // A row has only the time of the latest upload, so it says nothing about earlier attempts or commits that are not checked out.
         if (version is { AttemptsAgo: > 0 } or { IsOtherCommit: true })
             return null;
 
@@ -20,45 +28,47 @@ internal sealed class NewerUploadFinder(
         if (latestRow is not { HandedInAt: { IsDateOnly: false } uploadedAt })
             return null;
 
-        var ofDownload = EarlierTimeInRoster(latestRow, uploadedAt) ?? EarlierTimeInLastRun(latestRow, uploadedAt);
-        return ofDownload is null ? null : new NewerUpload(new SourcedTime(uploadedAt, latestRow.Place), ofDownload);
+        var downloadedTime = EarlierTimeInRoster(latestRow, uploadedAt) ?? EarlierTimeInLastRun(latestRow, uploadedAt);
+        return downloadedTime is null ? null : new NewerUpload(new SourcedTime(uploadedAt, latestRow.Place), downloadedTime);
     }
 
-    // If both files are Moodle's worksheets, the roster is assumed to be as old as the download, and the grade file may be newer.
+    // Returns the downloaded work's time if both files are Moodle worksheets and the roster's time is earlier, and otherwise null. The
+    // roster is assumed to have been exported together with the download, while the grade file may be newer.
     private SourcedTime? EarlierTimeInRoster(RosterStudent latestRow, Moment uploadedAt)
     {
         var rosterRow = LatestOf(authors.Where(author => author.IsFromMoodle));
         if (!latestRow.IsFromMoodle || rosterRow?.HandedInAt is not { } inRoster || !IsLater(uploadedAt, inRoster))
             return null;
 
-        // If the roster's time belongs to other sources, it is the roster that is out of date, and not the download.
+        // If an earlier run saw the roster's time with different sources, the roster is out of date, and not the download.
         bool isRosterOutOfDate = bindings.IsBoundToOtherSources(DeclaredTime.InRoster(authors, inRoster), version.Hash);
         return isRosterOutOfDate ? null : new SourcedTime(inRoster, rosterRow.Place);
     }
 
-    // An earlier run has read the same sources with an earlier time, and no run has seen the new time yet.
+    // Returns the time that an earlier run saw with these same sources, if the time has moved forward since then although the files were
+    // not downloaded again. Otherwise returns null.
     private SourcedTime? EarlierTimeInLastRun(RosterStudent latestRow, Moment uploadedAt)
     {
-        // An instructor may correct a time of their own, but a platform's time changes only with an upload. If the download has times,
-        // too, then a later time in the roster is probably from the same platform.
-        bool isOfPlatform = latestRow.IsFromMoodle || (version.At is not null && IsLater(uploadedAt, version.At));
+        // A changed time indicates an upload only if a platform wrote it, because an instructor may simply have corrected a time. If the
+        // download has its own time (version.At), a later time in the roster probably comes from the same platform.
+        bool isFromPlatform = latestRow.IsFromMoodle || (version.At is not null && IsLater(uploadedAt, version.At));
         bool isNewTime = !bindings.IsBound(DeclaredTime.InRoster(authors, uploadedAt));
-        if (!isOfPlatform || !isNewTime)
+        if (!isFromPlatform || !isNewTime)
             return null;
 
-        var bound = bindings.RosterTimesOf(authors[0].Login, version.Hash).MaxBy(time => time.Clock);
-        if (bound is null || bound.Clock >= uploadedAt.Clock)
+        var previousTime = bindings.RosterTimesOf(authors[0].Login, version.Hash).MaxBy(time => time.Clock);
+        if (previousTime is null || previousTime.Clock >= uploadedAt.Clock)
             return null;
 
-        // If a new download has the same sources, the student has changed another file, such as a report.
-        return IsDownloadedAgainAfter(uploadedAt) ? null : new SourcedTime(bound, RosterTimes.EarlierWorksheet);
+        // If a fresh download still has the same sources, nothing is missing: the student changed some other file, such as a report.
+        return IsDownloadedAgainAfter(uploadedAt) ? null : new SourcedTime(previousTime, RosterTimes.EarlierWorksheet);
     }
 
-    // A download that is newer than the last run may still be older than the upload, whose time has no seconds. This relies on
-    // the dates of files, so a copy of an old download can pass for a new one.
+    // Whether the downloaded files were saved after both the last run and the upload. The upload's time has no seconds, so the end of its
+    // minute is used. This relies on file timestamps, so a copy of an old download can pass for a new one.
     private bool IsDownloadedAgainAfter(Moment upload)
     {
-        var savedAt = version.Uploads.Max(ofVersion => ofVersion.Entry.SavedAt?.Value);
+        var savedAt = version.Uploads.Max(part => part.Entry.SavedAt?.Value);
         var uploadedBy = upload.In(zone).UtcDateTime.AddMinutes(1);
         return savedAt >= bindings.WrittenAt && savedAt >= uploadedBy;
     }
@@ -69,10 +79,12 @@ internal sealed class NewerUploadFinder(
 }
 
 /// <summary>An upload that was made after the download.</summary>
-/// <param name="Downloaded">The time of the work that the download has instead.</param>
+/// <param name="Time">The time of the missing upload.</param>
+/// <param name="Downloaded">The time of the older work that the download has instead.</param>
 internal sealed record NewerUpload(SourcedTime Time, SourcedTime Downloaded)
 {
-    /// <summary>Asks for a new download. No time override settles this, because it would go to the old sources.</summary>
+    /// <summary>Asks the instructor to download the named submission again. The question adds no row to <c>decisions.csv</c>, because a
+    /// time entered there would only apply to the old sources.</summary>
     public OpenQuestion QuestionAbout(string name) => new(
         QuestionKind.Score,
         $"{name} was changed at {Time}, but the download seems to have the work of {Downloaded}",

@@ -1,19 +1,22 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides which attempt the instructor meant by a time override that was entered for a whole submission.</summary>
+/// <summary>Works out which of a student's attempts (uploads) the instructor meant when entering a submission time for the whole
+/// submission. Such a hand-entered time is called an <i>override</i>.</summary>
 /// <remarks>
 /// <para>For example, the instructor waives Ana's delay by entering a time in the row <c>ana</c> of <c>decisions.csv</c>. Then Ana uploads
 /// again. The override must stay with the first upload, or else the new one would count as on time, too.</para>
-/// <para>The <i>default version</i> is the one that gets the override if nothing speaks against it, usually the latest attempt. The first
-/// of these rules that applies decides:</para>
+/// <para>Attempts are identified by the hash of their sources, and <see cref="AttemptLog"/> lists those that earlier runs saw. The
+/// <i>default version</i>, usually the latest attempt, gets the override if nothing speaks against it. The first of these rules that
+/// applies decides:</para>
 /// <list type="number">
-/// <item>An attempt's own row, <c>FILE~HASH</c>, repeats the time, or says 'counts' and the time is plausible for that attempt.</item>
-/// <item>An earlier run has bound the override to an attempt.</item>
-/// <item>An earlier run has logged the default version, so the instructor could see it. Then it gets the override.</item>
-/// <item>The latest logged attempt that the override fits gets it. If none fits, the default version does.</item>
+/// <item>An attempt's own row (its <c>LastingName</c>, such as <c>lab.zip~3f2a91c</c>) repeats the time, or says 'counts' while the time is
+/// plausible for that attempt. That attempt gets the override.</item>
+/// <item>An earlier run has tied the override to an attempt (<see cref="TimeBindings"/>). The override stays there.</item>
+/// <item>The default version is in the log, so the instructor could have seen it. It gets the override.</item>
+/// <item>The latest logged attempt for which the time is plausible gets the override. If there is none, the default version does.</item>
 /// </list>
 /// <para>The result's <see cref="OverrideKind"/> says how certain this is. Later, <see cref="CandidateAttempts"/> checks whether the
-/// instructor must be asked. A clone's commits are no attempts; <see cref="CandidateCommits"/> deals with them.</para>
+/// instructor must be asked. The commits of a Git clone are not attempts, and <see cref="CandidateCommits"/> deals with them.</para>
 /// </remarks>
 internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, TimeBindings bindings, Deadline? deadline)
 {
@@ -27,12 +30,12 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
             return null;
 
         var attempts = LoggedAttemptsOf(submission, downloaded);
-        if (NamedByOwnRow(attempts, time) is { } named)
+        if (FindClaimedByOwnRow(attempts, time) is { } named)
             return new OverrideTarget(named.Hash, time, OverrideKind.ForSources);
 
-        string[] bound = bindings.HashesOfOverride(submission, time);
-        string? hash = bound.Length > 0
-            ? downloaded.Concat(attempts.Select(attempt => attempt.Hash)).FirstOrDefault(bound.Contains)
+        string[] boundHashes = bindings.HashesOfOverride(submission, time);
+        string? hash = boundHashes.Length > 0
+            ? downloaded.Concat(attempts.Select(attempt => attempt.Hash)).FirstOrDefault(boundHashes.Contains)
             : GuessForNewOverride(attempts, time, defaultHash: downloaded[0]);
         if (hash is null)
             return null;
@@ -41,7 +44,7 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
         return new OverrideTarget(hash, time, Postpones(time, target) ? OverrideKind.Postponement : OverrideKind.ForSubmission);
     }
 
-    // The attempts that the download still has come first, in its order. The others follow, the latest first.
+    // Lists the logged attempts in order of preference: those still in the download, in its order, and then the rest, latest first.
     private List<LoggedAttempt> LoggedAttemptsOf(string submission, IReadOnlyList<string> downloaded)
     {
         var latestFirst = log.BySubmission[submission].Reverse().ToList();
@@ -49,11 +52,13 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
         return [.. stillDownloaded.Union(latestFirst)];
     }
 
-    private LoggedAttempt? NamedByOwnRow(List<LoggedAttempt> attempts, Moment time) =>
+    // Rule 1.
+    private LoggedAttempt? FindClaimedByOwnRow(List<LoggedAttempt> attempts, Moment time) =>
         attempts.Find(attempt => decisions.TimeOf(attempt.LastingName) == time)
         ?? attempts.Find(attempt => decisions.ChoiceOf(attempt.LastingName) is not null && ConfirmsOrReducesLateness(time, attempt));
 
-    // Rules 3 and 4, where null stands for the default version. An attempt with an override in its own row needs no other one.
+    // Rules 3 and 4. Returns the attempt's hash, or null for the default version. Attempts that have an override in their own row are
+    // skipped, because they don't need another.
     private string? GuessForNewOverride(List<LoggedAttempt> attempts, Moment time, string defaultHash)
     {
         var withoutOverride = attempts.FindAll(attempt => decisions.TimeOf(attempt.LastingName) is null);
@@ -63,13 +68,15 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
         return withoutOverride.Find(attempt => Fits(time, attempt))?.Hash;
     }
 
+    // Whether the instructor could plausibly have entered this time for this attempt.
     private bool Fits(Moment time, LoggedAttempt attempt)
     {
-        // Canvas has no times, but marks the late attempts. Only these need an override.
+        // Canvas exports no times, but marks the late attempts. Only those need an override.
         if (attempt.IsLate is { } isMarkedLate)
             return isMarkedLate;
 
-        // Any time fits if the instructor has entered it for a question about this attempt, or is correcting an earlier override of it.
+        // Any time is plausible if the instructor entered it in answer to the grader's question about this submission, or is correcting an
+        // earlier override of this attempt.
         bool answersQuestion = decisions.AnswersWithTime(attempt.Submission);
         bool hadAnotherOverride = bindings.HadOverride(attempt.Submission, attempt.Hash);
         return ConfirmsOrReducesLateness(time, attempt) || answersQuestion || hadAnotherOverride;
@@ -85,7 +92,8 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
         return InZone(time) == logged || (isLate && InZone(time) < logged);
     }
 
-    // The log has no seconds, so only a whole minute shows that the override is later.
+    // Whether the override is later than the attempt's logged time, which suggests that it may be meant for a later attempt. The log has no
+    // seconds, so the difference must be at least a minute.
     private bool Postpones(Moment time, LoggedAttempt? attempt) =>
         attempt?.At is { } logged && InZone(logged).AddMinutes(1) <= InZone(time);
 

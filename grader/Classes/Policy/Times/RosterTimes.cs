@@ -2,15 +2,18 @@ using NodaTime;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the times in the roster and the grade file that are about a downloaded version.</summary>
+/// <summary>Picks out the submission times in the roster and the grade file that refer to a downloaded version of a student's work, and not
+/// to some other upload.</summary>
 /// <remarks>
-/// <para>An author is a row of the roster, and <see cref="RosterStudent.Rows"/> adds that student's row of the grade file.</para>
-/// <para>A row has only the time of the student's latest upload, and may be older or newer than the download. So a row is left out if it
-/// is about a <see cref="NewerUpload"/>, or if the student's other row shows that it is about an earlier one.</para>
+/// <para>Each author is a row of the roster, and <see cref="RosterStudent.Rows"/> adds that student's row of the grade file (the LMS's
+/// export that receives the scores). Either file may be a grading worksheet from Moodle.</para>
+/// <para>A row has only the time of the student's latest upload when the file was exported, which may have been before or after the
+/// download. Using another upload's time could give the wrong late penalty. So a row is dropped if it refers to a
+/// <see cref="NewerUpload"/>, or if the student's other row shows that it refers to an older upload.</para>
 /// </remarks>
 internal sealed class RosterTimes
 {
-    /// <summary>The source of a time that only an earlier run has read.</summary>
+    /// <summary>How messages cite a time that an earlier run read, but that today's files no longer have.</summary>
     public const string EarlierWorksheet = "an earlier worksheet";
 
     private readonly SubmittedVersion _version;
@@ -18,8 +21,8 @@ internal sealed class RosterTimes
     private readonly DateTimeZone _zone;
     private readonly TimeBindings _bindings;
 
-    /// <summary>Looks for a newer upload, keeps the rows that are about the downloaded one, and collects their times.</summary>
-    /// <param name="zone">The zone of times that have none.</param>
+    /// <param name="zone">The time zone to assume for times that were written without one.</param>
+    /// <param name="bindings">Records which sources each roster time belonged to in earlier runs.</param>
     public RosterTimes(SubmittedVersion version, IReadOnlyList<RosterStudent> authors, DateTimeZone zone, TimeBindings bindings)
     {
         (_version, _authors, _zone, _bindings) = (version, authors, zone, bindings);
@@ -28,16 +31,16 @@ internal sealed class RosterTimes
         Times = TimesIn(Rows, NewerUpload);
     }
 
-    /// <summary>The upload that the download seems to lack; null for most.</summary>
+    /// <summary>An upload that seems to have been made after the download, or null if there is no sign of one.</summary>
     public NewerUpload? NewerUpload { get; }
 
-    /// <summary>The authors' rows in the roster and the grade file, without those that are about an earlier or a later upload.</summary>
+    /// <summary>The authors' rows in the roster and the grade file, except those that refer to an older or a newer upload.</summary>
     public IReadOnlyList<RosterStudent> Rows { get; }
 
     /// <summary>The version's times, the latest first.</summary>
     public IReadOnlyList<SourcedTime> Times { get; }
 
-    /// <summary>These times as the results folder records them.</summary>
+    /// <summary><see cref="Times"/> in the form that <see cref="TimeBindings"/> stores.</summary>
     public IEnumerable<DeclaredTime> Declared => Times.Select(time => DeclaredOf(time.At));
 
     /// <summary>The hash of the version's sources.</summary>
@@ -55,17 +58,19 @@ internal sealed class RosterTimes
         if (row.HandedInAt is not { } at || !IsLater(than.HandedInAt, at))
             return false;
 
-        // Two different times of Moodle are two uploads.
+        // Moodle records its times automatically, so two different times mean two different uploads.
         if (row.IsFromMoodle && than.IsFromMoodle)
             return true;
 
-        // Moodle and the instructor may also disagree about one upload. So the earlier time must be known to belong to other sources.
+        // If only one row is Moodle's, the instructor's row may just disagree about the same upload. So the earlier time counts as another
+        // upload's only if an earlier run saw it with different sources.
         return (row.IsFromMoodle || than.IsFromMoodle) && _bindings.IsBoundToOtherSources(DeclaredOf(at), Hash);
     }
 
     private List<SourcedTime> TimesIn(IReadOnlyList<RosterStudent> rows, NewerUpload? newerUpload)
     {
-        // A roster has only the time of the latest attempt.
+        // A row has only the time of the latest attempt. It doesn't apply to a commit that is not checked out, or to an earlier attempt for
+        // which the download has a time or a late mark.
         if (_version is { IsOtherCommit: true } or { AttemptsAgo: > 0, IsTimedByDownload: true })
             return [];
 
@@ -73,10 +78,12 @@ internal sealed class RosterTimes
         foreach (var row in rows)
         {
             if (row.HandedInAt is not { } at) continue;
-            bool isOnlyDayOfDownload = at.IsDateOnly && at.Clock.Date == _version.At?.Clock.Date;
-            if (!isOnlyDayOfDownload) times.Add(new SourcedTime(at, row.Place));
+            // A date without a time of day adds nothing if the download has a time on that same day.
+            bool repeatsDateOfDownload = at.IsDateOnly && at.Clock.Date == _version.At?.Clock.Date;
+            if (!repeatsDateOfDownload) times.Add(new SourcedTime(at, row.Place));
         }
 
+        // The rows about the newer upload were dropped, so the downloaded work's time may be known only from an earlier run.
         if (newerUpload is not null) times.Add(newerUpload.Downloaded);
         return [.. times.OrderByDescending(time => time.At.In(_zone))];
     }

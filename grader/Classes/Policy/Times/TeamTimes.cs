@@ -1,20 +1,23 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides whose times and extensions apply to a submission, because a team has one score, but may have several uploads.</summary>
-/// <remarks>Teammates' submissions with the same sources are <i>copies</i>. If their sources differ, the instructor chooses one submission,
-/// which <i>overrules</i> the others.</remarks>
+/// <summary>Decides whose submission times and extensions apply to a team's work, because a team gets one score although each member may
+/// upload separately.</summary>
+/// <remarks>Teammates' submissions with identical sources are <i>copies</i>, and the earliest copy's time counts for the whole team. If the
+/// sources differ, the instructor chooses one submission, which <i>overrules</i> the others. The roster's times for an overruled submission
+/// must then not be applied to the chosen one. In both cases, the team shares the extensions of all its members.</remarks>
+/// <param name="bindings">Records which sources each time from the roster or the instructor belonged to in earlier runs.</param>
 internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeBindings bindings, int maxScore)
 {
-    /// <summary>Returns the lateness of a version, with the extensions of all who share its score.</summary>
+    /// <summary>Returns the lateness of one version of a submission, using the extensions of everyone who shares its score.</summary>
     /// <param name="copies">The submission itself, and its copies.</param>
-    /// <param name="timeWhenGraded">The time that the version had in the last run; null if it is unknown.</param>
+    /// <param name="timeWhenGraded">The submission time that the last run used for this version, or null if it is unknown.</param>
     public Lateness LatenessOf(
         ClassSubmission submission, ClassSubmission[] copies, SubmittedVersion version, DateTimeOffset? timeWhenGraded)
     {
         RosterStudent[] team = [.. copies.SelectMany(authorship.StudentsOf)];
 
-        // Only a submission with a single candidate has copies (Teams.WorkKeyOf). A version that an answer has set aside gets their time,
-        // too.
+        // A submission has copies only if just one of its versions may count (see Teams.WorkKeyOf), so the copies can be compared by their
+        // First versions. A version that the instructor has set aside gets the same time, but another commit keeps its own.
         if (copies.Length > 1 && !version.IsOtherCommit)
             return EarliestOf(copies, team);
 
@@ -26,7 +29,8 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
     public Lateness LatenessOfOverruled(OverruledSubmission overruled, SubmittedVersion version, RosterStudent[] team) =>
         new(overruled.Submission.Name, version, overruled.TimedStudents, team, deadline, bindings);
 
-    /// <summary>Returns the lateness of work that an earlier run has recorded. Today's roster has no time for such work.</summary>
+    /// <summary>Returns the lateness of work that an earlier run recorded. It passes no authors, because the times in today's roster don't
+    /// refer to such work.</summary>
     public Lateness LatenessOfRecorded(SubmittedVersion version, RosterStudent[] team) =>
         new(version.Label, version, authors: [], team, deadline, bindings);
 
@@ -40,13 +44,13 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
             yield return (overruled.Submission.Name, new RosterTimes(overruled.Submission.First, overruled.TimedStudents, zone, bindings));
     }
 
-    /// <summary>Returns the question about any team member's upload that the download lacks; null if there is no such upload.</summary>
+    /// <summary>Returns a question if a team member seems to have uploaded after the download, and otherwise null.</summary>
     public OpenQuestion? QuestionAboutNewerUpload(ClassSubmission submission) => authorship.CopiesOf(submission)
         .SelectMany(LatestUploadsOf)
         .Select(upload => upload.Times.NewerUpload?.QuestionAbout(upload.Submission))
         .FirstOrDefault(question => question is not null);
 
-    // A copy without a time comes first if Canvas says that it is on time, and otherwise last.
+    // A copy without a time sorts first if Canvas, which exports only a late mark, says that it is on time. Otherwise it sorts last.
     private static DateTimeOffset OrderOf(Lateness copy) =>
         copy.At ?? (copy.Version.IsLate == false ? DateTimeOffset.MinValue : DateTimeOffset.MaxValue);
 
@@ -61,11 +65,12 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
         if (!costsPoints)
             return earliest;
 
-        // A copy whose time is in question may be even earlier.
+        // The earliest known time costs points, but a copy without a time could be earlier still. If such a copy raises a question about
+        // its time, return it, so that the instructor is asked.
         return earliestFirst.Find(copy => copy.At is null && copy.Question(maxScore, othersHaveTimes: false) is not null) ?? earliest;
     }
 
-    // Leaves out the members whose times in the roster are about an overruled submission.
+    // Leaves out the members whose times in the roster refer to an overruled submission.
     private RosterStudent[] WithoutOverruled(ClassSubmission submission, IEnumerable<RosterStudent> team)
     {
         var timedElsewhere = authorship.OverruledBy(submission).SelectMany(overruled => overruled.TimedStudents);

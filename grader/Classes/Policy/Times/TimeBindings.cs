@@ -1,25 +1,36 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Binds each declared time to the sources that it was first read with. <see cref="TimeBindingsWriter"/> stores the bindings in
-/// <c>times.csv</c>.</summary>
-/// <remarks>For example, the roster says that Ana has handed in on Monday, and a run reads that time together with her sources. If the next
-/// download has other sources, but the roster still says Monday, the binding shows that this time is not for the new sources.</remarks>
+/// <summary>Remembers which sources each <see cref="DeclaredTime"/> was first seen with, so that a student's new work can't inherit the
+/// submission time of older work.</summary>
+/// <remarks>
+/// <para>For example, the roster says that Ana handed in on Monday, and a run <i>binds</i> that time to the hash of her sources. If the
+/// next download has different sources, but the roster still says Monday, the binding shows that the time is stale. The same applies to an
+/// <i>override</i>, a time that the instructor enters in <c>decisions.csv</c>. A time can be bound to several hashes, as when one upload
+/// has several folders with sources.</para>
+/// <para><see cref="TimeBindingsWriter"/> stores the bindings in <c>times.csv</c>, one per row:</para>
+/// <list type="bullet">
+/// <item><c>student</c>: the login for a roster time, or the name of the submission or attempt for an override.</item>
+/// <item><c>handed_in</c>: the time.</item>
+/// <item><c>source</c>: <c>roster</c>, or <c>decision</c> for an override.</item>
+/// <item><c>submission_hash</c>: the hash of the sources to which the time belongs.</item>
+/// </list>
+/// </remarks>
 internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
 {
-    /// <summary>The bindings of a class that is read for the first time.</summary>
+    /// <summary>No bindings, as before the first run.</summary>
     public static readonly TimeBindings None = new([]);
 
     private readonly ILookup<DeclaredTime, string> _hashes = stored.ToLookup(binding => binding.Time, binding => binding.Hash);
 
-    /// <summary>When the last run wrote the file, in UTC.</summary>
+    /// <summary>When <c>times.csv</c> was last written, in UTC.</summary>
     public DateTime WrittenAt { get; private init; }
 
     /// <summary>All bindings, grouped by their times.</summary>
     public IEnumerable<TimeBinding> All => _hashes.SelectMany(hashes => hashes, (hashes, hash) => new TimeBinding(hashes.Key, hash));
 
-    /// <summary>Reads the bindings of a results folder. Before release 1.4.0, only the gradebook had the times with their
-    /// sources.</summary>
-    /// <param name="deadline">The deadline, which settles the order of day and month; null if there is none.</param>
+    /// <summary>Reads the bindings of a results folder.</summary>
+    /// <remarks>Releases before 1.4.0 wrote no <c>times.csv</c>, so the bindings of such a folder are taken from its gradebook.</remarks>
+    /// <param name="deadline">Used to tell day from month if a spreadsheet has reformatted the dates. Null if there is no deadline.</param>
     /// <exception cref="InputException">The file is damaged.</exception>
     public static TimeBindings Read(UserPath folder, Moment? deadline = null)
     {
@@ -27,11 +38,13 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
         var writtenAt = File.GetLastWriteTimeUtc(path);
         var rows = TimeRecord.Read(path, deadline, needsTimes: true);
 
-        // A missing times.csv doesn't show that the folder is old, because a class without any times has none. So this looks for
-        // inputs.csv, which came with the same release, and which each batch writes.
+        // A missing times.csv doesn't prove that the folder is old, because a class without any times has no such file either. Look for
+        // inputs.csv instead, which was introduced by the same release, and which every batch writes.
         bool isFromOldRelease = !File.Exists(ResultsLayout.Find(folder, ResultsLayout.Inputs));
         if (isFromOldRelease) rows.AddRange(TimeRecord.ReadGradebook(folder, deadline));
 
+        // An old gradebook has the submission's name in "student" and the author's in "login". A time may be looked up by either, so bind
+        // both. A missing column reads as "", which for "source" is DeclaredTime.FromGradebook.
         var bindings =
             from row in rows
             let at = row.At
@@ -41,8 +54,8 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
         return new(bindings) { WrittenAt = writtenAt };
     }
 
-    /// <summary>Lists the hashes of the sources that a time is bound to; none if the time is new.</summary>
-    /// <remarks>An old gradebook doesn't say where a time came from, so its bindings hold for both origins.</remarks>
+    /// <summary>Lists the hashes of the sources that a time is bound to. The list is empty if the time is new.</summary>
+    /// <remarks>An old gradebook doesn't say where a time came from, so its bindings are the fallback for both origins.</remarks>
     public string[] HashesOf(DeclaredTime time) =>
         [.. _hashes[_hashes.Contains(time) ? time : time with { Origin = DeclaredTime.FromGradebook }]];
 
@@ -58,7 +71,7 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
     /// <summary>Whether any override of a submission is bound to the sources with this hash.</summary>
     public bool HadOverride(string submission, string hash) => TimesBoundTo(hash, submission, DeclaredTime.FromDecision).Any();
 
-    /// <summary>Lists the times that a roster had for a student's sources with this hash.</summary>
+    /// <summary>Lists the roster times that earlier runs bound to a student's sources with this hash. They have no time zone.</summary>
     public IEnumerable<Moment> RosterTimesOf(string login, string hash) =>
         TimesBoundTo(hash, login, DeclaredTime.FromRoster).Select(time => Moment.Parse(time.ClockText));
 
@@ -70,10 +83,12 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
 /// <summary>A declared time, and the hash of the sources that it was first read with.</summary>
 internal sealed record TimeBinding(DeclaredTime Time, string Hash);
 
-/// <summary>A time that the roster or an override gives to a submission.</summary>
-/// <param name="Name">For a roster's time, the login, because the next upload may have another name. For an override, its row.</param>
+/// <summary>A submission time from the roster or from an override. Unlike a commit's date, such a time is kept apart from the sources, so
+/// it doesn't automatically change when they do.</summary>
+/// <param name="Name">For a roster time, the student's login, because the next upload may have another name. For an override, the name in
+/// its row of <c>decisions.csv</c>.</param>
 /// <param name="ClockText">The date and the time of day, to the minute.</param>
-/// <param name="Origin">One of this type's constants, as it stands in the column <c>source</c> of <c>times.csv</c>.</param>
+/// <param name="Origin">One of this type's constants, as written in the column <c>source</c> of <c>times.csv</c>.</param>
 internal sealed record DeclaredTime(string Name, string ClockText, string Origin)
 {
     /// <summary>The origin of an override.</summary>
@@ -85,7 +100,7 @@ internal sealed record DeclaredTime(string Name, string ClockText, string Origin
     /// <summary>The origin of a time that is known only from the gradebook of an earlier release.</summary>
     public const string FromGradebook = "";
 
-    /// <summary>Leaves out the zone, which a time may get only from the deadline.</summary>
+    /// <summary>Drops the time zone, which may come only from the deadline, so that times are compared by their clock values.</summary>
     public DeclaredTime(string name, Moment at, string origin)
         : this(name, $"{at with { Zone = null }}", origin)
     {

@@ -2,34 +2,46 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Writes the <see cref="TimeBindings"/> after a run. The stored bindings stay, and the run adds its own.</summary>
+/// <summary>Produces <c>times.csv</c>, which lets later runs notice that a student's sources have changed while the submission time in the
+/// roster or in <c>decisions.csv</c> has not.</summary>
+/// <remarks>
+/// <para>Each row <i>binds</i> a time (<c>handed_in</c>) to the hash of the sources that it belongs to (<c>submission_hash</c>). For a time
+/// from the roster, <c>source</c> is <c>roster</c> and <c>student</c> is the login. For an override, which the instructor enters in
+/// <c>decisions.csv</c>, <c>source</c> is <c>decision</c> and <c>student</c> is the name of the submission or attempt.</para>
+/// <para>A run keeps the stored bindings and adds its own. It must not rebind a known time to whatever sources it finds, or a late upload
+/// would inherit the time of an earlier one. <see cref="TimeBindings"/> reads the file.</para>
+/// </remarks>
 /// <param name="stored">The bindings as they were before the run.</param>
 internal sealed class TimeBindingsWriter(TimeBindings stored)
 {
     private static readonly string[] Header = ["student", "handed_in", "source", "submission_hash"];
 
-    /// <summary>Returns the file's text, with the stored bindings and those of this run; null if there are none.</summary>
+    /// <summary>Returns the file's text, with the stored bindings and those of this run, or null if there are no bindings.</summary>
     public string? ToCsv(IEnumerable<GradedSubmission> rows)
     {
-        // An old gradebook's bindings have no origin. Those that are still in use come back below, with one.
+        // Bindings that were read from an old release's gradebook have no origin, so they are dropped. Those that are still in use are
+        // added back by BindingsOfVersions, with their origin.
         var lines = stored.All.Where(binding => binding.Time.Origin != DeclaredTime.FromGradebook)
             .Union(rows.SelectMany(BindingsOfVersions))
             .Union(rows.SelectMany(BindingOfOverrideTarget))
             .Union(rows.SelectMany(BindingsOfLatestUploads))
             .Select(binding => new[] { CsvFile.Plain(binding.Time.Name), binding.Time.ClockText, binding.Time.Origin, binding.Hash })
             .ToList();
+        // The byte order mark tells Excel that the file is UTF-8.
         return lines.Count == 0 ? null : "\uFEFF" + CsvFile.Write(lines.Prepend(Header));
     }
 
-    // The attempt that the override is for may be missing from the download.
+    // Binds an override for the whole submission to the attempt that it was found to be for, which may be missing from the download. With
+    // ForSources, a row of decisions.csv already names the sources, so no binding is needed.
     private static IEnumerable<TimeBinding> BindingOfOverrideTarget(GradedSubmission row)
     {
         if (row.Submission.OverrideTarget is { Kind: not OverrideKind.ForSources } target)
             yield return new TimeBinding(new DeclaredTime(row.Submission.Name, target.At, DeclaredTime.FromDecision), target.Hash);
     }
 
-    // A time that is bound keeps its sources. A new one is bound to the downloaded version. The counted version's roster times are
-    // included, because they may be those of a teammate's copy.
+    // Binds the times of the downloaded versions, skipping work that is only known from earlier runs (Recorded). A time that is already
+    // bound keeps its sources, and a new time is bound to the version's. The roster times of the version that counts (row.Lateness) are
+    // included, because they may come from a teammate who handed in the same sources.
     private IEnumerable<TimeBinding> BindingsOfVersions(GradedSubmission row) =>
         from version in row.HandedIn
         where version.Recorded is null
@@ -39,7 +51,8 @@ internal sealed class TimeBindingsWriter(TimeBindings stored)
         where hash.Length > 0
         select new TimeBinding(time, hash);
 
-    // A teammate's upload may not count, but a later run must still see whether its time has changed.
+    // Binds the roster times of the latest uploads, including a teammate's upload that doesn't count, because a later run must still be
+    // able to see that its time has changed.
     private IEnumerable<TimeBinding> BindingsOfLatestUploads(GradedSubmission row) =>
         from upload in row.Uploads
         from time in upload.Declared

@@ -1,33 +1,43 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Looks for evidence about a submission's time that would lead to another score, and turns it into a question.</summary>
-/// <param name="classDeadline">The class's deadline, with the shared late days that the student spends.</param>
-/// <param name="teamDeadline">The same, after the team's extensions.</param>
+/// <summary>Turns a missing or doubtful submission time, or a doubtful extension, into a question for the instructor, so that the grader
+/// never has to guess a late penalty.</summary>
+/// <remarks>
+/// <para>The <i>time that counts</i> is the first of <see cref="VersionTimes.All"/>. Conflicting evidence usually raises a question only if
+/// it would lead to a different score. The checks run in order, and only the first problem is reported, together with a fix. The usual fix
+/// is an <i>override</i>: a time entered in <c>decisions.csv</c>, which replaces all other evidence.</para>
+/// <para>Canvas exports no times, only a late mark. <c>version.IsLate</c> is that mark, and is null on other platforms. An <i>unread</i>
+/// cell is a cell of the roster that may hold a time or an extension, but was not read as one.</para>
+/// </remarks>
+/// <param name="name">The submission's name.</param>
+/// <param name="classDeadline">The class's deadline, including any penalty-free late days that the student spends on this lab.</param>
+/// <param name="teamDeadline">The same deadline, moved by the team's longest extension.</param>
 internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionTimes times, Deadline classDeadline, Deadline teamDeadline)
 {
-    private const string WriteTime = $"write its time in the column 'submitted' of {Decisions.FileName}";
+    private const string EnterTimeFix = $"write its time in the column 'submitted' of {Decisions.FileName}";
 
-    // A time that is further from the deadline probably has a wrong year, or its numbers in another order.
+    // A date that is further than this from the deadline probably has the wrong year, or its day and month swapped.
     private static readonly TimeSpan DistanceMax = TimeSpan.FromDays(180);
 
-    /// <summary>The points of the scenarios.</summary>
+    /// <summary>The points of the scenarios, before the late penalty.</summary>
     public required int Score { get; init; }
 
-    /// <summary>What the time that counts leaves of them.</summary>
+    /// <summary>What is left of <see cref="Score"/> after the penalty for the time that counts.</summary>
     public required decimal Kept { get; init; }
 
     private bool CostsPoints => Kept < Score;
 
-    /// <summary>Returns the question about a submission that has no time; null if it can count as on time.</summary>
-    /// <param name="othersHaveTimes">Whether most submissions have a time.</param>
+    /// <summary>Returns the question about a submission that has no time, or null if it can simply count as on time.</summary>
+    /// <param name="othersHaveTimes">Whether most submissions have a time, which makes a missing time suspicious.</param>
     public OpenQuestion? WithoutTime(bool othersHaveTimes)
     {
         if (version.IsLate == false)
             return null;
 
         var unread = times.RosterRows.SelectMany(row => row.UnreadTimes).FirstOrDefault();
-        string fix = unread is null ? WriteTime : $"{WriteTime}; or {unread.Fix}";
+        string fix = unread is null ? EnterTimeFix : $"{EnterTimeFix}; or {unread.Fix}";
 
+        // The submission has an override, but it was for an upload that this one has replaced.
         if (version.OverrideOfReplaced is { } old)
             return Ask($"has changed since its time {old} was read from the {DeclaredTime.FromDecision}", $"keep the old row, and {fix}");
 
@@ -43,15 +53,17 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         if (version.Git is not null)
             return Ask("has no known time, because its clone has no commit with these sources that Git can read", fix);
 
+        // Work from an earlier download (Recorded) is exempt: without a time, it counts only if the instructor chooses it anyway.
         return othersHaveTimes && version.Recorded is null ? Ask("has no known time, although most submissions have one", fix) : null;
     }
 
-    /// <summary>Returns the question about the time that counts; null if nothing speaks against it.</summary>
+    /// <summary>Returns the question about the time that counts (<paramref name="at"/>), or null if nothing speaks against it.</summary>
     public OpenQuestion? AboutTime(DateTimeOffset at)
     {
+        // An earlier run saw this time with different sources, so the student has changed the work, and the time is probably stale.
         if (times.BoundToOtherSources is { } old)
         {
-            string fix = $"{WriteTime}; if the old time is still right, delete the lines of {old.Name} in {ResultsLayout.Times}";
+            string fix = $"{EnterTimeFix}; if the old time is still right, delete the lines of {old.Name} in {ResultsLayout.Times}";
             if (old.Origin != DeclaredTime.FromDecision)
                 fix = $"use a roster that is as new as the download, or {fix}";
             if (times.Overrides.CommitWithCloneOverride is not null)
@@ -60,26 +72,28 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         }
 
         if (Contradiction(at) is { } problem)
-            return Question(problem, WriteTime);
+            return Question(problem, EnterTimeFix);
 
-        return PlatformsMark(at) is { } mark ? Question($"{name}'s submission time is {times.All[0]}, but {mark}", WriteTime) : null;
+        return DescribeConflictingMark(at) is { } mark
+            ? Question($"{name}'s submission time is {times.All[0]}, but {mark}", EnterTimeFix)
+            : null;
     }
 
-    /// <summary>Returns the question about an extension that can't be read, or that looks like a slip; null if there is none.</summary>
+    /// <summary>Returns the question about an extension that can't be read or looks like a typo, or null if there is none.</summary>
     /// <param name="at">The time that counts.</param>
-    /// <param name="team">The roster's rows of all who share the score.</param>
+    /// <param name="team">The roster rows of everyone who shares the score.</param>
     public OpenQuestion? AboutExtensions(DateTimeOffset at, IReadOnlyList<RosterStudent> team)
     {
         var unread = team.SelectMany(row => row.UnreadExtensions).FirstOrDefault(cell => CouldHelp(cell.Value, at));
         if (unread is not null)
             return new OpenQuestion(QuestionKind.Score, $"{name} is late, but {unread.Problem}", unread.Fix, []);
 
-        // Moodle lists everyone's due date, and has its own marks.
+        // Skip Moodle's rows. They list a due date for every student, extended or not, and Moodle's late marks are checked separately.
         foreach (var row in team.Where(row => !row.IsFromMoodle))
         {
             foreach (var extension in row.Extensions)
             {
-                if (OddEnd(extension, at) is not { } end) continue;
+                if (DescribeSuspiciousEnd(extension, at) is not { } end) continue;
                 string problem = $"{name} is late, and {row.Place} has an extension {extension}, which ends {end} the deadline";
                 return new OpenQuestion(
                     QuestionKind.Score, problem, "correct the date in the roster, or write the extension as a number of days", []);
@@ -89,7 +103,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         return null;
     }
 
-    /// <summary>Returns the most points that any answer to these questions could leave.</summary>
+    /// <summary>Returns the most points that could be left after the penalty, however the instructor answers these questions.</summary>
     /// <remarks><see cref="VersionSearch"/> skips a version if this bound can't beat the best points. So if you add a question about a
     /// time, make sure that the bound covers its most favorable answer.</remarks>
     /// <inheritdoc cref="AboutExtensions"/>
@@ -106,21 +120,26 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
 
     private OpenQuestion Ask(string problem, string fix) => Question($"{name} {problem}", fix);
 
+    // The question adds a row to decisions.csv in which the instructor can enter the time.
     private OpenQuestion Question(string sentence, string fix) =>
         new(QuestionKind.Score, sentence, fix, [times.Overrides.RowName]) { AsksForTime = true };
 
     private bool ChangesScore(DateTimeOffset other) => teamDeadline.ScoreOf(Score, other) != Kept;
 
+    // Describes other evidence that would change the score, or a time that is implausible. Returns null if there is neither.
     private string? Contradiction(DateTimeOffset at)
     {
         var first = times.All[0];
         if (times.All.FirstOrDefault(time => ChangesScore(time.At.In(classDeadline.Zone))) is { } other)
             return $"{name} has two times: {first} and {other}";
 
+        // A date without a time of day counts as the end of that day, but the work may have arrived at its start.
         var startOfDay = first.At with { Clock = first.At.Clock.Date.AtMidnight() };
         if (first.At.IsDateOnly && ChangesScore(startOfDay.In(classDeadline.Zone)))
             return $"{name} has only a date ({first.Source}), but the penalty depends on the time of day";
 
+        // Only times from the roster or an override are checked for typos. An override may be long after the deadline, because entering one
+        // is how the instructor confirms that the work really was that late.
         bool isLongBefore = classDeadline.End - at > DistanceMax;
         bool isLongAfter = at - classDeadline.End > DistanceMax && times.Overrides.Time is null;
         if ((times.Declared.Any() || version.OverrideKind == OverrideKind.ForSources) && (isLongBefore || isLongAfter))
@@ -132,8 +151,9 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         return null;
     }
 
-    // A platform may have another due date than the grader. It knows no grace, and counts the seconds of the deadline's minute.
-    private string? PlatformsMark(DateTimeOffset at)
+    // Describes a late mark from Canvas or Moodle that contradicts the time that counts, or returns null. This happens, for example, when
+    // the platform has a different due date than the grader. An override settles the matter.
+    private string? DescribeConflictingMark(DateTimeOffset at)
     {
         if (times.Overrides.Time is not null)
             return null;
@@ -141,41 +161,46 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         if (version.IsLate == false && CostsPoints)
             return "Canvas doesn't mark it as late";
 
-        // The other marks are about the latest attempt.
+        // The remaining checks apply only to the latest attempt.
         if (version.AttemptsAgo > 0 || version.IsOtherCommit)
             return null;
 
-        bool isEarly = (classDeadline with { GraceMinutes = 0 }).DaysLate(at.AddMinutes(1)) == 0;
-        if (version.IsLate == true && isEarly)
+        // A platform has no grace period, and counts the seconds of the deadline's minute, so it may call 23:59:30 late when the grader
+        // doesn't. Its late mark is a contradiction only if the work would be on time even a minute later and without grace.
+        bool isClearlyOnTime = (classDeadline with { GraceMinutes = 0 }).DaysLate(at.AddMinutes(1)) == 0;
+        if (version.IsLate == true && isClearlyOnTime)
             return "Canvas marks it as late";
 
-        // Only Moodle's rows have a mark, which is empty for punctual work. So this picks one that says 'late', if there is any.
+        // LateMark is Moodle's text about the delay. It is empty for on-time work, and null in rows that are not Moodle's. Max therefore
+        // picks a non-empty mark if there is one.
         if (times.RosterRows.Max(row => row.LateMark) is not { } lateMark)
             return null;
 
         if (lateMark.Length == 0)
             return CostsPoints ? "Moodle doesn't mark it as late" : null;
 
-        return isEarly || DelayChangesScore(lateMark) ? $"Moodle says '{lateMark}'" : null;
+        return isClearlyOnTime || DelayChangesScore(lateMark) ? $"Moodle says '{lateMark}'" : null;
     }
 
-    // Moodle may count the delay from the class's deadline, or from the end of an extension.
-    private bool DelayChangesScore(string words) =>
-        Extension.SumIn(words) is { } delay && ChangesScore(classDeadline.End + delay) && ChangesScore(teamDeadline.End + delay);
+    // Whether the delay that Moodle's mark states would give another score. Moodle may count the delay from the class's deadline or from
+    // the end of an extension, so both interpretations must disagree with our score.
+    private bool DelayChangesScore(string lateMark) =>
+        Extension.SumIn(lateMark) is { } delay && ChangesScore(classDeadline.End + delay) && ChangesScore(teamDeadline.End + delay);
 
-    // The argument is what an unread cell may mean; null if that is unknown.
+    // Whether an unread cell could raise the score. "unread" is the extension that the cell seems to grant, or null if it can't be parsed.
     private bool CouldHelp(Extension? unread, DateTimeOffset at)
     {
         if (unread is not null)
             return classDeadline.With([unread]).ScoreOf(Score, at) > Kept;
 
-        // An extension that was read answers the question about a cell that can't be.
+        // If the team has a readable extension, take that as the answer to what the unparsable cell means.
         bool isExtended = teamDeadline.End > classDeadline.End;
         return CostsPoints && !isExtended;
     }
 
-    // Says when an extension ends, if that is unlikely and changes the score.
-    private string? OddEnd(Extension extension, DateTimeOffset at)
+    // Returns "before" or "long after" if the extension's end date is implausible, relative to the class's deadline, and matters for the
+    // score. Otherwise returns null, as it does for an extension that is given as a duration.
+    private string? DescribeSuspiciousEnd(Extension extension, DateTimeOffset at)
     {
         if (extension.Until?.In(classDeadline.Zone) is not { } until)
             return null;

@@ -2,20 +2,22 @@ using NodaTime;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Collects all evidence of when one version of a submission was handed in, in the order of precedence.</summary>
+/// <summary>Determines when one version of a submission (an upload, a folder or a Git commit) was handed in, by collecting all the evidence
+/// in order of precedence. The late penalty is based on the first time in the list.</summary>
 /// <remarks>
-/// <para>A <i>time override</i> is a time that the instructor has entered in <c>decisions.csv</c>. It replaces all other evidence
+/// <para>An <i>override</i> is a time that the instructor has entered in <c>decisions.csv</c>. It replaces all other evidence
 /// (<see cref="VersionOverrides"/>).</para>
-/// <para>Without an override, the first of these times counts: the roster's, the download's, a receipt's, and the commit's date. Times
-/// that the same sources had in earlier runs are listed, too. If any of them would give other points, <see cref="TimeDoubts"/> asks the
-/// instructor. For example, each late day costs points, the roster says 23:50, and the download 00:10. With a deadline at midnight, that
-/// is a question; with a deadline at noon, 23:50 counts.</para>
-/// <para>Overrides and the roster's times are <i>declared</i> times: unlike the others, they don't change by themselves when the student's
-/// sources do. So <see cref="TimeBindings"/> remembers which sources they were for.</para>
+/// <para>Without an override, the order is: the roster's time, the time in the download, the time in the platform's receipt, and the
+/// commit's date. Times that the same sources had in earlier runs are listed, too. If any listed time would give a different score than the
+/// first, <see cref="TimeDoubts"/> asks the instructor. For example, each late day costs points, the roster says 23:50, and the download
+/// 00:10. With a deadline at midnight, that raises a question. With a deadline at noon, 23:50 counts.</para>
+/// <para>Overrides and the roster's times are <i>declared</i> times: unlike the others, they don't automatically change when the student's
+/// sources do. So that new work can't inherit an old time, <see cref="TimeBindings"/> <i>binds</i> each declared time to the hash of the
+/// sources that it was first seen with.</para>
 /// </remarks>
 /// <param name="submission">The submission's name.</param>
 /// <param name="authors">The students who have handed in the version.</param>
-/// <param name="zone">The zone of times that have none.</param>
+/// <param name="zone">The time zone to assume for times that were written without one.</param>
 internal sealed class VersionTimes(
     string submission, SubmittedVersion version, IReadOnlyList<RosterStudent> authors, DateTimeZone zone, TimeBindings bindings)
 {
@@ -24,10 +26,11 @@ internal sealed class VersionTimes(
     /// <summary>The instructor's overrides.</summary>
     public VersionOverrides Overrides { get; } = new(submission, version);
 
-    /// <summary>The time that these sources had when an earlier run graded them; null if it is unknown.</summary>
+    /// <summary>The submission time that an earlier run used when it graded these sources, or null if it is unknown.</summary>
     public DateTimeOffset? TimeWhenGraded { get; init; }
 
-    /// <summary>All times. The first one counts, unless another has a different penalty.</summary>
+    /// <summary>All known times, in order of precedence. The first one counts, and the others are checked against it. The list is empty if
+    /// the time is unknown.</summary>
     public IReadOnlyList<SourcedTime> All =>
         field ??= Overrides.Time is { } at ? [new SourcedTime(at, Overrides.Place)] : ListEvidence();
 
@@ -45,6 +48,7 @@ internal sealed class VersionTimes(
     {
         get
         {
+            // A specific commit, work from an earlier run, and an override that names a hash all refer to sources that can't change.
             bool hasFixedSources = version.IsOtherCommit || version.Recorded is not null || version.OverrideKind == OverrideKind.ForSources;
             if (hasFixedSources)
                 return [];
@@ -52,33 +56,37 @@ internal sealed class VersionTimes(
             if (Overrides.OfUpload is not { } at)
                 return DeclaredInRoster;
 
+            // Identify the override by its row: the upload's (lab.zip) if the submission's row (ana) is for another attempt.
             return [new DeclaredTime(version.OverrideNeedsOwnRow ? version.Label : submission, at, DeclaredTime.FromDecision)];
         }
     }
 
-    /// <summary>Whether the time comes from a clone's history alone, so that an earlier commit would have its own.</summary>
+    /// <summary>Whether the time comes from Git history alone, so that each earlier commit can be timed by its own date.</summary>
     public bool IsTimedOnlyByCommit => CloneWithRelevantDate is not null && !Declared.Any();
 
-    /// <summary>Another time that the history suggests; null if there is none, or if the commit's date is not the only time.</summary>
+    /// <summary>Another time that the Git history suggests for these sources, as when the clone is shallow or its history was rewritten. It
+    /// is null if there is none, or if the commit's date is not the only evidence.</summary>
     public OtherTime? DoubtAboutCommit => All.Count == 1 && Overrides.Time is null ? CloneWithRelevantDate?.Snapshot?.Doubt : null;
 
-    /// <summary>A declared time that was bound to other sources, and that nothing confirms for these; null if there is none.</summary>
+    /// <summary>A declared time that is probably stale, because an earlier run saw it with different sources and no other evidence can
+    /// confirm it for these. It is null if there is none.</summary>
     public DeclaredTime? BoundToOtherSources
     {
         get
         {
-            // If the version has its own evidence, TimeDoubts checks the roster's time against it. An override for the upload replaces
-            // that evidence, so then only the binding can show a change.
+            // If the version has its own evidence, TimeDoubts checks the roster's time against that. But an override for the upload hides
+            // all other evidence, so then only the binding can reveal that the sources have changed.
             bool onlyBindingCanTell = Overrides.OfUpload is not null || !HasOwnEvidence;
             return onlyBindingCanTell ? Declared.FirstOrDefault(time => bindings.IsBoundToOtherSources(time, version.Hash)) : null;
         }
     }
 
-    // Whether anything that changes together with the sources says when they were handed in.
+    // Whether there is evidence that changes together with the sources: a time in the download, Canvas reporting the work as on time
+    // (IsLate is null on other platforms), or a commit's date or override.
     private bool HasOwnEvidence =>
         version.At is not null || version.IsLate == false || CloneWithRelevantDate is not null || Overrides.OfCommit is not null;
 
-    // The clone's state, if its commit's date is evidence of the version's time; otherwise null.
+    // The state of the version's Git clone if the commit's date is evidence of the submission time, and otherwise null.
     private CloneState? CloneWithRelevantDate
     {
         get
@@ -89,7 +97,8 @@ internal sealed class VersionTimes(
             if (version.Git?.Value is not { At: { } committedAt } clone)
                 return null;
 
-            // Work is committed before it is handed in, so only a later commit contradicts the roster.
+            // Work is committed before it is handed in, so the commit's date matters only if the roster has no time, or if the commit is
+            // later than the roster's times and so contradicts them.
             bool isAfterRoster = _roster.Times.All(time => time.At.In(zone) < committedAt);
             return isAfterRoster ? clone : null;
         }
@@ -109,7 +118,7 @@ internal sealed class VersionTimes(
         if (clone?.Snapshot?.First is { } commit)
             times.Add(new SourcedTime(Moment.Of(commit.At), $"commit {commit.ShortId}"));
 
-        // The same sources were handed in again, or the history was rewritten.
+        // The same sources had an earlier time when they were graded, so they were handed in again, or the Git history was rewritten.
         var current = version.At?.In(zone) ?? clone?.At;
         if (TimeWhenGraded is { } graded && graded < current)
             times.Add(new SourcedTime(Moment.Of(graded), "when these sources were graded"));
@@ -117,7 +126,8 @@ internal sealed class VersionTimes(
         return times;
     }
 
-    // Moodle's time is that of the last change of any file, such as a report. So the same sources may have had an earlier time.
+    // Moodle's grading worksheet gives the time of the last change to any file, even a report. So list the earlier times that previous runs
+    // saw with these same sources: the code may have been on time although the worksheet says otherwise.
     private IEnumerable<SourcedTime> TimesOfEarlierWorksheets()
     {
         if (!RosterRows.Any(row => row.IsFromMoodle) || _roster.Times is not [var latest, ..])
@@ -129,7 +139,7 @@ internal sealed class VersionTimes(
     }
 }
 
-/// <summary>A time of a submission, and where it comes from.</summary>
+/// <summary>A submission time, and the phrase with which messages cite its source, such as "the download".</summary>
 internal sealed record SourcedTime(Moment At, string Source)
 {
     /// <inheritdoc/>

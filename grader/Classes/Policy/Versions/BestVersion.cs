@@ -1,19 +1,25 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Selects the version with the most points after the penalty, and finds the rivals that might still beat it.</summary>
-/// <remarks>For example, Ana's punctual upload gets 20 points, and her late one 27 after the penalty. The late one counts. Then she
-/// uploads an archive that can't be opened. If that latest upload is early enough for more than 27 points, it is a rival.</remarks>
+/// <summary>Selects the version of a submission (an upload, folder or commit) with the most points after the late penalty.</summary>
+/// <remarks>
+/// <para>It also finds the <i>rivals</i>: versions that might beat the selected one, but can't be selected automatically, so that the
+/// instructor must decide. For example, Ana's on-time upload gets 20 points, and her late one 27 after the penalty, so the late one counts.
+/// Then she uploads an archive that can't be opened. If its penalty would leave room for more than 27 points, it is a rival.</para>
+/// <para>Grading a version can take minutes. Every method whose name begins with <c>Grade</c> may do so, and should be called only if the
+/// result can change the score.</para>
+/// </remarks>
 internal static class BestVersion
 {
-    /// <summary>Grades the versions that could be the best, and selects that one.</summary>
+    /// <summary>Grades the versions that could be the best, and returns the best one with its rivals.</summary>
     public static Selection GradeAndChoose(VersionSearch search)
     {
         var (best, tried) = search.GradeContenders(chosen: null);
+        // Without a result, as in a dry run, there is nothing to compare yet.
         if (best.RecallPoints(search.LateDays) is not { } points)
             return new Selection(best, Rivals: []);
 
-        // A version can still beat the best one for four reasons: it can't be opened, it has no result, its time is unclear, or it counts
-        // only if the instructor says so.
+        // Another version may still beat the best one if it can't be opened, has no result, has an unclear time, or counts only when the
+        // instructor says so.
         var rivals = search.GradeForWinners(tried.Except([best]), points);
         bool ignoresUngradedCommits = GradeToSeeIfLimitIsHarmless(search.Versions.Latest, points);
         if (ignoresUngradedCommits)
@@ -22,18 +28,21 @@ internal static class BestVersion
         return points == 0 && rivals.Count == 0 ? GradeToConfirmZero(search, best, tried) : new Selection(best, rivals);
     }
 
-    // Only a few commits are graded (VersionResults.CommitsMax). In the two situations below, the ungraded ones raise no question.
+    // Only a limited number of commits are graded (VersionResults.CommitsMax), and a commit beyond the limit that could still win is
+    // normally a rival. Returns true in the two situations in which such commits are not worth a question.
     private static bool GradeToSeeIfLimitIsHarmless(WorkVersion latest, decimal bestPoints)
     {
-        // The student is on time. The limit was then reached only because a long extension spans many of the class's penalty periods.
+        // If the latest work is on time, there is no penalty to avoid. The limit was then reached only because of a long extension, each
+        // day of which can add a competing commit.
         if (bestPoints > 0)
             return latest.Lateness.Days == 0;
 
-        // The student has skipped the graded parts: even without a penalty, the latest work gets nothing.
+        // If the latest work gets nothing even before the penalty, the student has skipped the parts that are being graded.
         return latest.Grade().Score == 0;
     }
 
-    // A 0 is final if no attempt, no branch and none of the latest commits could get points.
+    // A score of 0 is often an accident, such as a broken last commit or a forgotten merge. So before it becomes final, try the other
+    // uploads and the unmerged branches, and then the last few commits. Any of them that could get points becomes a rival.
     private static Selection GradeToConfirmZero(VersionSearch search, WorkVersion best, List<WorkVersion> tried)
     {
         var onBranches = search.GradeBranches(points: 0);
