@@ -2,28 +2,34 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A queue that gives a student's object one call at a time, for a contract that promises this.</summary>
-/// <remarks>A call that need not wait adds no event to the trial.</remarks>
+/// <summary>Serializes a scenario's calls to one node, for labs that promise the student's object only one call at a time.</summary>
+/// <remarks>
+/// <para>There is no list of calls: each call awaits the task of the call before it. A crash empties the queue, because a call only waits
+/// for calls to the same incarnation of the node (its lifetime from one start to the next crash).</para>
+/// <para>If the queue is idle, the call is made directly and its own task is returned. Keep it that way: an extra <c>await</c> would add an
+/// event to the simulation, and so change the trials of stored seeds.</para>
+/// </remarks>
 internal sealed class CallQueue(SimulatedNode node)
 {
+    // The most recently queued call, and the incarnation of the node for which it was made.
     private Task _last = Task.CompletedTask;
-    private int _life;
+    private int _lastIncarnation;
 
     /// <summary>Whether a new call would have to wait.</summary>
-    public bool IsBusy => !_last.IsCompleted && IsUpIn(_life);
+    public bool IsBusy => !_last.IsCompleted && IsUpIn(_lastIncarnation);
 
     /// <summary>Makes a call as soon as all earlier ones have returned.</summary>
     /// <exception cref="NodeDownException">The node crashed while the call was waiting.</exception>
     public Task<T> RunAsync<T>(Func<Task<T>> call)
     {
         ArgumentNullException.ThrowIfNull(call);
-        return Add(IsBusy ? LaterAsync(_life) : call());
+        return Add(IsBusy ? WaitThenCallAsync(_lastIncarnation) : call());
 
-        async Task<T> LaterAsync(int life)
+        async Task<T> WaitThenCallAsync(int incarnation)
         {
             using (NoteWaiting())
                 await _last;
-            CheckLife(life);
+            ThrowIfCrashedSince(incarnation);
             return await call();
         }
     }
@@ -32,13 +38,13 @@ internal sealed class CallQueue(SimulatedNode node)
     public Task RunAsync(Func<Task> call)
     {
         ArgumentNullException.ThrowIfNull(call);
-        return Add(IsBusy ? LaterAsync(_life) : call());
+        return Add(IsBusy ? WaitThenCallAsync(_lastIncarnation) : call());
 
-        async Task LaterAsync(int life)
+        async Task WaitThenCallAsync(int incarnation)
         {
             using (NoteWaiting())
                 await _last;
-            CheckLife(life);
+            ThrowIfCrashedSince(incarnation);
             await call();
         }
     }
@@ -49,17 +55,18 @@ internal sealed class CallQueue(SimulatedNode node)
     private TTask Add<TTask>(TTask call)
         where TTask : Task
     {
-        // If the shrinker has suppressed a crash, the node only seems to be down, and its last call is still open.
+        // A call to a node that is down must not replace the last call. Shrinking a failed trial can suppress a crash, and the node then
+        // only seems to be down, while its last call is still running.
         if (node.IsUp)
-            (_last, _life) = (call, node.Incarnation);
+            (_last, _lastIncarnation) = (call, node.Incarnation);
         return call;
     }
 
-    private void CheckLife(int life)
+    private void ThrowIfCrashedSince(int incarnation)
     {
-        if (!IsUpIn(life))
+        if (!IsUpIn(incarnation))
             throw new NodeDownException(node.Address);
     }
 
-    private bool IsUpIn(int life) => node.IsUp && node.Incarnation == life;
+    private bool IsUpIn(int incarnation) => node.IsUp && node.Incarnation == incarnation;
 }

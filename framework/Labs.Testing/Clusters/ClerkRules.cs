@@ -3,18 +3,27 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Checks that a clerk claims neither more nor less than it can know, under any faults.</summary>
-/// <remarks>Linearizability alone allows a clerk to return Maybe for every put. These rules also count the client's messages. If its
-/// operations overlap, the counts include those of the others, which can only hide a bug.</remarks>
+/// <summary>Checks that a clerk, the student's client library for a key/value service with versions, claims neither more nor less than it
+/// can know from its messages.</summary>
+/// <remarks>
+/// <para>A put names the version that it replaces, and is refused if the key has another version. A clerk that has resent a put can't tell
+/// whether such a refusal was caused by its own first request, so it returns Maybe. Linearizability alone would let a clerk return Maybe
+/// for every put, so this class also counts the messages of the client during each operation.</para>
+/// <para>Each check must hold under any faults. If a client's operations overlap, the counts include the messages of the other operations.
+/// That can hide a bug, but can't fail a correct clerk.</para>
+/// </remarks>
 internal sealed class ClerkRules(VersionedHistory history)
 {
-    // After a longer wait, a clerk may have decided to send again just as the reply came.
+    // A put that returns Maybe within this time must have sent two requests. In a slower put, the clerk may have decided to resend just as
+    // the reply came, so a single request proves nothing.
     private static readonly TimeSpan PromptReturnMax = TimeSpan.FromMilliseconds(10);
 
-    private readonly List<ClientOperation> _maybes = [];
+    // Puts that returned Maybe and passed CheckMaybe. A later operation can still prove them wrong.
+    private readonly List<ClientOperation> _maybePuts = [];
 
-    /// <summary>Runs an operation, and checks its result.</summary>
-    /// <param name="run">Adds the operation to the history before its first wait, and returns what the clerk has said about a put.</param>
+    /// <summary>Runs a get or a put, and checks its result.</summary>
+    /// <param name="run">Performs the operation, and returns what the clerk reported for a put. It must add the operation to the history
+    /// before its first wait, because the history's newest entry is taken to be that operation.</param>
     public async Task WatchAsync(NodeHandle client, Func<Task<OperationResult>> run)
     {
         var before = CallsOf(client.Node);
@@ -25,10 +34,13 @@ internal sealed class ClerkRules(VersionedHistory history)
 
     public static CallCounts CallsOf(SimulatedNode node) => new(node.CallsSent, node.CallsDelivered, node.CallsAnswered);
 
-    /// <summary>Checks an operation that has just returned, given the client's calls before it began.</summary>
+    /// <summary>Checks an operation that has just returned.</summary>
+    /// <param name="before">The result of <see cref="CallsOf"/> from just before the operation began.</param>
+    /// <param name="result">What the clerk reported for a put. The history may have recorded a less certain result.</param>
     public void Check(SimulatedNode node, CallCounts before, ClientOperation operation, OperationResult result)
     {
-        // A clerk may remember that a version is outdated.
+        // An operation needs a reply from a server. The exception is a put with an outdated version, which the clerk may refuse from
+        // memory.
         bool needsNoReply = result == OperationResult.Version && operation.Version < operation.VersionKnownAtCall;
         if (node.CallsAnswered == before.Answered && !needsNoReply)
             throw Unsafe(operation, "but no reply has reached the client since the call", "answer-from-nowhere");
@@ -38,34 +50,40 @@ internal sealed class ClerkRules(VersionedHistory history)
             CheckAfterMaybes(operation);
     }
 
-    // Maybe is right only if the clerk has sent a put again, and the server has refused that request because the key had another version.
-    // For example, the first request succeeds, its reply is lost, and the second is refused. Each step here rules that out in one way.
+    // Maybe is right only if the clerk resent the put, and the server refused that request because the key had another version. For
+    // example, the first request succeeds, its reply is lost, and the second request is refused. Each check here looks for one kind of
+    // proof that this can't have happened.
     private void CheckMaybe(ClientOperation put, long sent, long delivered)
     {
         if (sent < 2 && put.Returned - put.Called < PromptReturnMax)
             throw Unsafe(put, "but the clerk has sent only one request, so it knows the result", "maybe");
-        var puts = history.Operations.Where(other => other.Kind == OperationKind.Put && other.Key == put.Key && !other.IsRefused).ToList();
-        if (!puts.Exists(other => other.Version == 0))
+        // Only a put with version 0 creates a key, and a missing key can't cause a version mismatch.
+        var possiblePuts = history.Operations
+            .Where(other => other.Kind == OperationKind.Put && other.Key == put.Key && !other.IsRefused).ToList();
+        if (!possiblePuts.Exists(other => other.Version == 0))
             throw Unsafe(put, "but the key doesn't exist, so no request of this put was executed", "maybe");
-        // The remaining checks need a key that had reached the put's version at the call. Otherwise, it may have been refused as too high.
+        // The remaining checks assume that the key had reached the put's version when the put began. Otherwise, the server may have refused
+        // the version as too high.
         if (put.Version > put.VersionKnownAtCall)
             return;
+        // So something must have moved the key past this version: an earlier request of this put, or another put with the same version.
         bool mayHaveArrivedTwice = delivered >= 2 || history.WasDuplicatedDuring(put);
-        if (!mayHaveArrivedTwice && !puts.Exists(other => other != put && other.Version == put.Version))
+        if (!mayHaveArrivedTwice && !possiblePuts.Exists(other => other != put && other.Version == put.Version))
             throw Unsafe(put, "but only one of its requests has arrived, and the key still had this version", "maybe");
-        _maybes.Add(put);
+        _maybePuts.Add(put);
     }
 
-    // Maybe says that a request has found a later version, whichever put has made it.
+    // Maybe implies that the key had moved past the put's version, no matter which put moved it. So an operation that begins afterwards
+    // must not find the key at that version or an older one.
     private void CheckAfterMaybes(ClientOperation later)
     {
-        if (_maybes.Find(put => put.Key == later.Key && put.Returned < later.Called && put.Version >= later.Version) is { } maybe)
+        if (_maybePuts.Find(put => put.Key == later.Key && put.Returned < later.Called && put.Version >= later.Version) is { } maybe)
             throw Unsafe(maybe, $"but the key kept this version, so none of its requests can have been refused: later, {later} and is told {later.ResultText}", "maybe");
     }
 
     private FailureException Unsafe(ClientOperation operation, string why, string checkId) =>
         history.Unsafe($"{operation} and is told {operation.ResultText}, {why}", checkId, operation);
 
-    /// <summary>How many calls a client has sent, how many have reached their target, and how many were answered.</summary>
+    /// <summary>Running totals of a client's requests: sent, delivered to a server (including duplicates), and answered.</summary>
     internal readonly record struct CallCounts(long Sent, long Delivered, long Answered);
 }

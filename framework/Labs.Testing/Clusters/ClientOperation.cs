@@ -2,13 +2,15 @@ using Labs.Checking;
 
 namespace Labs.Testing;
 
-/// <summary>One operation of a client on a key, from its call to its return.</summary>
+/// <summary>An entry of a <see cref="ClientHistory"/>: one get, put or append of a client, from its call to its return.</summary>
+/// <remarks>The history creates the entry at the call, and fills in the result at the return. Versions apply only to services whose keys
+/// have them: there, a put names the version that it replaces, and creates the next one.</remarks>
 public sealed class ClientOperation
 {
     internal ClientOperation(NodeHandle client, int slot, OperationKind kind, string key, TimeSpan called) =>
         (Client, Life, Slot, Kind, Key, Called) = (client, client.Node.Incarnation, slot, kind, key, called);
 
-    /// <summary>The client.</summary>
+    /// <summary>The client that called the operation.</summary>
     public NodeHandle Client { get; }
 
     /// <summary>The kind of operation.</summary>
@@ -17,33 +19,36 @@ public sealed class ClientOperation
     /// <summary>The key.</summary>
     public string Key { get; }
 
-    /// <summary>The value that it puts or appends; for a get that returned, the value that it got.</summary>
+    /// <summary>The value that is put or appended; for a get that has returned, the value that was read.</summary>
     public string? Value { get; internal set; }
 
-    /// <summary>The version that a put replaces; for a get that returned, the version that it got.</summary>
+    /// <summary>The version that a put replaces, or that a get has read; <see langword="null"/> if the service has no versions, or the get
+    /// has not returned.</summary>
     public long? Version { get; internal set; }
 
-    /// <summary>The time of the call.</summary>
+    /// <summary>The virtual time of the call. No two calls or returns have the same time, so their order is never ambiguous.</summary>
     public TimeSpan Called { get; }
 
     /// <summary>The time of the return; <see langword="null"/> if it has not returned.</summary>
     public TimeSpan? Returned { get; internal set; }
 
-    /// <summary>The result, as far as the client knows.</summary>
+    /// <summary>The result, as far as the client can know it. It is meaningless until the operation has returned.</summary>
     public OperationResult Result { get; internal set; }
 
+    /// <summary>The result in words, to follow "is told" in a message; empty until the operation has returned.</summary>
     internal string ResultText { get; set; } = "";
 
-    /// <summary>The highest version of the key that any client knew at the time of the call.</summary>
+    /// <summary>The highest version of the key that any client knew at the time of the call; 0 if none was known.</summary>
     internal long VersionKnownAtCall { get; init; }
 
-    /// <summary>The client's incarnation at the time of the call.</summary>
+    /// <summary>The incarnation of the client's node at the time of the call. If the node has restarted since, the operation is
+    /// lost.</summary>
     internal int Life { get; }
 
-    /// <summary>The operation's index among the client's concurrent operations.</summary>
+    /// <summary>A number that tells this operation apart from overlapping operations of the same client.</summary>
     internal int Slot { get; }
 
-    /// <summary>The trace events at which it began and ended; 0 if there is none.</summary>
+    /// <summary>The numbers of the trace events for the call and the return; 0 where no event was recorded.</summary>
     internal (int Began, int Ended) Events { get; set; }
 
     /// <summary>Whether the result says that the operation was not executed.</summary>
@@ -58,6 +63,7 @@ public sealed class ClientOperation
         _ => $"{Client} puts \"{Value}\" in \"{Key}\"",
     };
 
+    /// <summary>Converts the entry into the input of the linearizability checker, which calls a slot a <c>Line</c>.</summary>
     internal Operation ToOperation() => new(Client.Id, Kind, Key, Called.Ticks, Returned?.Ticks)
     {
         Line = Slot,

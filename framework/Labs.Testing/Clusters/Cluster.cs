@@ -8,18 +8,17 @@ namespace Labs.Testing;
 // adding or moving an await, or extracting an async method, changes the trials of every lab, and so does a new order of the calls to nodes.
 // `labs record` and `labs compare` show whether trials have changed.
 
-/// <summary>The nodes of one trial, with methods for time, random numbers, the network and waiting.</summary>
+/// <summary>A scenario's view of the simulated system, through which it causes faults, lets time pass and waits for progress.</summary>
 /// <remarks>
-/// <para>A scenario gets a cluster as its parameter, and uses it to cause faults and to wait for progress. The waits take virtual time, and
-/// most of them fail the trial if they exceed their limit.</para>
+/// <para>Each trial creates a new cluster, and passes it to the scenario. The waits take virtual time, and most of them fail the trial if
+/// they exceed their limit.</para>
 /// <para>A lab derives its own cluster, which starts the student's servers and adds what its scenarios do with them. Labs whose servers
 /// form one group of equals derive from <see cref="Cluster{TServer}"/>, which can also partition, crash and restart them.</para>
-/// <para>Everything that varies comes from the trial's seed: use <see cref="RandomFor"/>.</para>
-/// <para>Some trials of a search are <i>large</i>: stress tests with many operations or much data, in which waits may get more
-/// time.</para>
+/// <para>Every random choice must come from the trial's seed, so use <see cref="RandomFor"/>.</para>
 /// </remarks>
 public abstract partial class Cluster
 {
+    // Usually null; see CallSubmission.
     private readonly AnswerSpy? _spy;
     private TimeRule? _patienceRule;
 
@@ -51,7 +50,7 @@ public abstract partial class Cluster
         set => Network.Profile = value;
     }
 
-    /// <summary>Whether the network may have delivered a request twice so far.</summary>
+    /// <summary>Whether the network has had a <see cref="Profile"/> that duplicates requests at any time in this trial.</summary>
     public bool HasDuplicates => Network.HasDuplicates;
 
     /// <summary>The network's behaviour at the start of a trial and after all faults.</summary>
@@ -61,8 +60,9 @@ public abstract partial class Cluster
     /// up to 26 ms for a request.</summary>
     public NetworkProfile Unreliable { get; }
 
-    /// <summary>The time limit for clients' operations that begin from now on; <see langword="null"/> if they only have to end after the
-    /// faults.</summary>
+    /// <summary>The time limit for each client operation that begins from now on. Setting it clears <see cref="PatienceRule"/>.</summary>
+    /// <remarks>With <see langword="null"/>, operations have no limit of their own, and only have to return after the faults have
+    /// ended.</remarks>
     public TimeSpan? Patience
     {
         get;
@@ -76,27 +76,32 @@ public abstract partial class Cluster
         set => (Patience, _patienceRule) = (value?.Limit, value);
     }
 
-    /// <summary>The time that each wait gets in addition, because a search has made the trial large.</summary>
+    /// <summary>The extra time that every wait gets in a large trial; zero in an ordinary trial.</summary>
+    /// <remarks>A search (a scenario with random steps) makes some of its trials <i>large</i>: stress tests with many operations or much
+    /// data. It raises this value as the trial grows.</remarks>
     public TimeSpan Grace { get; internal set; }
 
-    /// <summary>Whether the servers are real processes. A busy machine may then delay any message, so only safety counts, and waits never
-    /// time out.</summary>
+    /// <summary>Whether the servers are real processes instead of simulated nodes. A busy machine may then delay any message, so only
+    /// safety counts, and waits never time out.</summary>
     public bool IsReal => Subject.StandIns is not null;
 
-    /// <summary>The time between two checks of a waiting scenario.</summary>
+    /// <summary>How often a wait checks its condition.</summary>
     protected virtual TimeSpan PollInterval => 10.Milliseconds();
 
     /// <summary>The submission under test.</summary>
     protected Subject Subject { get; }
 
+    /// <summary>The trial's leader elections. Those that fail can extend the limits of waits.</summary>
     private protected ElectionLog ElectionLog { get; }
 
     /// <summary>Returns the random numbers for one round of faults. Each round has its own sequence, so a change in one round doesn't
     /// change the others.</summary>
     public Random RandomFor(int round) => World.RandomFor("nemesis", round);
 
-    /// <summary>Runs a lab's code that calls the submission's object. If this run repeats one in which the lab's code has thrown, a spy
-    /// records what the submission returns. <paramref name="kind"/> and <paramref name="name"/> name the code in messages.</summary>
+    /// <summary>Runs a delegate of the lab on the submission's object <paramref name="target"/>.</summary>
+    /// <remarks>If the lab's code throws, the cause may be a bad value from the submission, such as null. The trial is then repeated with a
+    /// spy, which records what the submission returns. <paramref name="kind"/> and <paramref name="name"/> identify the delegate in
+    /// messages, as in "the view 'leader'".</remarks>
     [StackTraceHidden]
     private protected TResult CallSubmission<TContract, TResult>(string kind, string name, object target, Func<TContract, TResult> code) =>
         _spy is null ? code((TContract)target) : _spy.Run($"the {kind} '{name}'", (TContract)target, code);
@@ -106,17 +111,19 @@ public abstract partial class Cluster
     /// <summary>Lets virtual time pass.</summary>
     public Task PassAsync(TimeSpan time) => World.Tester.Delay(time);
 
-    /// <summary>Lets virtual time pass until a condition holds or the time is over, whichever comes first.</summary>
+    /// <summary>Lets virtual time pass until a condition holds or the time is over. Unlike a wait, it doesn't fail the trial
+    /// then.</summary>
     public async Task PassUntilAsync(TimeSpan atMost, Func<bool> holds)
     {
         ArgumentNullException.ThrowIfNull(holds);
+        // Labs' own tests compare every limit that a scenario applies with a stored list. Null means that this limit has no rule.
         World.OnLimit?.Invoke(null, atMost.Ticks);
         for (var end = World.Now + atMost; !holds() && World.Now < end;)
             await PassAsync(1.Milliseconds());
     }
 
     /// <summary>Runs an activity in parallel with the scenario.</summary>
-    /// <returns>A task that completes when it is done. If it fails, the trial fails at once.</returns>
+    /// <returns>A task that completes when the activity is done. If the activity throws, the trial fails at once.</returns>
     public Task RunAsync(Func<Task> work)
     {
         ArgumentNullException.ThrowIfNull(work);
@@ -124,6 +131,7 @@ public abstract partial class Cluster
         World.Tester.Start(async () =>
         {
             var running = work();
+            // If a wait for the returned task times out, the report can then show what the activity was waiting for.
             World.NotePromise(done.Task, running);
             await running;
             done.SetResult();
@@ -141,13 +149,15 @@ public abstract partial class Cluster
         Network.Heal();
         foreach (var node in World.Nodes)
         {
-            // This adds an event even if the clock is right. Without that event, stored trials would get another hash.
+            // This looks redundant, but unlike EndFaultsOf it adds an event even if the clock is right. The hashes of stored trials include
+            // that event.
             node.SetClockDrift(0);
             EndFaultsOf(node);
         }
     }
 
-    /// <summary>Ends all faults of some nodes. Those that are down start after the others have resumed.</summary>
+    /// <summary>Ends the clock drift, pauses and crashes of some nodes, but leaves their links alone. All paused nodes resume before any
+    /// crashed node restarts.</summary>
     protected static void EndFaultsOf(params IReadOnlyList<SimulatedNode> nodes)
     {
         ArgumentNullException.ThrowIfNull(nodes);

@@ -2,34 +2,40 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the elections of one group, without knowing its messages.</summary>
-/// <remarks>A server that sends a request while it can reach a majority, but no leader, is taken to ask for votes. This includes a
-/// pre-vote, which begins no term.</remarks>
-/// <param name="nodes">The group's servers, by number.</param>
-/// <param name="statusOf">Reads the status of the server with a number; null if it has none.</param>
+/// <summary>Detects the leader elections of one group of servers and adds them to an <see cref="ElectionLog"/>, so that a wait can get more
+/// time when elections fail by chance.</summary>
+/// <remarks>Students define their own messages, so a request for votes can't be recognized by its type. Instead, a server counts as a
+/// candidate if it sends any request while it can reach a majority, but no leader. This also catches a pre-vote, which begins no term. An
+/// election stays open until a new leader appears or the next election begins.</remarks>
+/// <param name="nodes">The group's servers, indexed by id.</param>
+/// <param name="statusOf">Reads the status of the server with an id; null if the server has no status.</param>
 /// <param name="countVoters">Returns the number of servers of which a candidate needs a majority.</param>
 internal sealed class ElectionObserver(
     IReadOnlyList<SimulatedNode> nodes, Func<int, (int Term, bool IsLeader)?> statusOf, Func<int> countVoters, ElectionLog log)
 {
-    // Rival candidates, and the vote after a pre-vote, belong to one election.
+    // Requests within this time of an election's start belong to that election. They come from rivals, or are the vote after a pre-vote.
     private static readonly TimeSpan GapMin = TimeSpan.FromMilliseconds(100);
 
-    // A candidate may resend its requests. Only after this time is that another election, even without a new term.
+    // Without a new term, a candidate may just be resending its requests, so it takes this long before they count as another election.
     private static readonly TimeSpan GapInSameTermMin = TimeSpan.FromSeconds(1);
 
-    private readonly long[] _calls = new long[nodes.Count];
-    private Election? _open;
-    private int _askedTerm;
-    private int _ledTerm = -1;
+    // How many requests each server had sent when it was last observed.
+    private readonly long[] _callsSentBefore = new long[nodes.Count];
 
-    /// <summary>Looks at a node after one of its events.</summary>
+    // The latest election, as long as it has no winner; otherwise null.
+    private Election? _openElection;
+    private int _lastCandidateTerm;
+    private int _lastLeaderTerm = -1;
+
+    /// <summary>Checks whether a node has just begun or won an election. Call it after each event in which a node's code ran.</summary>
     public void Observe(SimulatedNode node)
     {
-        if (node.Id >= _calls.Length || nodes[node.Id] != node)
+        // Ids are unique only within a group, and this is also called for clients and for the servers of other groups.
+        if (node.Id >= _callsSentBefore.Length || nodes[node.Id] != node)
             return;
-        bool hasSent = node.CallsSent > _calls[node.Id];
-        _calls[node.Id] = node.CallsSent;
-        if (!hasSent && _open is null)
+        bool hasSent = node.CallsSent > _callsSentBefore[node.Id];
+        _callsSentBefore[node.Id] = node.CallsSent;
+        if (!hasSent && _openElection is null)
             return;
 
         if (Read(node) is not { } status)
@@ -42,24 +48,27 @@ internal sealed class ElectionObserver(
 
     private void NoteLeader(int term)
     {
-        if (term <= _ledTerm)
+        // A leader that is already known, or one of an older term, has not won the open election.
+        if (term <= _lastLeaderTerm)
             return;
-        _ledTerm = term;
-        _open?.HasWinner = true;
-        _open = null;
+        _lastLeaderTerm = term;
+        _openElection?.HasWinner = true;
+        _openElection = null;
     }
 
     private void NoteCandidate(int term, TimeSpan now)
     {
-        bool isNewTerm = term > _askedTerm;
+        bool isNewTerm = term > _lastCandidateTerm;
         var gap = isNewTerm ? GapMin : GapInSameTermMin;
-        _askedTerm = term;
-        if (_open is not null && now - _open.At < gap)
+        _lastCandidateTerm = term;
+        if (_openElection is not null && now - _openElection.At < gap)
             return;
-        _open = new Election { At = now, IsRepeat = _open is not null, FollowsFailure = _open is not null && isNewTerm };
-        log.Add(_open);
+        _openElection =
+            new Election { At = now, IsRepeat = _openElection is not null, FollowsFailure = _openElection is not null && isNewTerm };
+        log.Add(_openElection);
     }
 
+    // Whether the node can reach a majority, itself included, but no leader of its own term or a newer one.
     private bool NeedsElection(SimulatedNode node, int term)
     {
         var network = node.World.Network;
@@ -76,12 +85,13 @@ internal sealed class ElectionObserver(
         return reached > countVoters() / 2;
     }
 
-    // The submission's steps decide how far a large trial grows, so looking must not add any.
+    // Reading the status runs the submission's code, whose steps (calls and loop iterations) are counted, and decide how far a stress test
+    // grows. Observing must not change the run, so the steps are refunded by charging a negative amount.
     private (int Term, bool IsLeader)? Read(SimulatedNode node)
     {
-        long left = StepBudget.Left;
+        long stepsLeftBefore = StepBudget.Left;
         var status = statusOf(node.Id);
-        StepBudget.Charge(StepBudget.Left - left);
+        StepBudget.Charge(StepBudget.Left - stepsLeftBefore);
         return status;
     }
 }

@@ -4,9 +4,10 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A client of a key/value service, as a scenario uses it. It does one operation at a time, and the history records them
-/// all.</summary>
-/// <remarks>If a scenario calls a busy client, the operation waits for the earlier ones.</remarks>
+/// <summary>A scenario's handle on a client of a key/value service: it calls the student's clerk (client library), and records each
+/// operation in the history that is checked for linearizability.</summary>
+/// <remarks>The clerk gets one operation at a time. If a scenario calls a busy client, the operation waits for the earlier ones, and
+/// neither its entry in the history nor its time limit begins until then.</remarks>
 /// <param name="node">The client's node, whose program is a <see cref="KvClerk"/>.</param>
 /// <param name="cluster">The cluster that it belongs to; its <see cref="Cluster.Patience"/> limits each operation.</param>
 /// <param name="servers">All servers of the service.</param>
@@ -15,19 +16,20 @@ public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory 
 {
     /// <summary>Gets a key.</summary>
     /// <exception cref="NodeDownException">The client crashed before the operation returned.</exception>
-    public Task<string> GetAsync(string key) => DoAsync(OperationKind.Get, key, null, clerk => clerk.GetAsync(key));
+    public Task<string> GetAsync(string key) => EnqueueAsync(OperationKind.Get, key, null, clerk => clerk.GetAsync(key));
 
     /// <summary>Puts a value.</summary>
     /// <exception cref="NodeDownException">The client crashed before the operation returned.</exception>
     public Task PutAsync(string key, string value) =>
-        DoAsync(OperationKind.Put, key, value, clerk => DoneAsync(clerk.PutAsync(key, value), value));
+        EnqueueAsync(OperationKind.Put, key, value, clerk => WithValueAsync(clerk.PutAsync(key, value), value));
 
     /// <summary>Appends to a value.</summary>
     /// <exception cref="NodeDownException">The client crashed before the operation returned.</exception>
     public Task AppendAsync(string key, string text) =>
-        DoAsync(OperationKind.Append, key, text, clerk => DoneAsync(clerk.AppendAsync(key, text), text));
+        EnqueueAsync(OperationKind.Append, key, text, clerk => WithValueAsync(clerk.AppendAsync(key, text), text));
 
     /// <summary>Gets a key, and fails the run if its value is not the expected one.</summary>
+    /// <param name="anchor">The id of the check, which the history maps to the rule that the failure names.</param>
     public async Task GetsAsync(string key, string expected, string anchor = "wrong-answer")
     {
         string value = await GetAsync(key);
@@ -42,19 +44,21 @@ public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory 
     [OverloadResolutionPriority(1)]
     public void ReachOnly(params IEnumerable<NodeHandle> reached) => ReachOnly(reached.Select(server => server.Node), servers);
 
-    private static async Task<string> DoneAsync(Task operation, string value)
+    // Gives a write the same signature as a get, so that all operations can share the code below.
+    private static async Task<string> WithValueAsync(Task operation, string value)
     {
         await operation;
         return value;
     }
 
-    private Task<string> DoAsync(OperationKind kind, string key, string? value, Func<KvClerk, Task<string>> call) =>
-        OneAtATimeAsync(() => DoNowAsync(kind, key, value, call));
+    private Task<string> EnqueueAsync(OperationKind kind, string key, string? value, Func<KvClerk, Task<string>> call) =>
+        OneAtATimeAsync(() => RunAndRecordAsync(kind, key, value, call));
 
-    private async Task<string> DoNowAsync(OperationKind kind, string key, string? value, Func<KvClerk, Task<string>> call)
+    private async Task<string> RunAndRecordAsync(OperationKind kind, string key, string? value, Func<KvClerk, Task<string>> call)
     {
         var operation = history.Begin(this, kind, key, value);
         var pending = Node.InvokeAsync(call);
+        // AnswerAsync only enforces the time limit. The result is awaited below.
         if (cluster.Patience is not null)
             await cluster.AnswerAsync(operation, pending, history);
         return history.End(operation, await pending);

@@ -3,7 +3,10 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Writes the operations of a <see cref="ClientHistory"/> into a traced run's events. In other runs it does nothing.</summary>
+/// <summary>Adds the operations of a <see cref="ClientHistory"/> to the trace, so that a failure's report and diagram can show what the
+/// clients did, and which results conflict.</summary>
+/// <remarks>Only a traced run (the rerun of a failed trial) records events. In any other run, <c>IsLogging</c> is false and this class does
+/// nothing, so no check may depend on it.</remarks>
 internal sealed class OperationEvents(World world)
 {
     private const int OrderShownMax = 20;
@@ -20,17 +23,20 @@ internal sealed class OperationEvents(World world)
             operation.Events = (operation.Events.Began, AddEvent(operation, EventKind.Return, WithResult(operation)));
     }
 
+    /// <summary>Marks an operation as evidence of a failure.</summary>
     public void NoteConflict(ClientOperation operation, string why)
     {
         if (world.Tester.IsLogging)
             AddFinding(operation, EventKind.Conflict, why);
     }
 
-    /// <summary>Marks the last operations of the longest legal order with their places, and then those that don't fit.</summary>
+    /// <summary>Shows why a history is not linearizable: numbers the last operations of the longest legal order that the checker found, and
+    /// then marks the operation that can't follow them.</summary>
     public void NoteContradiction(Contradiction found, IEnumerable<ClientOperation> operations)
     {
         if (!world.Tester.IsLogging)
             return;
+        // The checker works on converted copies of the operations, so map those back to the history's entries.
         var recorded = new Dictionary<Operation, ClientOperation>();
         foreach (var operation in operations)
             recorded.TryAdd(operation.ToOperation(), operation);
@@ -38,6 +44,7 @@ internal sealed class OperationEvents(World world)
         var order = found.Prefix;
         for (int i = Math.Max(0, order.Count - OrderShownMax); i < order.Count; i++)
             AddFinding(recorded[order[i]], EventKind.Order, $"{i + 1} of {order.Count} in the longest legal order", place: i + 1);
+        // Missed is the write whose effect the blocked operation lacks, or shows twice.
         if (found.Missed is { } missed)
             NoteConflict(recorded[missed], "a later operation doesn't show its effect");
         NoteConflict(recorded[found.Blocked], "doesn't fit into any legal order");
@@ -46,13 +53,16 @@ internal sealed class OperationEvents(World world)
     private static string WithResult(ClientOperation operation) =>
         operation.Returned is null ? $"{operation}" : $"{operation}, and is told {operation.ResultText}";
 
+    // A finding is a check's remark about an operation. Its cause is the operation's return event, if there is one.
     private void AddFinding(ClientOperation operation, EventKind kind, string text, int place = 0) =>
         AddEvent(operation, kind, $"{text}: {WithResult(operation)}", cause: operation.Events.Ended, place);
 
-    // Returns the event's number. The place counts from 1 in the longest legal order, and is 0 if the event doesn't show that order.
+    // Returns the new event's number. "cause" is the number of the event that led to it, or 0 for the default cause. "place" is the
+    // operation's position in the longest legal order, from 1, or 0 if the event is not about that order.
     private int AddEvent(ClientOperation operation, EventKind kind, string text, int cause = 0, int place = 0) =>
         world.NoteOperation(TraceEvent.Of(world.Now, operation.Client.Node.Address, kind, text) with
         {
+            // These two members are named for messages. For an operation, they hold its key and the event of its call.
             Type = operation.Key,
             Call = operation.Events.Began,
             Cause = cause,

@@ -2,8 +2,10 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The usual faults of a group of servers, for a <see cref="FaultInjector"/>. A lab can add others: any method that takes random
-/// numbers is a fault.</summary>
+/// <summary>The usual faults and repairs of a group of servers, from which a scenario picks those for its
+/// <see cref="FaultInjector"/>.</summary>
+/// <remarks>The injector takes any <c>Action&lt;Random&gt;</c>, so each method has that signature even if it needs no random numbers, and a
+/// lab can add its own faults. Changing how a method uses its random numbers changes the trials of stored seeds.</remarks>
 /// <typeparam name="TServer">The lab's handle on a server.</typeparam>
 public sealed class ServerFaults<TServer>(Cluster<TServer> cluster)
     where TServer : NodeHandle
@@ -14,7 +16,7 @@ public sealed class ServerFaults<TServer>(Cluster<TServer> cluster)
     /// <summary>Starts all servers that are down.</summary>
     public void RestartAll(Random random) => cluster.RestartAll();
 
-    /// <summary>Connects only some of the servers with each other, at least two.</summary>
+    /// <summary>Connects a random group of at least two servers, and cuts every other server off from all its peers.</summary>
     public void CutOffSome(Random random) => cluster.ConnectOnly(cluster.Draw(random, random.Next(2, cluster.Servers.Count + 1)));
 
     /// <summary>Cuts the link between two servers in one direction.</summary>
@@ -51,6 +53,7 @@ public sealed class ServerFaults<TServer>(Cluster<TServer> cluster)
     public void DriftClocks(Random random)
     {
         foreach (var server in cluster.Servers)
+            // The unit is parts per million.
             server.ClockDrift = random.Next(-100_000, 100_001);
     }
 
@@ -60,6 +63,7 @@ public sealed class ServerFaults<TServer>(Cluster<TServer> cluster)
         0 => cluster.Reliable,
         1 => cluster.Unreliable,
         2 => cluster.Unreliable.WithLongReordering(),
+        // The argument is the chance of each duplicate or delay, per thousand messages.
         _ => cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(100, 500)),
     };
 }

@@ -3,10 +3,14 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A client of a key/value service whose keys have versions, as a scenario sees it. The history records each operation, and checks
-/// it when it returns.</summary>
-/// <remarks>A lab derives its own client, which calls the student's clerk. If the clerk may rely on one call at a time, that
-/// client uses <see cref="NodeHandle.OneAtATimeAsync{T}"/>.</remarks>
+/// <summary>A scenario's handle on a client of a key/value service whose keys have versions: it calls the student's clerk (client library),
+/// and has the history record and check each result.</summary>
+/// <remarks>
+/// <para>A put is a compare-and-set: it names the version that it replaces, and is refused if the key has another version. A clerk that
+/// can't know whether its put was executed returns Maybe.</para>
+/// <para>A lab derives its own client, which implements the abstract methods by passing a call of its clerk to the protected overloads. If
+/// the clerk may rely on one call at a time, the lab wraps these calls in <see cref="NodeHandle.OneAtATimeAsync{T}"/>.</para>
+/// </remarks>
 /// <param name="cluster">The cluster that it belongs to; its <see cref="Cluster.Patience"/> limits each operation.</param>
 /// <typeparam name="TReply">The type that the lab's clerk returns from a get.</typeparam>
 /// <typeparam name="TResult">The type that the lab's clerk returns from a put.</typeparam>
@@ -18,14 +22,14 @@ public abstract class VersionedClient<TReply, TResult>(
 
     /// <summary>Whether a put that returns a version mismatch was certainly not executed.</summary>
     /// <remarks>If requests may be delivered twice, the reply to the second copy may come first. It then reports the version that the put
-    /// itself created, even if the clerk sent it only once. So a mismatch is as uncertain as a maybe.</remarks>
+    /// itself created, even if the clerk sent it only once. So the history records such a mismatch as Maybe.</remarks>
     protected virtual bool IsMismatchSure => !cluster.HasDuplicates;
 
     /// <summary>Gets a key.</summary>
     /// <exception cref="NodeDownException">The client crashed before the operation returned.</exception>
     public abstract Task<TReply> GetAsync(string key);
 
-    /// <summary>Puts a value, once.</summary>
+    /// <summary>Puts a value if the key has the given version. It doesn't try again if the put is refused.</summary>
     /// <exception cref="NodeDownException">The client crashed before the operation returned.</exception>
     public abstract Task<TResult> PutAsync(string key, string value, long version);
 
@@ -34,11 +38,12 @@ public abstract class VersionedClient<TReply, TResult>(
     {
         var result = await PutAsync(key, value, version);
         bool isMaybe = answers.OfPut(result) == OperationResult.Maybe;
-        string anchor = isMaybe ? "maybe" : "wrong-answer";
+        // The id of the check, which selects the rule that a failure names.
+        string checkId = isMaybe ? "maybe" : "wrong-answer";
         // A real server may answer late even without faults. The clerk then sends the request again, and can't be sure of the result.
         if (!Equals(result, expected) && !(cluster.IsReal && isMaybe))
             throw history.Wrong(
-                $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of {expected}", anchor);
+                $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of {expected}", checkId);
     }
 
     /// <summary>Gets a key, and fails the run if its value or version is not the expected one.</summary>
@@ -47,6 +52,7 @@ public abstract class VersionedClient<TReply, TResult>(
         var reply = await GetAsync(key);
         if (answers.OfGet(reply) == (true, value, version))
             return;
+        // The version may be too low because an earlier put was wrongly refused. If so, the message names that put.
         string refusal = history.WrongRefusal(key, answers.OfGet(reply).Version);
         throw history.Wrong($"{this} gets \"{key}\" and is told {ValueText.Of(reply)} instead of \"{value}\" with version {version}{refusal}", "wrong-answer");
     }
@@ -59,42 +65,45 @@ public abstract class VersionedClient<TReply, TResult>(
             throw history.Wrong($"{this} gets \"{key}\", which no client has put, but is told {ValueText.Of(reply)}", "wrong-answer");
     }
 
-    /// <summary>Gets a key with the student's clerk.</summary>
+    /// <summary>Gets a key with the student's clerk, and records and checks the result.</summary>
     /// <param name="get">Calls the clerk on the client's node.</param>
     protected async Task<TReply> GetAsync<TProgram>(string key, Func<TProgram, Task<TReply>> get)
         where TProgram : class
     {
         var operation = history.BeginGet(this, key);
-        var calls = ClerkRules.CallsOf(Node);
+        var callsBefore = ClerkRules.CallsOf(Node);
         var pending = Node.InvokeAsync(get);
-        await EndAsync(operation, pending);
+        await EnforceTimeLimitAsync(operation, pending);
         var reply = await pending;
         var (isFound, value, version) = answers.OfGet(reply);
         string status = isFound ? "" : "NoKey, ";
+        // An empty text tells the history that the clerk has returned null instead of a reply.
         history.EndGet(operation, isFound, value, version, reply is null ? "" : $"{status}\"{value}\", version {version}");
-        history.Clerks?.Check(Node, calls, operation, OperationResult.Ok);
+        history.Clerks?.Check(Node, callsBefore, operation, OperationResult.Ok);
         return reply;
     }
 
-    /// <summary>Puts a value with the student's clerk.</summary>
+    /// <summary>Puts a value with the student's clerk, and records and checks the result.</summary>
     /// <param name="version">The version that it replaces.</param>
     /// <param name="put">Calls the clerk on the client's node.</param>
     protected async Task<TResult> PutAsync<TProgram>(string key, string value, long version, Func<TProgram, Task<TResult>> put)
         where TProgram : class
     {
         var operation = history.BeginPut(this, key, value, version);
-        var calls = ClerkRules.CallsOf(Node);
+        var callsBefore = ClerkRules.CallsOf(Node);
         var pending = Node.InvokeAsync(put);
-        await EndAsync(operation, pending);
+        await EnforceTimeLimitAsync(operation, pending);
         var result = await pending;
         var outcome = answers.OfPut(result);
+        // The history gets the result that is certain, which is Maybe for a mismatch that a duplicate may have caused. The check of the
+        // clerk and the scenario get what the clerk itself has reported.
         bool isSure = IsMismatchSure && !history.WasDuplicatedDuring(operation);
         history.EndPut(operation, outcome == OperationResult.Version && !isSure ? OperationResult.Maybe : outcome, $"{result}");
-        history.Clerks?.Check(Node, calls, operation, outcome);
+        history.Clerks?.Check(Node, callsBefore, operation, outcome);
         return result;
     }
 
-    private async Task EndAsync(ClientOperation operation, Task pending)
+    private async Task EnforceTimeLimitAsync(ClientOperation operation, Task pending)
     {
         if (cluster.Patience is not null)
             await cluster.AnswerAsync(operation, pending, history);

@@ -2,14 +2,16 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>Clients that get keys and put new values in them until they are stopped.</summary>
-/// <remarks>A lab derives its own workload, so that its scenarios need not repeat the type arguments.</remarks>
+/// <summary>Background load for a key/value service with versions: each client repeatedly gets a key, and then usually puts a new value
+/// with the version that it has read.</summary>
+/// <remarks>The clients share a few keys, so their puts compete. The workload checks nothing itself, because the clients' history checks
+/// every result. A lab derives its own workload, so that its scenarios need not repeat the type arguments.</remarks>
 /// <typeparam name="TReply">The type that the lab's clerk returns from a get.</typeparam>
 /// <typeparam name="TResult">The type that the lab's clerk returns from a put.</typeparam>
 public abstract class VersionedWorkload<TReply, TResult>(Cluster cluster) : Workload<VersionedClient<TReply, TResult>>(cluster)
 {
     private readonly Cluster _cluster = cluster;
-    private int _values;
+    private int _valueCount;
 
     /// <summary>The keys that the clients share.</summary>
     public IReadOnlyList<string> Keys { get; init; } = ["k0", "k1"];
@@ -17,7 +19,8 @@ public abstract class VersionedWorkload<TReply, TResult>(Cluster cluster) : Work
     /// <summary>The longest pause between two operations of a client.</summary>
     public TimeSpan PauseMax { get; init; } = 150.Milliseconds();
 
-    /// <summary>Whether one put in ten names a random version up to the key's. If it is an old one, the put must be refused.</summary>
+    /// <summary>Whether one put in ten names a random version from 0 up to the one that was read. This tests that the service refuses
+    /// outdated versions.</summary>
     public bool HasOutdatedPuts { get; init; } = true;
 
     /// <inheritdoc/>
@@ -25,23 +28,25 @@ public abstract class VersionedWorkload<TReply, TResult>(Cluster cluster) : Work
     {
         ArgumentNullException.ThrowIfNull(client);
         string key = Keys[random.Next(Keys.Count)];
-        var (first, second) = (random.Between(TimeSpan.Zero, PauseMax), random.Between(TimeSpan.Zero, PauseMax));
+        var (pauseAfterGet, pauseAfterPut) = (random.Between(TimeSpan.Zero, PauseMax), random.Between(TimeSpan.Zero, PauseMax));
         var (isOnlyGet, isOutdated) = (random.Next(10) < 3, HasOutdatedPuts && random.Next(10) == 0);
+        // ShouldInclude is false only if shrinking a failed trial leaves the operation out.
         if (!ShouldInclude(client, $"gets \"{key}\""))
         {
-            await _cluster.PassAsync(first);
+            await _cluster.PassAsync(pauseAfterGet);
             return;
         }
 
         long version = client.Answers.OfGet(await client.GetAsync(key)).Version;
         Done++;
-        await _cluster.PassAsync(first);
-        string value = $"{client.Id}.{++_values}";
+        await _cluster.PassAsync(pauseAfterGet);
+        // No two puts have the same value, so each value that is read identifies its put.
+        string value = $"{client.Id}.{++_valueCount}";
         if (IsOver || isOnlyGet || !ShouldInclude(client, $"puts \"{value}\" in \"{key}\""))
             return;
 
         await client.PutAsync(key, value, isOutdated ? random.NextInt64(version + 1) : version);
         Done++;
-        await _cluster.PassAsync(second);
+        await _cluster.PassAsync(pauseAfterPut);
     }
 }

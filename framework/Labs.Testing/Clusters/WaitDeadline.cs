@@ -1,13 +1,17 @@
 namespace Labs.Testing;
 
-/// <summary>Calculates when one wait of a scenario ends. It only reads the clock, and never waits itself.</summary>
-/// <remarks>The deadline is the wait's start, plus its usual limit, plus the <see cref="Cluster.Grace"/> of a large trial, plus the
-/// extension for failed elections. The last two parts can grow during the wait. For example, a wait of 5 s with a grace of 2 s ends after
-/// 7 s. If an election restarts its limit 3 s into the wait, the extension is 3 s, and it ends after 10 s.</remarks>
+/// <summary>Calculates when one wait of a scenario times out, allowing for stress tests and for elections that fail by chance.</summary>
+/// <remarks>
+/// <para>The deadline is the wait's start, plus its usual limit, plus the <see cref="Cluster.Grace"/> of a large trial (a stress test),
+/// plus an <i>extension</i>: the time from the start to the last election that restarted the limit. For example, a wait of 5 s with a grace
+/// of 2 s ends after 7 s. If an election restarts its limit 3 s into the wait, the extension is 3 s, and the wait ends after 10 s.</para>
+/// <para>Grace and extension can change during the wait, so the deadline is calculated afresh each time. This type only reads the clock,
+/// and never waits itself.</para>
+/// </remarks>
 /// <param name="elections">The elections that can restart the limit; null if none can.</param>
 internal readonly struct WaitDeadline(Cluster cluster, TimeSpan usualLimit, TimeSpan start, ElectionLog? elections)
 {
-    private const long TicksPerTenth = TimeSpan.TicksPerSecond / 10;
+    private const long TicksPerTenthSecond = TimeSpan.TicksPerSecond / 10;
 
     // A busy machine can delay real processes for any time, so their limit is one that no run reaches.
     private static readonly TimeSpan LimitOfRealProcesses = TimeSpan.FromDays(1);
@@ -30,29 +34,32 @@ internal readonly struct WaitDeadline(Cluster cluster, TimeSpan usualLimit, Time
         return excess >= TimeSpan.Zero && excess >= Extension();
     }
 
+    /// <summary>Whether the wait should give up. A wait for real processes never does.</summary>
     public bool HasTimedOut() => !cluster.IsReal && IsPast();
 
     public TimeSpan TimeLeft() => (cluster.IsReal ? InitialLimit : InitialLimit + Extension()) - Elapsed;
 
-    /// <summary>Whether grace or elections have moved the deadline into the future, for a wait that has slept until it.</summary>
+    /// <summary>Whether grace or elections have postponed the deadline, so that a wait that slept until the old deadline must go
+    /// on.</summary>
     public bool HasMoved() => TimeLeft() > TimeSpan.Zero && cluster.Grace + Extension() > TimeSpan.Zero;
 
-    /// <summary>Returns the pause before the next look at the wait's condition.</summary>
-    /// <remarks>A large trial may wait for many minutes, and each look at its data is costly. So it pauses for a twentieth of the time so
-    /// far, if that is longer than the usual interval.</remarks>
+    /// <summary>Returns the pause before the wait's condition is checked again.</summary>
+    /// <remarks>A large trial may wait for many minutes, and each check of its data is costly. So it backs off: it pauses for a twentieth
+    /// of the time waited so far, if that is longer than the usual interval.</remarks>
     public TimeSpan NextPoll(TimeSpan usualInterval) =>
         HasGrace ? TimeSpan.FromTicks(Math.Max(usualInterval.Ticks, Elapsed.Ticks / 20)) : usualInterval;
 
-    /// <summary>Returns the wait's rule with the current limit, for a message. The extension is rounded down to a tenth of a
-    /// second.</summary>
+    /// <summary>Returns a copy of the wait's rule with the limit that actually applied and the reason for it, for the message of a timeout.
+    /// The extension is rounded down to a tenth of a second.</summary>
     public TimeRule Extend(TimeRule rule)
     {
-        var extension = TimeSpan.FromTicks(Extension().Ticks / TicksPerTenth * TicksPerTenth);
+        var extension = TimeSpan.FromTicks(Extension().Ticks / TicksPerTenthSecond * TicksPerTenthSecond);
         var cause = extension == TimeSpan.Zero ? RestartCause.None : CauseOfLastRestart();
         return rule with { Limit = usualLimit + extension, Restart = cause, Grace = cluster.Grace };
     }
 
-    /// <summary>Records the <i>margins</i> of a wait that has just succeeded, which say how near it came to its limits.</summary>
+    /// <summary>Records the <i>margins</i> of a wait that has just succeeded: how near it came to its limits. They show a lab's author how
+    /// much room the limits leave for correct solutions.</summary>
     public void NoteMargins(string what)
     {
         // A large trial has more time, so its waits say nothing about the usual limit.

@@ -3,16 +3,17 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Clients that send operations until they are stopped. A client that has crashed continues when it is up again.</summary>
-/// <remarks>A lab derives its own workload, and defines one step of a client. Each client has separate random numbers, so the clients don't
-/// affect each other's steps.</remarks>
+/// <summary>Keeps clients sending operations in the background, while the scenario injects faults.</summary>
+/// <remarks>A lab derives its own workload and defines <see cref="StepAsync"/>, which each client repeats until the workload is stopped. A
+/// client that crashes continues with a new step when it is up again. Each client has its own random numbers, so the timing of one client
+/// doesn't change the choices of another.</remarks>
 /// <typeparam name="TClient">The lab's handle on a client.</typeparam>
 public abstract class Workload<TClient>(Cluster cluster)
     where TClient : NodeHandle
 {
     private readonly List<Task> _loops = [];
 
-    /// <summary>The number of operations that have returned.</summary>
+    /// <summary>The number of operations that have returned. The derived class counts them.</summary>
     public int Done { get; protected set; }
 
     /// <summary>Whether the clients were stopped, so that they begin no more operations.</summary>
@@ -45,12 +46,14 @@ public abstract class Workload<TClient>(Cluster cluster)
     /// <summary>Does one step: some operations of a client, and the pauses between them.</summary>
     protected abstract Task StepAsync(TClient client, Random random);
 
-    /// <summary>Pauses after a step, and after a crash of the client.</summary>
+    /// <summary>Pauses after each step, even one that a crash has interrupted. By default, there is no pause.</summary>
     protected virtual Task PauseAsync(Random random) => Task.CompletedTask;
 
-    /// <summary>Whether a client should do an operation. It always should, except while a failure is being shrunk.</summary>
+    /// <summary>Whether a client should do an operation. Ask before each operation, so that shrinking a failed trial can leave it out. In
+    /// any other run, the result is true.</summary>
     /// <param name="what">The operation, as in <c>gets "k"</c>.</param>
-    /// <param name="isNeeded">Whether the scenario relies on the operation.</param>
+    /// <param name="isNeeded">Whether the scenario's checks rely on the operation. If shrinking leaves out a needed operation, a failed
+    /// check of the scenario only makes the run inconclusive.</param>
     protected bool ShouldInclude(TClient client, string what, bool isNeeded = true)
     {
         ArgumentNullException.ThrowIfNull(client);
@@ -68,6 +71,7 @@ public abstract class Workload<TClient>(Cluster cluster)
             }
             catch (NodeDownException)
             {
+                // The client has crashed. Restarting it is up to the scenario.
                 while (!client.IsUp && !IsOver)
                     await cluster.PassAsync(10.Milliseconds());
             }

@@ -3,17 +3,21 @@ using System.Text;
 
 namespace Labs.Testing;
 
-/// <summary>The text of a failure, which is formatted only if the check fails. The compiler converts interpolated strings to this
-/// type.</summary>
+/// <summary>An interpolated string handler that formats a check's message only if the check fails.</summary>
+/// <remarks>Some checks run after every event, and nearly always pass. In <c>rule.Check(holds, $"term {term} has two leaders")</c>, the
+/// compiler passes <c>holds</c> to the constructor, and skips the appends if the text isn't needed. The expressions in the braces are then
+/// not evaluated at all, so they must have no side effect that a passing run relies on.</remarks>
 [InterpolatedStringHandler]
 public readonly struct FailureText
 {
+    // Null if the check has passed.
     private readonly StringBuilder? _text;
 
-    /// <summary>Begins the text, unless the checked condition holds.</summary>
+    /// <summary>Begins the text, unless the checked condition holds. The compiler requires this order of parameters.</summary>
     public FailureText(int literalLength, int formattedCount, bool holds, out bool isNeeded)
     {
         isNeeded = !holds;
+        // The capacity is only a guess, at 8 characters for each value.
         _text = isNeeded ? new StringBuilder(literalLength + (8 * formattedCount)) : null;
     }
 

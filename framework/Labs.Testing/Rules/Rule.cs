@@ -4,16 +4,20 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-// A change must keep this rule: a rule's sentence and its check take their limit from the same value (TimeRule, AmountRule), so that the
-// stated and the checked limit can't drift apart.
+// Invariant: a rule's sentence and its check take their limit from the same value (TimeRule, AmountRule), so that the stated and the
+// checked limit can't drift apart.
 
 /// <summary>A requirement that a lab's README states, and that the lab's tests check.</summary>
-/// <remarks>Every check of the tests belongs to one rule, and a failure names it. A suite lists its rules as the static fields of a class
-/// <c>Rules</c>. <c>labs rules</c> writes them into the tables of the README, which the members below call the <i>handout</i>. So the
-/// README can't differ from what is checked.</remarks>
+/// <remarks>
+/// <para>Students must not lose points for a requirement that they were never told. So every check belongs to a rule, and the README's
+/// tables of requirements are generated from the same rules, by <c>labs rules</c>. A failure quotes its rule, and links to hints about the
+/// usual causes.</para>
+/// <para>A suite lists its rules as the static fields of a class <c>Rules</c>, and creates them with the factory methods below, such as
+/// <see cref="Safety"/> and <see cref="Within"/>. The lab's name is taken from the path of the source file that calls the factory.</para>
+/// </remarks>
 public record Rule
 {
-    /// <summary>The file beside a lab's handout that has the hints of its rules.</summary>
+    /// <summary>The file beside a lab's README that has the hints for its rules.</summary>
     public const string HintsFile = "FAILURES.md";
 
     private readonly string _lab;
@@ -29,31 +33,35 @@ public record Rule
     /// <summary>The kind of a failure that breaks the rule.</summary>
     public FailureKind Kind { get; }
 
-    /// <summary>The name of the handout's table that states the rule, usually a part.</summary>
+    /// <summary>The name of the README's table that states the rule. It is usually a part of the lab, such as <c>A</c>.</summary>
     public string Table { get; }
 
-    /// <summary>The demand as a sentence in Markdown, with its limit if it has one.</summary>
+    /// <summary>The requirement as a sentence in Markdown, with its limit if it has one.</summary>
     public string Sentence { get; }
 
     /// <summary>The anchor of the section in <see cref="HintsFile"/> that lists the usual causes.</summary>
     public string Hints { get; private init; }
 
-    /// <summary>Whether a run that breaks the rule only gives advice, unless <c>lab.json</c> lists the rule in <c>demands</c>.</summary>
+    /// <summary>Whether breaking the rule only gives a warning, and costs no points. A course can enforce such a rule by listing it under
+    /// <c>demands</c> in <c>lab.json</c>.</summary>
     public bool IsAdvice { get; init; }
 
-    /// <summary>The reason why no search can check the rule; <see langword="null"/> if one does.</summary>
+    /// <summary>The reason why only staged (scripted) scenarios can check the rule; <see langword="null"/> if a search, a scenario with
+    /// random steps, checks it too.</summary>
     public string? OnlyStaged { get; init; }
 
-    /// <summary>The last release in which the rule's check became more patient; <see langword="null"/> if it never did.</summary>
-    /// <remarks>Trials that kept the rule are the same as before. If an older result broke it, <c>--verify</c> compares only the
-    /// verdict of that scenario.</remarks>
+    /// <summary>The last release of Labs that relaxed the rule's check; <see langword="null"/> if none did.</summary>
+    /// <remarks><c>--verify</c> reruns the trials of a stored grade. Trials that obeyed the rule are the same as before, but a trial that
+    /// broke it in an older release may pass today. For a scenario with such a trial, only the verdict is compared.</remarks>
     public string? LoosenedIn { get; init; }
 
-    /// <summary>For a rule of a declaration, the section that <c>labs rules --write</c> adds to <see cref="HintsFile"/> if it has
-    /// none; <see langword="null"/> for a lab's own rule. The framework checks these rules, so they need no mutants.</summary>
+    /// <summary>The default hints of a rule that the framework has generated from a lab's declaration of a service or protocol;
+    /// <see langword="null"/> for a rule that the lab's author wrote.</summary>
+    /// <remarks><c>labs rules --write</c> adds this text to <see cref="HintsFile"/> if the rule has no section there. The framework checks
+    /// such rules, so the lab needs no mutants (solutions with a planted bug) to show that the checks work.</remarks>
     public string? GeneralHints { get; internal init; }
 
-    /// <summary>Whether the rule is a property of a declared protocol.</summary>
+    /// <summary>Whether the rule was generated from a property in a lab's declaration of a protocol.</summary>
     public bool IsProperty { get; internal init; }
 
     /// <summary>The path of the hints, such as <c>labs/NAME/FAILURES.md#votes</c>.</summary>
@@ -64,8 +72,8 @@ public record Rule
 
     /// <summary>Creates a rule about something that must never happen.</summary>
     /// <param name="id">The name in reports: lower-case words with hyphens.</param>
-    /// <param name="table">The handout's table that states the rule.</param>
-    /// <param name="sentence">The demand, in Markdown.</param>
+    /// <param name="table">The README's table that states the rule.</param>
+    /// <param name="sentence">The requirement, in Markdown.</param>
     /// <param name="hints">The anchor of its hints; by default, the id.</param>
     /// <param name="path">The source file of the caller, which the compiler fills in.</param>
     public static Rule Safety(string id, string table, string sentence, string? hints = null, [CallerFilePath] string path = "") =>
@@ -76,12 +84,13 @@ public record Rule
     public static Rule Progress(string id, string table, string sentence, string? hints = null, [CallerFilePath] string path = "") =>
         new(FailureKind.Liveness, id, table, sentence, hints ?? id, path);
 
-    /// <summary>Creates a rule about something that must happen within a virtual time. <c>{}</c> in the sentence stands for it.</summary>
+    /// <summary>Creates a rule about something that must happen within a virtual time.</summary>
+    /// <remarks>The sentence must contain <c>{}</c>, which is replaced with the limit.</remarks>
     public static TimeRule Within(
         string id, string table, string sentence, TimeSpan limit, string? hints = null, [CallerFilePath] string path = "") =>
         new(id, table, WithLimit(id, sentence, TraceText.Seconds(limit)), hints ?? id, path) { Limit = limit, Stated = limit };
 
-    /// <summary>Creates a budget, such as a number of requests or bytes. <c>{}</c> in the sentence stands for it.</summary>
+    /// <summary>Creates a budget, such as a number of requests or bytes. <c>{}</c> in the sentence stands for the limit.</summary>
     public static AmountRule AtMost(
         string id, string table, string sentence, long limit, string? hints = null, [CallerFilePath] string path = "") =>
         new(FailureKind.Budget, id, table, WithLimit(id, sentence, AmountRule.Write(limit)), hints ?? id, path)
@@ -90,7 +99,7 @@ public record Rule
             Stated = limit,
         };
 
-    /// <summary>Creates a rule about the least work that must be done. <c>{}</c> in the sentence stands for it.</summary>
+    /// <summary>Creates a rule about the least work that must be done. <c>{}</c> in the sentence stands for the limit.</summary>
     public static AmountRule AtLeast(
         string id, string table, string sentence, long limit, string? hints = null, [CallerFilePath] string path = "") =>
         new(FailureKind.Liveness, id, table, WithLimit(id, sentence, AmountRule.Write(limit)), hints ?? id, path)
@@ -103,7 +112,7 @@ public record Rule
     public virtual Rule WithHints(string anchor) => this with { Hints = anchor };
 
     /// <summary>Fails the run unless a condition holds.</summary>
-    /// <param name="otherwise">What was seen if not, such as 'term 3 has two leaders: servers 0 and 2'.</param>
+    /// <param name="otherwise">The failure's message: what was seen, such as 'term 3 has two leaders: servers 0 and 2'.</param>
     /// <exception cref="FailureException"><paramref name="holds"/> is false.</exception>
     public void Check([DoesNotReturnIf(false)] bool holds, string otherwise)
     {
@@ -123,8 +132,8 @@ public record Rule
     public FailureException Broken(string seen) => new(Kind, Describe(seen));
 
     /// <summary>Ends the run with a failure that no fault excuses, such as a wrong answer to a client.</summary>
-    /// <remarks>Unlike a failed <see cref="Check(bool, string)"/>, it also counts if faults are suppressed while the run is being
-    /// shrunk.</remarks>
+    /// <remarks>Shrinking reruns a failed trial with some faults left out. A failed <see cref="Check(bool, string)"/> may have relied on
+    /// those faults, and then only makes the run inconclusive. A failure that is reported here counts regardless.</remarks>
     /// <param name="seen">What was seen.</param>
     /// <param name="details">More information, in lines.</param>
     /// <returns>The exception to throw, which also ends the scenario.</returns>

@@ -2,10 +2,11 @@ using System.Reflection;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the rules of a suite.</summary>
+/// <summary>Finds the rules that a suite declares, by the convention that they are static fields of a class named <c>Rules</c>.</summary>
 internal static class RuleList
 {
-    /// <summary>Returns the static fields of the suite's class <c>Rules</c>, in their order; none if there is no such class.</summary>
+    /// <summary>Returns the rules in the order of their declaration; none if the suite has no such class.</summary>
+    /// <remarks>Reflection doesn't promise an order of fields, but their metadata tokens follow the source.</remarks>
     public static IReadOnlyList<Rule> In(Assembly suite) =>
     [
         .. suite.GetTypes().Where(type => type.Name == "Rules")

@@ -2,7 +2,10 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>A rule that something happens within a virtual time. A cluster's methods for waiting check it.</summary>
+/// <summary>A rule that something must happen within a span of virtual time, such as "a leader within 5 s".</summary>
+/// <remarks>The rule only holds the limit; the waits of <see cref="Cluster"/> enforce it. A wait's actual limit can differ from the one
+/// that the README states, for example after failed elections. A timeout is then reported with a copy of the rule that holds the actual
+/// limit and the reason, so that the message can explain the difference to the student.</remarks>
 public sealed record TimeRule : Rule
 {
     internal TimeRule(string id, string table, string sentence, string hints, string path)
@@ -10,16 +13,17 @@ public sealed record TimeRule : Rule
     {
     }
 
-    /// <summary>The time.</summary>
+    /// <summary>The time allowed. In a copy of the rule, it can differ from the time in the rule's sentence.</summary>
     public TimeSpan Limit { get; internal init; }
 
-    /// <summary>Whether the time starts again when an election fails. The cluster must call <c>ObserveElections</c>.</summary>
+    /// <summary>Whether a wait's time starts again when a leader election fails. This has no effect unless the lab's cluster calls
+    /// <c>ObserveElections</c>.</summary>
     public bool AllowsForElections { get; init; }
 
-    /// <summary>The reason why the limit has last started again.</summary>
+    /// <summary>Why the wait's time last started again. It is set only in the copy that describes a timeout.</summary>
     internal RestartCause Restart { get; init; }
 
-    /// <summary>The time that a large trial has given a wait besides the limit.</summary>
+    /// <summary>The extra time that the wait got in a large trial (a stress test). It is not included in <see cref="Limit"/>.</summary>
     internal TimeSpan Grace { get; init; }
 
     /// <summary>The time in the rule's sentence.</summary>
@@ -28,13 +32,14 @@ public sealed record TimeRule : Rule
     private protected override string LimitRemark =>
         Reason is null ? "" : $" Here the limit is {TraceText.Seconds(Limit + Grace)}, because {Reason}.";
 
+    // Why the actual limit differs from the stated one; null if there is nothing to explain.
     private string? Reason => this switch
     {
         { Restart: RestartCause.FailedElection } => "the time starts again when an election fails",
         { Restart: RestartCause.NoLeader } =>
             "the time starts again while a server sends requests, and reaches none that says that it leads",
         { Grace.Ticks: > 0 } => "a large trial gets more time",
-        // A scenario checks without any time if it has already given that time in its own steps.
+        // A zero limit means that the scenario has already let the stated time pass, and only checks the result.
         { Limit.Ticks: 0 } => null,
         _ when Limit > Stated => "this test adds time for its other steps or faults",
         _ when Limit < Stated => "this test sets a shorter one",
@@ -44,7 +49,9 @@ public sealed record TimeRule : Rule
     /// <summary>Returns the same rule with more time, for a wait that also includes something else.</summary>
     public TimeRule Plus(TimeSpan time) => this with { Limit = Limit + time };
 
-    /// <summary>Returns the limit for a check that compares times itself, and notes that the trial applies it.</summary>
+    /// <summary>Returns the limit, for a check that compares times itself instead of using a wait.</summary>
+    /// <remarks>Prefer this to reading <see cref="Limit"/>: it also reports the limit to Labs' own tests, which compare every limit that a
+    /// scenario applies with a stored list.</remarks>
     public TimeSpan ApplyIn(World world)
     {
         ArgumentNullException.ThrowIfNull(world);
@@ -64,6 +71,7 @@ internal enum RestartCause
     /// <summary>An election has followed another one, in a newer term.</summary>
     FailedElection,
 
-    /// <summary>A server has sent requests without a leader: perhaps pre-votes, or the heartbeats of one whose status is wrong.</summary>
+    /// <summary>A server has kept sending requests without reaching a leader, but no newer term has shown that an election failed. The
+    /// requests may be pre-votes, or the heartbeats of a leader that reports a wrong status.</summary>
     NoLeader,
 }
