@@ -1,35 +1,45 @@
 namespace Labs.BroadcastLab.Tests;
 
-/// <summary>The servers, their faults, and the rules. Labs makes most of the scenarios from this class.</summary>
+/// <summary>Specifies reliable, uniform and causal broadcast as properties of two event logs: the broadcasts and the deliveries.</summary>
+/// <remarks>
+/// <para>Labs generates most of the lab's scenarios, and the rules in its README, from the declarations in the constructor. An
+/// <c>Always</c> property is checked at each delivery. An <c>Eventually</c> property must hold at each <i>correct</i> server (one that
+/// never stops) within a time limit after the last fault and the last broadcast. <c>{}</c> in a sentence stands for the limit.</para>
+/// <para>The order of the declarations matters. <c>FromPart</c> applies to the properties after it, and the checks of delivery order assume
+/// that no-creation has passed.</para>
+/// </remarks>
 public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
 {
     /// <summary>All faults of the lab.</summary>
     public const Harm Faults = Harm.Messages | Harm.Pause | Harm.Cut | Harm.Stop;
 
-    // The reference needs up to 2.1 s. A solution may first wait for a call's default timeout of 10 s.
+    // The reference solution needs up to 2.1 s. Another solution may first wait out a call's default timeout of 10 s.
     private static readonly TimeSpan Limit = 15.Seconds();
 
     /// <summary>Declares the protocol.</summary>
     public BroadcastProtocol(Trial trial)
         : base(trial)
     {
+        // A request is a call from the tests to a server, here with a fresh number each time. An upcall is a server's call back.
         Broadcasts = Request("broadcast", NewNumber, (server, value) => server.Broadcast(value));
         Deliveries = Upcall<int>("deliver");
         AddServers(Faults, node => Subject.Create<IBroadcastServer>(node, Deliveries.Record));
         GroupSizes = [3, 4, 5];
+        // Generated faults last for times below, around and above this typical timeout of a solution.
         Timeout = 250.Milliseconds();
+        // The parts that get the generated scenarios without faults, with one fault, and with all faults.
         Parts = ("A", "A", "C");
 
         FromPart("A");
         Always("no-creation", "A server delivers only values that were broadcast.", Deliveries, delivery =>
             Require(Broadcasts.Find(delivery.Value) is not null, "no server has broadcast this value"));
-        Always("no-duplication", "A server delivers each value at most once.", Deliveries, RequireFirst);
+        Always("no-duplication", "A server delivers each value at most once.", Deliveries, RequireFirstDelivery);
         Eventually("validity", "If a correct server broadcasts a value, it delivers that value within {}.", Limit, server =>
             RequireDelivered(server, Broadcasts.At(server)));
         Eventually("agreement", "If a correct server delivers a value, all correct servers deliver it within {}.", Limit, server =>
             RequireDelivered(server, Correct.SelectMany(Deliveries.At)));
 
-        // The reference needs 6 calls.
+        // The reference solution needs 6 calls.
         BudgetPerRequest(
             "few-calls",
             "Without faults, a group of three servers makes a total of at most {} calls for each value that is broadcast.",
@@ -56,12 +66,12 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
             "fifo-order",
             "If a server broadcasts value A and later value B, no server delivers B until it has delivered A.",
             Deliveries,
-            delivery => RequireEarlier(delivery, Broadcasts));
+            delivery => RequirePredecessorsDelivered(delivery, Broadcasts));
         Always(
             "causal-order",
             "If a server has already delivered value A when it broadcasts value B, no server delivers B until it has delivered A.",
             Deliveries,
-            delivery => RequireEarlier(delivery, Deliveries));
+            delivery => RequirePredecessorsDelivered(delivery, Deliveries));
     }
 
     /// <summary>The calls of <see cref="IBroadcastServer.Broadcast"/> so far.</summary>
@@ -70,30 +80,33 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
     /// <summary>The deliveries so far.</summary>
     public EventLog<int> Deliveries { get; }
 
-    /// <summary>Lets a server broadcast a value that is new in this trial.</summary>
+    /// <summary>Makes a server broadcast a value, which must not have been broadcast before in this trial.</summary>
     public Task BroadcastAsync(NodeHandle server, int value) => RequestAsync(server, Broadcasts, value);
 
-    private void RequireFirst(ProtocolEvent<int> delivery)
+    private void RequireFirstDelivery(ProtocolEvent<int> delivery)
     {
         var first = Deliveries.Find(delivery.Value, at: delivery.Server);
         Require(first == delivery, "it has already delivered this value", because: first);
     }
 
+    // Requires that the server has delivered the value of each event. The events are the broadcasts or deliveries that oblige it to.
     private void RequireDelivered(int server, IEnumerable<ProtocolEvent<int>> causes)
     {
         foreach (var cause in causes)
             Require(Deliveries.Find(cause.Value, at: server) is not null, $"it has not delivered {cause.Value}", because: cause);
     }
 
-    private void RequireEarlier(ProtocolEvent<int> delivery, EventLog<int> log)
+    // Requires that the delivering server has already delivered each value that the sender had in the given log before it broadcast this
+    // value. The log of broadcasts gives FIFO order, and the log of deliveries gives causal order.
+    private void RequirePredecessorsDelivered(ProtocolEvent<int> delivery, EventLog<int> log)
     {
-        // The rule no-creation has been checked first.
+        // Never null, because no-creation is checked first.
         var broadcast = Broadcasts.Find(delivery.Value)!;
-        var past = log.Before(broadcast);
-        // Without an earlier value, the rule must not count as applied.
-        if (!past.Any())
+        var predecessors = log.Before(broadcast);
+        // Labs counts a call of Require as evidence that a trial has exercised the rule. So don't call it if there is nothing to check.
+        if (!predecessors.Any())
             return;
-        var missing = past.FirstOrDefault(earlier => Deliveries.Find(earlier.Value, at: delivery.Server) is null);
+        var missing = predecessors.FirstOrDefault(earlier => Deliveries.Find(earlier.Value, at: delivery.Server) is null);
         Require(
             missing is null,
             $"it has not delivered {missing?.Value}, which precedes {delivery.Value} from server {broadcast.Server}",

@@ -1,9 +1,11 @@
 namespace Labs.BroadcastLab.Tests;
 
-/// <summary>The rules that a scenario checks. All other rules are in <see cref="BroadcastProtocol"/>.</summary>
+/// <summary>The README's rules that a scripted scenario checks itself. All other rules are declared in
+/// <see cref="BroadcastProtocol"/>.</summary>
 internal static class Rules
 {
-    // The reference needs 312 bytes. Two copies of a list of all earlier values need more than 9,000.
+    // The limit separates messages of a fixed size from messages that list all earlier values. The reference solution needs 312 bytes,
+    // while just two copies of such a list need more than 9,000.
     public static readonly AmountRule FewBytes = Rule.AtMost(
         "few-bytes",
         "C",

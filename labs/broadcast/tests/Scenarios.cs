@@ -1,18 +1,23 @@
 namespace Labs.BroadcastLab.Tests;
 
-/// <summary>The scenarios besides those that <see cref="BroadcastProtocol"/> brings. Each checks the rules up to its part.</summary>
+/// <summary>Scenarios for situations that those generated from <see cref="BroadcastProtocol"/> may miss.</summary>
+/// <remarks>They need few assertions, because the protocol checks the rules of the scenario's part and of earlier parts. Safety rules are
+/// checked at each delivery. <c>FinishAsync</c> repairs all faults except stopped servers, and then checks that every value is delivered
+/// where it must be. <c>SearchAsync</c> makes random broadcasts under random faults of the given kinds.</remarks>
 public sealed class Scenarios
 {
     private const int CutHours = 12;
-    private const int AwakeMinutesMax = 60;
+    private const int UnpausedMinutesMax = 60;
     private const int CallsDuringCutMax = 25_000;
     private const int EarlierValues = 600;
     private const int MeasuredValues = 30;
 
-    // The values of a search are smaller.
-    private const int FirstValue = 1_000_000;
+    // No value may be broadcast twice, so the chains start above the values that SearchAsync uses.
+    private const int FirstChainValue = 1_000_000;
 
-    /// <summary>The run of the handout's diagram. This finds servers that don't pass a value on, or that try it only once.</summary>
+    /// <summary>A sender reaches only one of its two peers and then stops, as in the README's diagram. The other peer must still deliver
+    /// the value.</summary>
+    /// <remarks>This finds servers that don't pass a value on, or that try only once.</remarks>
     [Scenario(Part = "A")]
     public async Task A_value_outlives_its_sender(BroadcastProtocol protocol)
     {
@@ -25,8 +30,8 @@ public sealed class Scenarios
         await protocol.FinishAsync();
     }
 
-    /// <summary>A server that is silent for minutes or hours may still be correct. This finds senders and relays that give up, or that
-    /// pause ever longer.</summary>
+    /// <summary>A server that is cut off for hours is still correct, so values must cross the cut once it heals.</summary>
+    /// <remarks>This finds senders and relays that give up, or whose pauses between retries grow without limit.</remarks>
     [Scenario(Part = "A", LimitSeconds = (CutHours + 2) * 3600, ChangedIn = "1.6.0")]
     public async Task A_server_that_was_cut_off_for_minutes_catches_up(BroadcastProtocol protocol)
     {
@@ -34,7 +39,8 @@ public sealed class Scenarios
         var servers = protocol.Shuffled(random);
         protocol.Isolate(servers[0]);
 
-        // Only one server can bring the value across the cut: its sender, or a relay whose sender has stopped.
+        // Either the isolated server is the sender, and must keep retrying. Or another server sends and then stops, so that only the third
+        // server can relay the value. Either way, a single server is responsible for getting the value across.
         bool needsRelay = random.Next(2) == 0;
         protocol.World.Announce(needsRelay
             ? "a server is cut off for hours; another broadcasts a value, and stops for good after 15 s"
@@ -49,14 +55,17 @@ public sealed class Scenarios
         await protocol.FinishAsync();
     }
 
-    /// <summary>All faults together, with only the rules of reliable broadcast.</summary>
+    /// <summary>Random broadcasts under all faults together, checked only against the rules of reliable broadcast.</summary>
     [Scenario(Part = "A", ServersFrom = [3, 4, 5])]
     public Task Search_in_reliable_broadcast(BroadcastProtocol protocol) => protocol.SearchAsync(BroadcastProtocol.Faults);
 
-    /// <summary>A value reaches only a minority, several times, and these servers then stop. None of them may have delivered it.</summary>
+    /// <summary>A value reaches only a minority of the servers, which then stop. None of them may have delivered it, because the correct
+    /// servers will never get it.</summary>
+    /// <remarks>Most requests are duplicated, so that many copies of the value arrive although few servers have it.</remarks>
     [Scenario(Part = "B", ServersFrom = [3, 5, 5])]
     public async Task A_minority_that_stops_has_delivered_nothing_on_its_own(BroadcastProtocol protocol)
     {
+        // Pick the largest possible minority at random.
         var minority = protocol.Draw(protocol.RandomFor(round: 0), protocol.Majority - 1);
         var majority = protocol.Except(minority);
         protocol.Profile = protocol.Reliable with { DuplicateRequestPerMille = 700 };
@@ -69,11 +78,15 @@ public sealed class Scenarios
         await protocol.FinishAsync();
     }
 
-    /// <summary>All faults together. Servers often stop right after a delivery.</summary>
+    /// <summary>Random broadcasts under all faults together. Servers often stop right after a delivery, which tests uniform
+    /// agreement.</summary>
     [Scenario(Part = "B", ServersFrom = [3, 4, 5, 5])]
     public Task Search_in_uniform_broadcast(BroadcastProtocol protocol) => protocol.SearchAsync(BroadcastProtocol.Faults);
 
-    /// <summary>A server misses a question, and is back just in time for the answer. It must deliver the question first.</summary>
+    /// <summary>A server misses a question, and is reconnected just in time to get the answer. It must deliver the question
+    /// first.</summary>
+    /// <remarks>Server 0 of the shuffled list broadcasts the question. Server 1 delivers it and then broadcasts the answer, so the question
+    /// causally precedes the answer. Server 2 is the one that is cut off.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task An_answer_does_not_overtake_its_question(BroadcastProtocol protocol)
     {
@@ -87,6 +100,8 @@ public sealed class Scenarios
         await protocol.BroadcastAsync(servers[1], 3);
         await protocol.FinishAsync();
 
+        // The same again, but server 2 is connected only briefly. It can get the answer, and then nothing for a long time. So a solution
+        // can't pass by holding every value back for a fixed time.
         protocol.World.Announce("a server is cut off during one broadcast, and is back for only 5 ms when another answers it");
         protocol.Isolate(servers[2]);
         await protocol.BroadcastAsync(servers[0], 8);
@@ -94,7 +109,6 @@ public sealed class Scenarios
         await protocol.PassAsync(2.Milliseconds());
         protocol.Reconnect(servers[2]);
         await protocol.BroadcastAsync(servers[1], 4);
-        // The moment is so short that it doesn't help to hold the answer back for a fixed time.
         await protocol.PassAsync(5.Milliseconds());
         protocol.Isolate(servers[2]);
         await protocol.PassAsync(15.Seconds());
@@ -106,18 +120,20 @@ public sealed class Scenarios
     public async Task Search_in_the_size_of_messages(BroadcastProtocol protocol)
     {
         await protocol.SearchAsync(Harm.None);
-        await BroadcastChainAsync(protocol, FirstValue, EarlierValues);
+        await BroadcastChainAsync(protocol, FirstChainValue, EarlierValues);
 
-        long before = protocol.Network.Bytes;
-        await BroadcastChainAsync(protocol, FirstValue + EarlierValues, MeasuredValues);
-        long bytes = (protocol.Network.Bytes - before) / MeasuredValues;
-        Rules.FewBytes.Check(protocol.World, bytes, $"bytes for each of the last {MeasuredValues} values");
+        // Measure only the last values, each of which has hundreds of predecessors.
+        long bytesBefore = protocol.Network.Bytes;
+        await BroadcastChainAsync(protocol, FirstChainValue + EarlierValues, MeasuredValues);
+        long bytesPerValue = (protocol.Network.Bytes - bytesBefore) / MeasuredValues;
+        Rules.FewBytes.Check(protocol.World, bytesPerValue, $"bytes for each of the last {MeasuredValues} values");
     }
 
-    // The servers run for an hour, or until they have made very many attempts. Then they are paused, so that more hours cost nothing.
+    // Simulating hours of retries would be slow. So the servers really run only for a while, or until they have made very many calls. Then
+    // they are paused while their clocks advance by hours, and finally run for another minute so that they notice.
     private static async Task PassHoursAsync(BroadcastProtocol protocol)
     {
-        for (int minute = 0; minute < AwakeMinutesMax && protocol.Network.Calls < CallsDuringCutMax; minute++)
+        for (int minute = 0; minute < UnpausedMinutesMax && protocol.Network.Calls < CallsDuringCutMax; minute++)
             await protocol.PassAsync(60.Seconds());
 
         var correct = protocol.Servers.Where(server => server.IsUp).ToList();
@@ -127,7 +143,8 @@ public sealed class Scenarios
         await protocol.PassAsync(60.Seconds());
     }
 
-    // The servers take turns. Each waits up to a second for the last value, so that all earlier values precede the new one.
+    // Broadcasts consecutive values from the servers in rotation. Each sender gets up to a second to deliver the previous value first, so
+    // that all earlier values causally precede the new one.
     private static async Task BroadcastChainAsync(BroadcastProtocol protocol, int first, int count)
     {
         for (int value = first; value < first + count; value++)

@@ -1,12 +1,20 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Part B: workers that crash, or that are slow.</summary>
-/// <remarks>Every scenario also checks that the output is that of a sequential run.</remarks>
+/// <summary>Part B: tests that the coordinator reassigns a task once its ten-second timeout has run out, and no earlier, when workers crash
+/// or are slow.</summary>
+/// <remarks>
+/// <para>A <see cref="JobPlan"/> describes the job: <c>DrawFull</c> generates random input in which no partition is empty, <c>MapTime</c>
+/// is how long the map of a file takes, and <c>KeyTime</c> is how long the reduce function takes for one key. There are three workers
+/// unless <c>Servers</c> says otherwise.</para>
+/// <para>In every scenario, <see cref="JobCluster"/> also compares each call of the map and reduce functions, and each output file, with a
+/// sequential run of the same job. <c>cluster.Watch</c> records those calls, and <c>Watch.Missing</c> lists the output files that don't
+/// exist yet. <c>World.Announce</c> tells the failure report what the scenario is doing; an empty text clears it.</para>
+/// </remarks>
 public sealed class CrashScenarios
 {
-    /// <summary>Another worker does the tasks of crashed ones, both maps and reduces.</summary>
+    /// <summary>Other workers take over the tasks of crashed workers, both maps and reduces.</summary>
     /// <remarks>Usual bugs: the coordinator never gives a task to a second worker; the timeout of one task delays the others; a worker that
-    /// restarts gets its old task, although another one has done it.</remarks>
+    /// restarts gets its old task back, although another worker has finished it.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task The_task_of_a_crashed_worker_is_done_by_another(JobCluster cluster)
     {
@@ -17,7 +25,8 @@ public sealed class CrashScenarios
         cluster.World.Announce("two of three workers crash during their maps, and stay down until the first reduce");
         foreach (var worker in crashed)
             worker.Crash();
-        // After ten seconds, the last worker gets their tasks, one after the other.
+        // Both lost maps time out after ten seconds, and the surviving worker must then run them back to back. The rule's limit is for one
+        // lost task, so extend it to Limits.TwoCrashes.
         await cluster.WhenAsync(
             Rules.NextWorker.Plus(Limits.TwoCrashes - Limits.NextWorker), "the first reduce", () => cluster.Watch.HasReduced);
         cluster.World.Announce("the two workers that crashed during maps restart; then a worker crashes for good during a reduce");
@@ -26,28 +35,29 @@ public sealed class CrashScenarios
         (await cluster.FirstWorkerAsync("a reduce", worker => worker.IsReducing)).Crash();
         await cluster.FinishAsync(Rules.Job);
         cluster.World.Announce("");
-        // The first two workers restarted when their maps were done.
+        // The two workers restarted only after their maps had been redone, so they must not have run those maps a third time.
         cluster.CheckMaps(2, "only its first worker had crashed");
     }
 
     /// <summary>A worker that needs nine seconds for a map, or eight for a reduce, keeps its task.</summary>
-    /// <remarks>Usual bugs: the ten seconds of a task begin with the job, or with the first reduce; a busy worker counts as crashed; the
-    /// coordinator measures by the time of day.</remarks>
+    /// <remarks>Usual bugs: a task's ten seconds are counted from the start of the job, or from the first reduce; a busy worker counts as
+    /// crashed; the coordinator measures the timeout by the time of day.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_slow_worker_keeps_its_task(JobCluster cluster)
     {
         var random = cluster.RandomFor(0);
-        // The last reduce begins when another one is done, and the other workers are idle before it ends.
+        // With four reduces for three workers, the last reduce begins only when another one is done. The other two workers then become
+        // idle, and would get that reduce if it timed out too early.
         var plan = JobPlan.DrawFull(random, Functions.WordCount, files: 9, reduces: 4);
         string[] slow = [.. plan.Job.Inputs.Where(_ => random.Next(2) == 0)];
         cluster.Start(plan with
         {
             MapTime = file => slow.Contains(file) ? 9.Seconds() : 2.Seconds(),
-            // A reduce has up to 13 keys.
+            // A reduce has up to 13 keys, so it stays below the timeout.
             KeyTime = _ => 650.Milliseconds(),
         });
         await cluster.PassAsync(3.Seconds());
-        // This changes the time of day, but not the time since a worker got its task.
+        // Set the coordinator's time of day an hour ahead. No time has really passed, so no task may time out.
         cluster.Coordinator.JumpClock(3600.Seconds());
         await cluster.FinishAsync(Rules.JobWithFaults);
         cluster.CheckDoneOnce();
@@ -60,7 +70,7 @@ public sealed class CrashScenarios
     {
         var random = cluster.RandomFor(0);
         cluster.Start(JobPlan.DrawFull(random, Functions.WordCount, files: 1, reduces: 1) with { MapTime = _ => 9600.Milliseconds() });
-        // The workers begin at any moment within a second of the coordinator's clock.
+        // Delay the workers' start by a random time, so that the map is given out at any fraction of a second on the coordinator's clock.
         foreach (var worker in cluster.Workers)
             worker.Crash();
         await cluster.PassAsync(random.Between(500.Milliseconds(), 2.Seconds()));
@@ -71,11 +81,11 @@ public sealed class CrashScenarios
         cluster.CheckMaps(1, "it takes less than ten seconds");
     }
 
-    /// <summary>A map or a reduce that needs longer than ten seconds is done as soon as any worker has done it, although another worker has
-    /// got it meanwhile.</summary>
-    /// <remarks>Usual bug: a report counts only if it comes from the worker that got the task last. But each time, another worker has got
-    /// the task before the report arrives, so no report ever counts. Or the first worker gets its task a second time, and this starts a
-    /// second timer, which frees the task while another worker has it.</remarks>
+    /// <summary>A map or reduce that takes longer than ten seconds counts as done as soon as any worker finishes it, even if it has been
+    /// reassigned meanwhile.</summary>
+    /// <remarks>Usual bugs: a report counts only if it comes from the worker that got the task last, but the task is always reassigned
+    /// before its report arrives, so no report ever counts; the first worker gets its task again and starts a second timer, which later
+    /// frees the task while another worker has it.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.8.0")]
     public async Task A_task_can_need_longer_than_its_timeout(JobCluster cluster)
     {
@@ -83,45 +93,49 @@ public sealed class CrashScenarios
         var plan = JobPlan.DrawFull(random, Functions.WordCount, files: 4, reduces: 3);
         string file = plan.Job.Inputs[random.Next(plan.Job.Inputs.Count)];
         string key = plan.Functions.Map(file, plan.Inputs[file])[0].Key;
-        // Mostly, the first worker restarts after some seconds, and may begin the task again. This gives the task no more time.
+        // One task is slow: either the map of this file, or the reduce with this key. In most trials, its first worker restarts after a few
+        // seconds, and may get the task again. That must not extend the task's timeout.
         bool isRestarted = random.Next(4) > 0;
-        var needed = random.Between(13.Seconds(), isRestarted ? 13500.Milliseconds() : 25.Seconds());
-        var lost = isRestarted ? random.Between(4.Seconds(), 5.Seconds()) : TimeSpan.Zero;
+        var taskTime = random.Between(13.Seconds(), isRestarted ? 13500.Milliseconds() : 25.Seconds());
+        var timeUntilRestart = isRestarted ? random.Between(4.Seconds(), 5.Seconds()) : TimeSpan.Zero;
         bool isMap = random.Next(2) == 0;
         cluster.Start(plan with
         {
-            MapTime = other => isMap && other == file ? needed : 1.Seconds(),
-            KeyTime = other => !isMap && other == key ? needed : 10.Milliseconds(),
+            MapTime = other => isMap && other == file ? taskTime : 1.Seconds(),
+            KeyTime = other => !isMap && other == key ? taskTime : 10.Milliseconds(),
         });
-        string slow = isMap ? $"map {file}" : cluster.Watch.ReduceOf(key);
-        cluster.World.Announce($"one task, {slow}, needs more than ten seconds on any worker");
+        string slowTask = isMap ? $"map {file}" : cluster.Watch.ReduceOf(key);
+        cluster.World.Announce($"one task, {slowTask}, needs more than ten seconds on any worker");
         if (isRestarted)
         {
             var first = await cluster.FirstWorkerAsync(
-                "the slow task", worker => cluster.Watch.Running.Any(task => task.Worker == worker.Node && task.Name == slow));
-            await cluster.PassAsync(lost);
-            cluster.World.Announce($"one task, {slow}, needs more than ten seconds, and its first worker restarts during it");
+                "the slow task", worker => cluster.Watch.Running.Any(task => task.Worker == worker.Node && task.Name == slowTask));
+            await cluster.PassAsync(timeUntilRestart);
+            cluster.World.Announce($"one task, {slowTask}, needs more than ten seconds, and its first worker restarts during it");
             first.Crash();
             first.Restart();
         }
 
         await cluster.FinishAsync(Rules.JobWithFaults);
-        // After ten seconds, an idle worker gets the task, even if the first one is busy with it.
+
+        // Lower bound on the attempts: after ten seconds, an idle worker must get the task even though the first worker is still busy with
+        // it. A restart wastes an attempt, so one more is due.
         int starts = isMap ? cluster.Watch.Maps.GetValueOrDefault(file) : cluster.Watch.Reduces.GetValueOrDefault(key);
         if (starts == 0)
             throw JobCluster.NeverCalled(isMap ? $"the map function for '{file}'" : $"the reduce function for \"{key}\"");
-        int least = isRestarted ? 3 : 2;
-        if (starts < least)
+        int startsMin = isRestarted ? 3 : 2;
+        if (starts < startsMin)
         {
-            string seen = $"{slow} takes longer than ten seconds, but had only {starts} of the {least} attempts that were due";
+            string seen = $"{slowTask} takes longer than ten seconds, but had only {starts} of the {startsMin} attempts that were due";
             throw new FailureException(FailureKind.Liveness, Rules.NextWorker.Describe(seen)) { DependsOnEarlierFaults = true };
         }
 
-        // Every ten seconds, one more worker can get the task. To write and report it takes less than a second.
-        long workers = (isRestarted ? 2 : 1) + ((lost + needed + 1.Seconds()).Ticks / Pace.TaskTimeout.Ticks);
-        Rules.OneWorker.Times(workers).Check(
-            cluster.World, starts, "attempts at a task that takes longer than ten seconds", JobCluster.Search(slow));
-        // The other workers report a slow map when the reduces are done.
+        // Upper bound: the first worker's attempts, plus one for each timeout that runs out before the task is reported. The extra second
+        // allows for writing the result and reporting it.
+        long startsMax = (isRestarted ? 2 : 1) + ((timeUntilRestart + taskTime + 1.Seconds()).Ticks / Pace.TaskTimeout.Ticks);
+        Rules.OneWorker.Times(startsMax).Check(
+            cluster.World, starts, "attempts at a task that takes longer than ten seconds", JobCluster.Search(slowTask));
+        // The extra attempts at a slow map are reported after the reduces are done. Those reports must not start the reduces again.
         if (isMap)
             cluster.CheckReduces("each takes less than a second");
     }
@@ -133,14 +147,16 @@ public sealed class CrashScenarios
     public async Task A_worker_can_crash_at_any_step(JobCluster cluster)
     {
         cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 5, reduces: 3));
-        var others = await LoseAWorkerAsync(cluster);
+        var others = await CrashOneWorkerForGoodAsync(cluster);
         for (int round = 1; cluster.Watch.Missing.Count > 0 && round <= 20; round++)
         {
             var random = cluster.RandomFor(round);
             var victim = others[random.Next(others.Count)];
+            // Crash just before or after one of the victim's next few writes, renames or other effects; null stands for any kind.
             victim.CrashAt(null, random.Next(1, 12), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             await cluster.PassAsync(random.Between(500.Milliseconds(), 3.Seconds()));
-            // Some stay down for more than ten seconds, so another worker does their task, and what they left remains.
+            // Restart crashed workers only now and then. Some stay down past the timeout, so that another worker redoes their task while
+            // their unfinished files are still in the folder.
             foreach (var worker in others.Where(_ => random.Next(4) == 0))
                 worker.Restart();
         }
@@ -156,13 +172,13 @@ public sealed class CrashScenarios
 
     /// <summary>The job continues after all workers have crashed at the same time, more than once, even if only one of them restarts in the
     /// end.</summary>
-    /// <remarks>Usual bugs: the coordinator depends on a worker that it knows; it never gives a worker the same task again; it ignores the
-    /// report of a late task that no other worker has got.</remarks>
+    /// <remarks>Usual bugs: the coordinator waits for a particular worker; it never gives a worker the same task again; it ignores the
+    /// report of a task that has timed out but has not been reassigned.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task The_job_continues_after_a_crash_of_all_workers(JobCluster cluster)
     {
         var plan = JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 6, reduces: 4);
-        // A reduce with ten keys takes longer than ten seconds. The last worker does it alone, so no other one asks for it.
+        // A reduce with ten keys outlasts its timeout. Only one worker is left in the end, so no other worker takes the reduce over.
         cluster.Start(plan with { KeyTime = _ => 1200.Milliseconds() });
         for (int round = 1; round <= 3; round++)
         {
@@ -178,7 +194,7 @@ public sealed class CrashScenarios
         await cluster.FinishAsync(Rules.JobWithFaults);
     }
 
-    /// <summary>Seven workers finish a job of 200 small tasks although one of them crashes every second, and the first never
+    /// <summary>Seven workers finish a job of 200 small tasks, although a worker crashes every second, and the first one to crash never
     /// restarts.</summary>
     /// <remarks>Usual bugs: the timeout of one task delays the others; after a crash, the maps that the worker had finished are done
     /// again.</remarks>
@@ -187,7 +203,7 @@ public sealed class CrashScenarios
     {
         var plan = JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 180, reduces: 20, words: 5);
         cluster.Start(plan with { MapTime = _ => 300.Milliseconds(), KeyTime = _ => 100.Milliseconds() });
-        var others = await LoseAWorkerAsync(cluster);
+        var others = await CrashOneWorkerForGoodAsync(cluster);
         int crashes = 1;
         for (int round = 1; cluster.Watch.Missing.Count > 0 && round <= 30; round++)
         {
@@ -200,7 +216,7 @@ public sealed class CrashScenarios
         }
 
         await cluster.FinishAsync(Rules.JobWithFaults);
-        // A crash costs only the tasks that were under way.
+        // A crash may cost only the tasks that were in progress. So allow one map for each file, and a few more for each crash.
         Rules.OneWorker.Times(plan.Inputs.Count).Plus(cluster.Watch.MapsPerCrash * crashes).Check(
             cluster.World,
             cluster.Watch.Maps.Values.Sum(),
@@ -208,8 +224,9 @@ public sealed class CrashScenarios
             "look for maps that were done again although they were finished");
     }
 
-    // A worker that restarts may simply get its task again. This one doesn't, so another worker must do its map.
-    private static async Task<List<JobWorker>> LoseAWorkerAsync(JobCluster cluster)
+    // Crashes the first worker that begins a map, and returns the other workers. A restarted worker may simply get its task back, so the
+    // caller leaves this worker down to force a reassignment.
+    private static async Task<List<JobWorker>> CrashOneWorkerForGoodAsync(JobCluster cluster)
     {
         var lost = await cluster.FirstWorkerAsync("the first map", worker => worker.IsMapping);
         lost.Crash();

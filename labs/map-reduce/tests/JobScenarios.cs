@@ -1,7 +1,13 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Part A: a job without failures.</summary>
-/// <remarks>Every scenario also checks that the output is that of a sequential run.</remarks>
+/// <summary>Part A: tests that a job without failures has the right output, and that the workers share its tasks.</summary>
+/// <remarks>
+/// <para>A <see cref="JobPlan"/> describes the job: <c>DrawFull</c> generates random input in which no partition is empty, <c>MapTime</c>
+/// is how long the map of a file takes, and <c>KeyTime</c> is how long the reduce function takes for one key. There are three workers
+/// unless <c>Servers</c> says otherwise.</para>
+/// <para>In every scenario, <see cref="JobCluster"/> also compares each call of the map and reduce functions, and each output file, with a
+/// sequential run of the same job. So a scenario that only starts a job and waits for it still checks the result.</para>
+/// </remarks>
 public sealed class JobScenarios
 {
     /// <summary>A single worker does all tasks, one after the other.</summary>
@@ -13,7 +19,8 @@ public sealed class JobScenarios
         await cluster.FinishAsync(Rules.Job);
     }
 
-    /// <summary>Several workers compute an index, whose values differ from file to file.</summary>
+    /// <summary>Several workers build an inverted index. Unlike in a word count, the values differ from file to file, so mixed-up files
+    /// show.</summary>
     /// <remarks>Usual bug: two workers write temporary files with the same name.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.5.0")]
     public async Task An_index_lists_the_files_of_each_word(JobCluster cluster)
@@ -22,8 +29,8 @@ public sealed class JobScenarios
         await cluster.FinishAsync(Rules.Job);
     }
 
-    /// <summary>Each worker ends when the job is done, and IsDone is already true then.</summary>
-    /// <remarks>Usual bugs: only one worker is told that the job is done; IsDone waits until the workers have ended.</remarks>
+    /// <summary>Each worker's <c>RunAsync</c> completes when the job is done, and <c>IsDone</c> is already true by then.</summary>
+    /// <remarks>Usual bugs: only one worker is told that the job is done; <c>IsDone</c> waits until the workers have ended.</remarks>
     [Scenario(Part = "A", AddedIn = "1.5.0")]
     public async Task All_workers_end_once_IsDone_is_true(JobCluster cluster)
     {
@@ -47,9 +54,10 @@ public sealed class JobScenarios
     [Scenario(Part = "A", ChangedIn = "1.5.0")]
     public async Task A_partition_without_keys_has_an_empty_file(JobCluster cluster)
     {
+        // With so few words, most of the twelve partitions get no key. One of the input files is emptied as well.
         var plan = JobPlan.Draw(cluster.RandomFor(0), Functions.WordCount, files: 3, reduces: 12, words: 3);
-        string empty = plan.Job.Inputs[cluster.RandomFor(1).Next(plan.Job.Inputs.Count)];
-        var inputs = plan.Inputs.ToDictionary(input => input.Key, input => input.Key == empty ? "" : input.Value);
+        string emptyFile = plan.Job.Inputs[cluster.RandomFor(1).Next(plan.Job.Inputs.Count)];
+        var inputs = plan.Inputs.ToDictionary(input => input.Key, input => input.Key == emptyFile ? "" : input.Value);
         cluster.Start(plan with { Inputs = inputs });
         await cluster.FinishAsync(Rules.Job);
     }
@@ -65,6 +73,7 @@ public sealed class JobScenarios
         await cluster.UntilAllWorkAsync(
             Rules.NextPhase, "reduces on all workers", "after the last map", () => cluster.Watch.ReducesAtOnce == cluster.Workers.Count);
         await cluster.FinishAsync(Rules.Job);
+        // MapsAtOnce is the peak over the whole run, so the maps can be checked afterwards.
         var (atOnce, all) = (cluster.Watch.MapsAtOnce, cluster.Workers.Count);
         Rules.TwelveMaps.Check(atOnce == all, $"only {atOnce} of {all} workers ran maps at the same time");
     }
@@ -85,25 +94,27 @@ public sealed class JobScenarios
         cluster.CheckDoneOnce();
     }
 
-    /// <summary>Reduces wait for the last map, and workers for the last reduce. Idle workers ask for tasks only a few times a
+    /// <summary>Reduces wait for the last map, and idle workers wait for the last reduce, asking for a task only a few times a
     /// second.</summary>
-    /// <remarks>Usual bugs: reduces begin when the last map has only been given out; a worker ends when no task is left to give out; a
-    /// worker asks without a pause; the timeout of a map ends the time of the reduce with the same number.</remarks>
+    /// <remarks>Usual bugs: reduces begin when the last map has merely been given out; a worker ends when no task is left to give out; a
+    /// worker asks without a pause; the timer of a map makes the reduce with the same number time out.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.5.0")]
     public async Task Idle_workers_wait_for_the_last_task(JobCluster cluster)
     {
         var random = cluster.RandomFor(0);
         var plan = JobPlan.DrawFull(random, Functions.WordCount, files: 4, reduces: 3);
-        string lastMap = plan.Job.Inputs[random.Next(plan.Job.Inputs.Count)];
-        int lastReduce = random.Next(plan.Reduces);
+        // One map and one reduce take much longer than the rest, so that the other workers are idle at the end of each phase.
+        string slowFile = plan.Job.Inputs[random.Next(plan.Job.Inputs.Count)];
+        int slowPartition = random.Next(plan.Reduces);
         cluster.Start(plan with
         {
-            MapTime = file => file == lastMap ? 8.Seconds() : 1.Seconds(),
-            KeyTime = key => Job.PartitionOf(key, plan.Reduces) == lastReduce ? 300.Milliseconds() : 20.Milliseconds(),
+            MapTime = file => file == slowFile ? 8.Seconds() : 1.Seconds(),
+            KeyTime = key => Job.PartitionOf(key, plan.Reduces) == slowPartition ? 300.Milliseconds() : 20.Milliseconds(),
         });
         await cluster.FinishAsync(Rules.Job);
         cluster.CheckDoneOnce();
-        long requests = cluster.Workers.Max(worker => worker.Node.Calls) / Math.Max(1, (long)cluster.World.Now.TotalSeconds);
-        Rules.Requests.Check(cluster.World, requests, "requests from one worker in a second");
+        // The average rate of the worker that sent the most requests.
+        long requestsPerSecond = cluster.Workers.Max(worker => worker.Node.Calls) / Math.Max(1, (long)cluster.World.Now.TotalSeconds);
+        Rules.Requests.Check(cluster.World, requestsPerSecond, "requests from one worker in a second");
     }
 }

@@ -1,20 +1,31 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Part C: workers that return after another one got their task, and messages that are lost, late or duplicated.</summary>
-/// <remarks>Every scenario also checks that the output is that of a sequential run.</remarks>
+/// <summary>Part C: tests workers that come back after their task has been reassigned, and messages that are lost, late or
+/// duplicated.</summary>
+/// <remarks>
+/// <para>To the coordinator, a paused worker looks like a crashed one, but it later continues where it stopped. Raising
+/// <c>Files.Latency</c> slows down each file operation, so that files stay half-written long enough for another worker to run into
+/// them.</para>
+/// <para>In every scenario, <see cref="JobCluster"/> also compares each call of the map and reduce functions, and each output file, with a
+/// sequential run of the same job. <c>cluster.Watch</c> records those calls, and <c>Watch.Missing</c> lists the output files that don't
+/// exist yet. <c>World.Announce</c> tells the failure report what the scenario is doing; an empty text clears it.</para>
+/// </remarks>
 public sealed class LateScenarios
 {
-    /// <summary>A worker that resumes a map after another one has done it does no harm, even though it writes its files again, stalls in
-    /// the middle of one, and reports an old task.</summary>
-    /// <remarks>Usual bugs: a map writes its files under their final names, so reduces read half of one; the coordinator counts reports
+    /// <summary>A worker that resumes a map after another worker has finished it does no harm, even though it writes the map's files again,
+    /// stalls in the middle of a write, and reports an old task.</summary>
+    /// <remarks>Usual bugs: a map writes its files under their final names, so a reduce reads half a file; the coordinator counts reports
     /// instead of tasks.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.5.0")]
     public async Task A_worker_that_resumes_late_does_no_harm(JobCluster cluster)
     {
         cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 4, reduces: 8));
+        // Pause a worker during its map, until another worker has redone that map and the reduces have begun.
         var late = await cluster.FirstWorkerAsync("the first map", worker => worker.IsMapping);
         late.PauseOrResume();
         await cluster.WhenAsync("the first reduce", () => cluster.Watch.HasReduced);
+
+        // Resume the worker, pause it again while it is probably writing and the reduces are reading, and finally let it finish.
         cluster.Files.Latency = 1.Seconds();
         var random = cluster.RandomFor(1);
         late.PauseOrResume();
@@ -31,7 +42,7 @@ public sealed class LateScenarios
     [Scenario(Part = "C", ChangedIn = "1.5.0")]
     public async Task Two_workers_can_do_the_same_task_at_the_same_time(JobCluster cluster)
     {
-        // The other two workers have one map each, and are idle when the first map is late.
+        // First, two workers run the same map. With one map for each worker, the other two are idle when the paused worker's map times out.
         var plan = JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 3, reduces: 5);
         cluster.Start(plan with { MapTime = _ => 2.Seconds() });
         var slow = await cluster.FirstWorkerAsync("the first map", worker => worker.IsMapping);
@@ -41,10 +52,12 @@ public sealed class LateScenarios
         await cluster.WhenAsync(
             Rules.NextWorker, "another worker to begin the map", () => cluster.Watch.Running.Count(task => task.Name == map) >= 2);
         cluster.Files.Latency = 500.Milliseconds();
-        // The slow worker's map time is over, so it begins to write immediately, like the other one.
+        // Resume the paused worker at about the time when the second worker finishes its map. The paused worker's own map time has long
+        // passed, so both write their files at the same time.
         await cluster.PassAsync(cluster.RandomFor(1).Between(1500.Milliseconds(), 2500.Milliseconds()));
         slow.PauseOrResume();
 
+        // Then the same for a reduce.
         await cluster.WhenAsync("the first reduce", () => cluster.Watch.HasReduced);
         cluster.World.Announce("");
         cluster.Files.Latency = 1.Milliseconds();
@@ -61,13 +74,14 @@ public sealed class LateScenarios
     }
 
     /// <summary>A report that arrives twice, or seconds later in the next phase, counts only once.</summary>
-    /// <remarks>Usual bug: a late report of a map ends the reduce with the same number.</remarks>
+    /// <remarks>Usual bug: a late report of a map marks the reduce with the same number as done.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task A_duplicated_or_late_report_counts_once(JobCluster cluster)
     {
         cluster.Profile = Networks.TwiceAndLate;
         cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 6, reduces: 6));
-        // One report certainly arrives only after its call has timed out. A map takes up to three seconds.
+        // Make sure that one report arrives after its call has timed out: delay one worker's messages by more than the default timeout of
+        // 10 s. A map takes at most three seconds, so its report is sent before the link is healed.
         var late = await cluster.FirstWorkerAsync("the first map", worker => worker.IsMapping);
         cluster.Network.SetLatency(late.Node, cluster.Coordinator, 11.Seconds(), 16.Seconds());
         await cluster.PassAsync(3500.Milliseconds());
@@ -85,12 +99,14 @@ public sealed class LateScenarios
         await cluster.FinishAsync(Rules.JobWithFaults);
     }
 
-    /// <summary>The job ends although the coordinator also gives tasks to a worker that gets no replies.</summary>
-    /// <remarks>Usual bug: each time this worker asks again, it keeps its task for another ten seconds.</remarks>
+    /// <summary>The job ends although the coordinator keeps giving tasks to a worker whose requests arrive, but whose replies are all
+    /// lost.</summary>
+    /// <remarks>Usual bug: each request of this worker extends the timeout of its task by another ten seconds.</remarks>
     [Scenario(Part = "C", Servers = 4, ChangedIn = "1.5.0")]
     public async Task A_worker_that_gets_no_replies_does_not_delay_the_job(JobCluster cluster)
     {
         cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 8, reduces: 5));
+        // A random worker gets no replies until the other workers have written the whole output.
         cluster.Draw(cluster.RandomFor(1)).CutAnswers();
         await cluster.WhenAsync(Rules.JobWithFaults, "the whole output", () => cluster.Watch.Missing.Count == 0);
         cluster.EndFaults();
@@ -135,6 +151,7 @@ public sealed class LateScenarios
     public async Task The_job_survives_a_storm(JobCluster cluster)
     {
         cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 20, reduces: 8));
+        // Each round injects or repairs random faults: crashes, pauses, cut links, clock drift, a slow folder or a bad network.
         var faults = cluster.Faults();
         for (int round = 1; round <= 60 && cluster.Watch.Missing.Count > 0; round++)
             await faults.InjectAsync(cluster.RandomFor(round));

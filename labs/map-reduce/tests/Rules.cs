@@ -1,6 +1,13 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>The demands of the handout. A comment gives the reference's worst value in a soak.</summary>
+/// <summary>The requirements that the lab's README states and its tests check.</summary>
+/// <remarks>
+/// <para>Each rule has an id, the README table that lists it (a part, or "all"), its sentence, a limit if it has one, and last the anchor
+/// of its hints in FAILURES.md. <c>{}</c> in a sentence stands for the limit. The README's tables are generated from these fields, so run
+/// <c>./lab rules map-reduce --write</c> after a change.</para>
+/// <para>A limit must leave room for any correct solution. For comparison, the comments give the worst value that the reference solution
+/// has shown in a soak test.</para>
+/// </remarks>
 internal static class Rules
 {
     public static readonly Rule RightCalls = Rule.Safety(
@@ -27,11 +34,11 @@ internal static class Rules
     public static readonly Rule EndAfterJob = Rule.Safety(
         "end-after-job", "all", "A worker's `RunAsync` completes only when the job is done, and `IsDone` is true.", "ended-too-early");
 
-    // 20.5 s. A worker may still be doing a task that was given to another one.
+    // The reference needs up to 20.5 s, because a worker may still be busy with a task that another worker has finished.
     public static readonly TimeRule WorkersEnd = Rule.Within(
         "workers-end", "all", "When the job is done, each worker ends within {}.", 60.Seconds(), "a-worker-never-ends");
 
-    // 14.1 s
+    // The reference needs up to 14.1 s.
     public static readonly TimeRule Job = Rule.Within(
         "job-ends",
         "A",
@@ -40,7 +47,7 @@ internal static class Rules
         60.Seconds(),
         "the-job-never-ends");
 
-    // 6.1 s. A single worker takes twice as long as the limit.
+    // The reference needs up to 6.1 s. Running the maps one after the other takes twice the limit.
     public static readonly TimeRule TwelveMaps = Rule.Within(
         "parallel-maps",
         "A",
@@ -49,7 +56,7 @@ internal static class Rules
         12.Seconds(),
         "one-after-the-other");
 
-    // An idle worker asks every 0.2 s.
+    // Idle workers ask every 0.2 s, so they all learn quickly that the reduces have begun.
     public static readonly TimeRule NextPhase = Rule.Within(
         "parallel-reduces",
         "A",
@@ -57,10 +64,11 @@ internal static class Rules
         2.Seconds(),
         "one-after-the-other");
 
-    // 5
+    // The reference sends up to 5.
     public static readonly AmountRule Requests = Rule.AtMost(
         "few-requests", "A", "On average, a worker sends at most {} requests a second.", 10, "budget");
 
+    // Checks scale this limit with Times and Plus to the number of attempts that their situation allows.
     public static readonly AmountRule OneWorker = Rule.AtMost(
         "no-needless-work",
         "all",
@@ -71,7 +79,7 @@ internal static class Rules
         1,
         "budget");
 
-    // The coordinator has 11 s, and the idle worker asks every 0.2 s.
+    // The timeout is 10 s, and the coordinator may take another second to notice. The rest is for an idle worker to ask and begin.
     public static readonly TimeRule NextWorker = Rule.Within(
         "next-worker",
         "B",
@@ -80,7 +88,7 @@ internal static class Rules
         12500.Milliseconds(),
         "the-job-never-ends");
 
-    // 75.9 s
+    // The reference needs up to 75.9 s.
     public static readonly TimeRule JobWithFaults = Rule.Within(
         "job-survives",
         "B",

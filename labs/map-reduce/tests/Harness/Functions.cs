@@ -1,19 +1,24 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>The map and reduce functions of a job, without the time that they take.</summary>
+/// <summary>The map and reduce functions of the jobs that the tests run.</summary>
+/// <remarks>The output of a job is compared with that of a sequential run. So the functions must be deterministic, and a reduce must not
+/// depend on the order of its values. They take no time here; <see cref="TimedApplication"/> adds the delays.</remarks>
 internal abstract class Functions
 {
     /// <summary>Counts how often each word occurs.</summary>
     public static Functions WordCount { get; } = new Counts();
 
-    /// <summary>Lists, for each word, the files that contain it, with their lengths. Its texts have punctuation and spaces.</summary>
+    /// <summary>An inverted index: lists, for each word, the files that contain it, with their lengths.</summary>
+    /// <remarks>Its keys and values are deliberately awkward, to break intermediate file formats that confuse data with
+    /// separators.</remarks>
     public static Functions Index { get; } = new Files();
 
-    /// <summary>Lists, for each word, the files that contain it. Its keys and values have only letters and digits.</summary>
+    /// <summary>An inverted index whose keys and values have only letters and digits, for tests that are not about file formats.</summary>
     public static Functions PlainIndex { get; } = new PlainFiles();
 
-    /// <summary>Lists the values of each key. Each line of a file is a key, a space and a value. An empty file has a pair,
-    /// too.</summary>
+    /// <summary>Lists the values of each key, for tests that dictate the exact pairs through the input.</summary>
+    /// <remarks>Each input line is a key, a space and a value, and must end with a newline. An empty file yields one pair, too, so that
+    /// skipping its map changes the output.</remarks>
     public static Functions Collect { get; } = new Lines();
 
     /// <summary>Returns the pairs of an input file.</summary>
@@ -66,16 +71,17 @@ internal abstract class Functions
 
     private sealed class Files : Functions
     {
-        // Students use them to separate the parts of a line.
-        private const string Marks = ",:;|=";
+        // The characters that students typically use to separate the fields of a line.
+        private const string Separators = ",:;|=";
 
         public override IReadOnlyList<Pair> Map(string file, string text) =>
-            // A key can contain everything except white space. Here, each word comes after its first letter and a mark.
-            // A value can contain marks, tabs and spaces, even at its end. It can also be empty.
+            // A key may contain anything but white space, so "whale" becomes "w,whale". A value contains all separators and a tab, and ends
+            // with a space. For a word of one letter, the value is empty.
             [.. Words(text).Distinct().Select(word => new Pair(
-                $"{word[0]}{Marks[word.Length % Marks.Length]}{word}", word.Length == 1 ? "" : $"{file}{Marks}\t{text.Length} "))];
+                $"{word[0]}{Separators[word.Length % Separators.Length]}{word}",
+                word.Length == 1 ? "" : $"{file}{Separators}\t{text.Length} "))];
 
-        // The result can be empty, too.
+        // A word of one letter gets an empty result, which must still have its line in the output.
         public override string Reduce(string key, IReadOnlyList<string> values) => values.All(value => value.Length == 0)
             ? ""
             : $"{values.Count} {string.Join(", ", values.Select(value => value.Trim()).Order(StringComparer.Ordinal))}";

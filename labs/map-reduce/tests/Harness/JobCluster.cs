@@ -1,9 +1,13 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>A coordinator, its workers and their shared folder, with the faults that a scenario can inject and the conditions that it can
-/// wait for.</summary>
-/// <remarks>The cluster always compares each call of the application and each output file with a sequential run (<see
-/// cref="JobWatch"/>).</remarks>
+/// <summary>Runs a student's coordinator and workers on one job, and lets a scenario inject faults and wait for progress.</summary>
+/// <remarks>
+/// <para>A scenario calls <c>Start</c> with a job, injects its faults, and ends with <c>FinishAsync</c>. The coordinator, the workers and
+/// <c>Watch</c> exist only after <c>Start</c>.</para>
+/// <para>Students design their own messages, so the tests can't read them. Instead, <see cref="JobWatch"/> observes the calls of the
+/// application (the map and reduce functions) and the changes to the shared folder. It compares them with a sequential run throughout every
+/// trial.</para>
+/// </remarks>
 public sealed class JobCluster : Cluster
 {
     private TimeSpan? _pollInterval;
@@ -30,9 +34,12 @@ public sealed class JobCluster : Cluster
     /// <summary>The number of workers, which is known before they start.</summary>
     internal int Size { get; }
 
-    /// <summary>Whether all workers must end, and only once IsDone is true. In no trial may one end before the output is whole.</summary>
+    /// <summary>Whether to check that every worker's <c>RunAsync</c> completes after the job, and only once <c>IsDone</c> is
+    /// true.</summary>
+    /// <remarks>Even if this is false, a worker that ends before all output files exist fails the trial.</remarks>
     internal bool DemandsEndOfWorkers { get; set; }
 
+    /// <summary>The record of the tasks that the workers run and the output that they write.</summary>
     internal JobWatch Watch { get; private set; } = null!;
 
     /// <summary>Whether the coordinator says that the job is done.</summary>
@@ -41,9 +48,10 @@ public sealed class JobCluster : Cluster
     /// <inheritdoc/>
     protected override TimeSpan PollInterval => _pollInterval ?? base.PollInterval;
 
-    /// <summary>Starts a job with all workers.</summary>
+    /// <summary>Puts the job's input into the shared folder, and starts the coordinator and all workers.</summary>
     /// <param name="plan">The job.</param>
-    /// <param name="pollInterval">The time between two checks of a waiting scenario, if it need not be exact.</param>
+    /// <param name="pollInterval">How often a wait evaluates its condition; null for the default. A longer interval is cheaper, but less
+    /// exact.</param>
     internal void Start(JobPlan plan, TimeSpan? pollInterval = null)
     {
         _pollInterval = pollInterval;
@@ -51,6 +59,7 @@ public sealed class JobCluster : Cluster
             Files.Put(name, text);
         Watch = new JobWatch(World, Files, plan);
         Coordinator = World.AddGroup("coordinator", 1, (node, _) => Subject.Create<ICoordinator>(node, plan.Job))[0];
+        // This callback runs at each start of a worker, including every restart after a crash.
         var nodes = World.AddGroup("worker", Size, (node, self) =>
         {
             var application = new TimedApplication(node, self, plan, Watch);
@@ -62,8 +71,8 @@ public sealed class JobCluster : Cluster
             });
             return worker;
         });
-        World.AddInvariant(CheckEnd);
-        World.AddInvariant(CheckDone);
+        World.AddInvariant(CheckWorkerEndsAfterJob);
+        World.AddInvariant(CheckIsDone);
         Workers = [.. nodes.Select(node => new JobWorker(node, this))];
     }
 
@@ -74,12 +83,13 @@ public sealed class JobCluster : Cluster
         Files.Latency = 1.Milliseconds();
     }
 
-    /// <summary>Draws a random worker.</summary>
+    /// <summary>Picks a random worker.</summary>
     public JobWorker Draw(Random random) => Workers[random.Next(Workers.Count)];
 
     /// <summary>Creates a fault injector that mixes faults of all kinds. The coordinator never crashes.</summary>
     public FaultInjector Faults()
     {
+        // The first list has the repairs, and the second the faults. Clock drift is in parts per million.
         return new FaultInjector(this, RandomFor(0), [Heal, RestartAll],
         [
             random => Draw(random).Crash(),
@@ -107,25 +117,29 @@ public sealed class JobCluster : Cluster
         }
     }
 
-    /// <summary>Waits until workers do something that happens in every job.</summary>
-    /// <param name="what">A description of what they do, for the message.</param>
-    /// <param name="holds">Whether they do it.</param>
-    /// <param name="within">The time limit.</param>
+    /// <summary>Waits for a state that every correct job reaches, such as the first reduce, and fails the trial if that takes too
+    /// long.</summary>
+    /// <param name="what">What is awaited, for the failure message.</param>
+    /// <param name="holds">Whether the state has been reached.</param>
+    /// <param name="within">The time limit; by default, the limit for a whole job.</param>
     public Task WhenAsync(string what, Func<bool> holds, TimeSpan? within = null) =>
-        WhenAsync(JobWithin(within ?? Rules.Job.Limit), what, holds);
+        WhenAsync(JobRuleWithLimit(within ?? Rules.Job.Limit), what, holds);
 
-    /// <summary>Waits until workers do something that happens in every job, within the limit of a rule.</summary>
+    /// <summary>Waits for a state that every correct job reaches, within the time limit of a rule.</summary>
     public Task WhenAsync(TimeRule rule, string what, Func<bool> holds) => UntilAsync(rule, what, "while the job is under way", holds);
 
-    /// <summary>Waits for something that needs all workers. If it takes too long, the explanation begins at the idle ones.</summary>
-    internal Task UntilAllWorkAsync(TimeRule rule, string what, string of, Func<bool> holds) => UntilAsync(rule, what, of, () =>
+    /// <summary>Waits for a state that can be reached in time only if all workers are busy.</summary>
+    /// <remarks><paramref name="what"/> and <paramref name="context"/> describe the wait in the failure message.</remarks>
+    internal Task UntilAllWorkAsync(TimeRule rule, string what, string context, Func<bool> holds) => UntilAsync(rule, what, context, () =>
     {
+        // Called only for its side effect: if the wait times out, the report's explanation starts with the idle workers.
         _ = AllHave(Workers, worker => worker.IsMapping || worker.IsReducing);
         return holds();
     });
 
-    /// <summary>Waits until a worker does something that happens in every job, and returns this worker.</summary>
-    /// <remarks>A scenario can't know which worker gets a task. If workers can do several tasks at once, one may get none.</remarks>
+    /// <summary>Waits until some worker does something that happens in every job, such as running a map, and returns that worker.</summary>
+    /// <remarks>A scenario can't choose the worker in advance. The coordinator decides who gets a task, and if workers run several tasks at
+    /// once, some worker may never get any.</remarks>
     /// <param name="what">A description of what the worker does, for the message.</param>
     /// <param name="does">Whether a worker does it.</param>
     public async Task<JobWorker> FirstWorkerAsync(string what, Func<JobWorker, bool> does)
@@ -136,24 +150,25 @@ public sealed class JobCluster : Cluster
 
     /// <summary>Waits for the end of the job, and then for the end of all workers.</summary>
     /// <param name="within">The time limit for the job.</param>
-    public Task FinishAsync(TimeSpan within) => FinishAsync(JobWithin(within));
+    public Task FinishAsync(TimeSpan within) => FinishAsync(JobRuleWithLimit(within));
 
     /// <summary>Waits for the end of the job, within the limit of a rule, and then for the end of all workers.</summary>
     public Task FinishAsync(TimeRule rule) => FinishAsync(rule, TimeSpan.Zero);
 
-    /// <summary>Waits for the end of the job, and then for the end of all workers, which get more time for a slow folder.</summary>
-    internal async Task FinishAsync(TimeRule rule, TimeSpan forFiles)
+    /// <summary>Waits for the end of the job, and then for the end of all workers.</summary>
+    /// <remarks><paramref name="extraTimeForFiles"/> extends the limit for the workers to end, to allow for a slow folder.</remarks>
+    internal async Task FinishAsync(TimeRule rule, TimeSpan extraTimeForFiles)
     {
         await UntilAsync(rule, "the job to finish", "IsDone", () => IsDone);
         Watch.CheckDone();
         if (DemandsEndOfWorkers)
-            await UntilAsync(Rules.WorkersEnd.Plus(forFiles), "all workers to exit", "after the end of the job", HaveEnded);
-        // Workers that are still busy can damage the output, so the trial waits for them in any case.
+            await UntilAsync(Rules.WorkersEnd.Plus(extraTimeForFiles), "all workers to exit", "after the end of the job", AllEndedOrDown);
+        // A worker that is still busy can damage the finished output. So keep the trial running even if workers aren't required to end.
         var end = World.Now + Rules.WorkersEnd.Limit;
-        while (!HaveEnded() && World.Now < end)
+        while (!AllEndedOrDown() && World.Now < end)
             await PassAsync(PollInterval);
 
-        bool HaveEnded() => AllHave(Workers, worker => worker.HasEnded || !worker.IsUp);
+        bool AllEndedOrDown() => AllHave(Workers, worker => worker.HasEnded || !worker.IsUp);
     }
 
     /// <summary>Checks that only one worker did each task.</summary>
@@ -163,9 +178,9 @@ public sealed class JobCluster : Cluster
         CheckReduces("no worker has failed");
     }
 
-    /// <summary>Checks that no map was done too often.</summary>
-    /// <param name="most">The largest allowed number.</param>
-    /// <param name="why">The reason why this is enough, for the message.</param>
+    /// <summary>Checks that no input file was mapped too often.</summary>
+    /// <param name="most">The largest allowed number of attempts at one file.</param>
+    /// <param name="why">Why that many attempts are enough. It follows "although" in the failure message.</param>
     internal void CheckMaps(int most, string why)
     {
         if (Watch.Maps.Count == 0)
@@ -174,8 +189,8 @@ public sealed class JobCluster : Cluster
         Rules.OneWorker.Times(most).Check(World, maps, $"maps of one file, although {why}", Search($"map {file}"));
     }
 
-    /// <summary>Checks that each reduce was done once.</summary>
-    /// <param name="why">The reason why this is enough, for the message.</param>
+    /// <summary>Checks that the reduce function was called only once for each key.</summary>
+    /// <param name="why">Why one call is enough. It follows "although" in the failure message.</param>
     internal void CheckReduces(string why)
     {
         if (Watch.Reduces.Count == 0)
@@ -184,12 +199,13 @@ public sealed class JobCluster : Cluster
         Rules.OneWorker.Check(World, reduces, $"reduces of one key, although {why}", Search(Watch.ReduceOf(key)));
     }
 
-    /// <summary>Creates the failure for a finished job whose workers have calculated a result without the application.</summary>
+    /// <summary>Creates the failure for a finished job whose workers computed a result themselves instead of calling the
+    /// application.</summary>
     /// <param name="function">The missing call, as in "the map function".</param>
     internal static Exception NeverCalled(string function) =>
         Rules.RightCalls.Broken($"the job is done, but no worker has called {function}");
 
-    /// <summary>Says how to find the workers that did a task, for the end of a message.</summary>
+    /// <summary>Returns a hint for the end of a failure message, which says how to find all attempts at a task in the trace.</summary>
     internal static string Search(string task) => $"search the run for 'begins {task}'";
 
     public override string Describe()
@@ -199,10 +215,12 @@ public sealed class JobCluster : Cluster
         return $"{(running.Length == 0 ? "no worker runs a task" : running)}; missing: {(missing.Length == 0 ? "nothing" : missing)}";
     }
 
-    private static TimeRule JobWithin(TimeSpan within) => Rules.Job.Plus(within - Rules.Job.Limit);
+    private static TimeRule JobRuleWithLimit(TimeSpan within) => Rules.Job.Plus(within - Rules.Job.Limit);
 
-    // A student writes IsDone after the maps, so it is not read here before the first map.
-    private void CheckDone(SimulatedNode node)
+    // This invariant and the next run after each event, and get the node whose code ran. IsDone may become true only once the output is
+    // complete, and must then stay true. It isn't read before the first map, because students write IsDone later than the maps, and until
+    // then it throws.
+    private void CheckIsDone(SimulatedNode node)
     {
         if (node != Coordinator || Watch.Maps.Count == 0)
             return;
@@ -214,7 +232,7 @@ public sealed class JobCluster : Cluster
         _wasDone = isDone;
     }
 
-    private void CheckEnd(SimulatedNode node)
+    private void CheckWorkerEndsAfterJob(SimulatedNode node)
     {
         if (DemandsEndOfWorkers && Watch.HasEnded(node) && !IsDone)
             throw Rules.EndAfterJob.Fail(World, $"worker {node.Id} has ended, but the coordinator's IsDone is still false");

@@ -1,12 +1,14 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>A job, with everything that a scenario decides about it.</summary>
+/// <summary>Describes a job for a test to run: its functions, its input, and how much virtual time its tasks take.</summary>
+/// <remarks>Scenarios generate a random job with <see cref="DrawFull"/> or <see cref="Draw"/>, and adjust it in a <c>with</c>
+/// expression.</remarks>
 /// <param name="Functions">The functions that the job runs.</param>
 /// <param name="Inputs">The text of each input file, by name.</param>
 /// <param name="Reduces">The number of reduce tasks.</param>
 internal sealed record JobPlan(Functions Functions, IReadOnlyDictionary<string, string> Inputs, int Reduces)
 {
-    // Capital letters come first in ordinal order, and letters with accents last.
+    // The capitals and accents expose keys that are sorted by culture: in ordinal order, capitals come first and accented letters last.
     private static readonly string[] Vocabulary =
     [
         "whale", "Whale", "sea", "Sea", "ship", "captain", "Ahab", "a", "I", "the", "The", "old", "man", "white", "boat", "harpoon", "wave",
@@ -14,7 +16,7 @@ internal sealed record JobPlan(Functions Functions, IReadOnlyDictionary<string, 
         "Öl", "call", "me", "some", "years", "ago", "never", "mind", "how", "long",
     ];
 
-    /// <summary>The time that the map of a file takes.</summary>
+    /// <summary>The time that the map function takes, given the file's name.</summary>
     public required Func<string, TimeSpan> MapTime { get; init; }
 
     /// <summary>The time that the reduce function takes for a key.</summary>
@@ -28,7 +30,8 @@ internal sealed record JobPlan(Functions Functions, IReadOnlyDictionary<string, 
         .Concat(Inputs.SelectMany(input => Functions.Map(input.Key, input.Value)).Select(pair => pair.Key).Distinct().Select(KeyTime))
         .Aggregate(TimeSpan.Zero, (sum, time) => sum + time);
 
-    /// <summary>Draws a random job. A map takes one to three seconds, and a reduce takes a short time for each key.</summary>
+    /// <summary>Generates a job with random texts. A map takes one to three seconds, and a reduce takes a short time for each
+    /// key.</summary>
     /// <param name="random">The source of texts and times.</param>
     /// <param name="functions">The functions that the job runs.</param>
     /// <param name="files">The number of input files.</param>
@@ -48,23 +51,27 @@ internal sealed record JobPlan(Functions Functions, IReadOnlyDictionary<string, 
         return new JobPlan(functions, inputs, reduces) { MapTime = file => times[file], KeyTime = _ => 50.Milliseconds() };
     }
 
-    /// <summary>Draws a random job, and adds words until each file has one for each reduce. So no partition is empty.</summary>
+    /// <summary>Like <see cref="Draw"/>, but adds words until every file has a word for every partition.</summary>
+    /// <remarks>So each reduce task calls the reduce function, which is the only way for the tests to see it run. This works only for
+    /// functions whose keys are the words themselves.</remarks>
     public static JobPlan DrawFull(Random random, Functions functions, int files, int reduces, int words = 30)
     {
         var plan = Draw(random, functions, files, reduces, words);
+        // Find one filler word for each partition. The vocabulary alone may miss some partitions, so also try two words joined together.
         var candidates = Vocabulary.Concat(Vocabulary.SelectMany(_ => Vocabulary, (first, second) => first + second));
         string[] fillers = [.. candidates.DistinctBy(PartitionOf).Take(reduces)];
-        return plan with { Inputs = plan.Inputs.ToDictionary(input => input.Key, input => Fill(input.Value)) };
+        return plan with { Inputs = plan.Inputs.ToDictionary(input => input.Key, input => AddMissingPartitions(input.Value)) };
 
         int PartitionOf(string word) => Job.PartitionOf(word, reduces);
 
-        string Fill(string text)
+        string AddMissingPartitions(string text)
         {
-            var used = Functions.WordCount.Map("", text).Select(pair => PartitionOf(pair.Key));
-            return text + string.Concat(fillers.ExceptBy(used, PartitionOf).Select(word => $"{word}.\n"));
+            var usedPartitions = Functions.WordCount.Map("", text).Select(pair => PartitionOf(pair.Key));
+            return text + string.Concat(fillers.ExceptBy(usedPartitions, PartitionOf).Select(word => $"{word}.\n"));
         }
     }
 
+    // Returns a random text with the given number of words.
     private static string Write(Random random, int words)
     {
         var lines = Enumerable.Range(0, words).Select(_ => Vocabulary[random.Next(Vocabulary.Length)]).Chunk(8);

@@ -1,9 +1,10 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>The networks of this lab, in addition to the reliable and the unreliable one of every cluster.</summary>
+/// <summary>Network profiles that this lab needs besides <c>Reliable</c> and <c>Unreliable</c>, which every cluster has.</summary>
 internal static class Networks
 {
-    /// <summary>A network on which requests and replies can arrive twice, or long after their call has ended.</summary>
+    /// <summary>A network that loses nothing, but delivers requests and replies twice, or long after their call has ended.</summary>
+    /// <remarks>It tests that a duplicated or stale report of a task does no harm. <c>Labrpc</c> is the reliable default profile.</remarks>
     public static readonly NetworkProfile TwiceAndLate = NetworkProfile.Labrpc with
     {
         DuplicateRequestPerMille = 400,

@@ -1,26 +1,29 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>The application on a worker. It takes virtual time, and reports its calls.</summary>
+/// <summary>The map and reduce functions that the tests give to a student's worker. Each call takes the virtual time that the plan
+/// prescribes, and is reported to <see cref="JobWatch"/>.</summary>
+/// <remarks>If a call has wrong arguments, the watch fails the run. The call then returns a dummy result, because an exception would pass
+/// through the student's code. Each start of a worker gets a new instance.</remarks>
 internal sealed class TimedApplication(INode node, SimulatedNode worker, JobPlan plan, JobWatch watch) : IApplication
 {
-    private readonly int _life = worker.Incarnation;
+    private readonly int _incarnation = worker.Incarnation;
 
     public async Task<IReadOnlyList<Pair>> MapAsync(string file, string text)
     {
         if (!watch.IsRightMap(worker, file, text))
             return [];
-        await RunAsync(new RunningTask(worker, _life, $"map {file}"), plan.MapTime(file));
+        await RunAsync(new RunningTask(worker, _incarnation, $"map {file}"), plan.MapTime(file));
         return plan.Functions.Map(file, text);
     }
 
     public async Task<string> ReduceAsync(string key, IReadOnlyList<string> values)
     {
-        // The caller may reuse its list.
-        string[] given = [.. values];
-        if (!watch.IsRightReduce(worker, key, given))
+        // Copy the values, because the caller may reuse its list while this call waits.
+        string[] valuesCopy = [.. values];
+        if (!watch.IsRightReduce(worker, key, valuesCopy))
             return "";
-        await RunAsync(new RunningTask(worker, _life, $"reduce {Job.PartitionOf(key, plan.Reduces)}"), plan.KeyTime(key));
-        return plan.Functions.Reduce(key, given);
+        await RunAsync(new RunningTask(worker, _incarnation, $"reduce {Job.PartitionOf(key, plan.Reduces)}"), plan.KeyTime(key));
+        return plan.Functions.Reduce(key, valuesCopy);
     }
 
     private async Task RunAsync(RunningTask task, TimeSpan time)

@@ -1,6 +1,7 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Counts the words of real files with real processes.</summary>
+/// <summary>Tells <c>./lab run map-reduce</c> how to count the words of real files with the student's coordinator and workers, running as
+/// real processes.</summary>
 public sealed class WordCountDeployment : JobDeployment
 {
     private const int Reduces = 10;
@@ -17,7 +18,7 @@ public sealed class WordCountDeployment : JobDeployment
     public override IReadOnlyDictionary<string, string> Compute(IReadOnlyDictionary<string, string> inputs) =>
         new SequentialRun(Functions.WordCount, inputs, Reduces).Outputs;
 
-    /// <summary>Adds half a second to each map, so that workers are killed in the middle of one.</summary>
+    /// <summary>Adds half a second to each map, so that a worker that gets killed is likely to be in the middle of a task.</summary>
     private sealed class SlowWordCount(INode node) : IApplication
     {
         public async Task<IReadOnlyList<Pair>> MapAsync(string file, string text)

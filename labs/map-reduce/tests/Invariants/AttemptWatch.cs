@@ -1,83 +1,100 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Checks the handout's rules about when a task may be given out again, in a form that holds under any faults.</summary>
-/// <remarks>The suite sees only when a worker begins a task, not when it gets it. The two are close only for a worker that has met no
-/// fault, so only those count.</remarks>
+/// <summary>Checks, during a search with random faults, that the coordinator reassigns tasks neither too early nor too late.</summary>
+/// <remarks>
+/// <para>The tests can't read a solution's messages, so they don't see when a worker gets a task. They see only when it begins the task, by
+/// calling the application (the map or reduce function). A fault can put any delay between those two moments, so each check is restricted
+/// to cases in which it can't fail a correct solution.</para>
+/// <para>Too early: two starts of the same task must be about a timeout apart, and no map may start well after the first reduce. Only
+/// workers that have never had a fault count. Too late: the job must not stall for much longer than the timeouts of its lost tasks. This is
+/// checked only while all faults have been crashes.</para>
+/// <para>Most checks run inside the student's call of the application. So they end the run with <c>Rule.Fail</c> but don't throw its
+/// exception, which would pass through the student's code.</para>
+/// </remarks>
 internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
 {
-    private readonly HashSet<SimulatedNode> _disturbed = [];
-    private readonly HashSet<RunningTask> _begun = [];
-    private readonly HashSet<string> _mapped = [];
-    private readonly HashSet<SimulatedNode> _repeating = [];
-    private readonly Dictionary<string, (SimulatedNode Worker, TimeSpan At)> _lastCalm = [];
-    private TimeSpan? _firstReduce;
-    private TimeSpan _latencyMax = 1.Milliseconds();
-    private TimeSpan _lastChange;
-    private int _crashes;
-    private bool _hasOtherFaults;
+    private readonly HashSet<SimulatedNode> _workersWithFaults = [];
+    private readonly HashSet<RunningTask> _attempts = [];
+    private readonly HashSet<string> _finishedMaps = [];
+    private readonly HashSet<SimulatedNode> _repeatingWorkers = [];
 
-    /// <summary>The time of an operation on a file, from now on.</summary>
+    // For each task, its latest start by a worker that had never had a fault.
+    private readonly Dictionary<string, (SimulatedNode Worker, TimeSpan At)> _lastFaultFreeStart = [];
+
+    private TimeSpan? _firstReduceAt;
+    private TimeSpan _latencyMax = 1.Milliseconds();
+    private TimeSpan _lastStartOrFault;
+    private int _crashes;
+    private bool _hasNonCrashFaults;
+
+    /// <summary>Set this whenever the latency of file operations changes. The checks allow for the largest latency so far.</summary>
     public TimeSpan Latency
     {
         set => _latencyMax = value > _latencyMax ? value : _latencyMax;
     }
 
-    // The time from getting a task to the first call of the application.
-    private TimeSpan Slack => 1.Seconds() + (2 * (plan.Inputs.Count + plan.Reduces + 1) * _latencyMax);
+    // A generous bound on the time from getting a task to the first call of the application, including the file operations in between.
+    private TimeSpan StartDelayMax => 1.Seconds() + (2 * (plan.Inputs.Count + plan.Reduces + 1) * _latencyMax);
 
-    /// <summary>Notes that a fault of a worker begins or ends.</summary>
+    /// <summary>Records that a fault of a worker begins or ends. The worker's later starts are no longer checked for being too
+    /// early.</summary>
     public void Disturb(Harm harm, SimulatedNode worker, bool begins)
     {
-        _disturbed.Add(worker);
-        _lastChange = cluster.World.Now;
+        _workersWithFaults.Add(worker);
+        _lastStartOrFault = cluster.World.Now;
         _crashes += harm == Harm.Crash && begins ? 1 : 0;
-        _hasOtherFaults |= harm != Harm.Crash;
+        _hasNonCrashFaults |= harm != Harm.Crash;
     }
 
-    /// <summary>Whether a worker's latest task had been begun before.</summary>
-    public bool IsRepeating(SimulatedNode worker) => _repeating.Contains(worker);
+    /// <summary>Whether the worker's latest task had already been begun by another worker, or by this worker before a crash.</summary>
+    public bool IsRepeating(SimulatedNode worker) => _repeatingWorkers.Contains(worker);
 
-    /// <summary>Checks a call of the application.</summary>
+    /// <summary>Checks a call of the application as it begins.</summary>
     public void Check(RunningTask task)
     {
         var now = cluster.World.Now;
-        CheckStandstill(task, now);
-        if (!_begun.Add(task))
+        CheckStall(task, now);
+        // A reduce makes one call for each key. Only the first call of a task by this incarnation of the worker is a new attempt.
+        if (!_attempts.Add(task))
             return;
-        if (_begun.Count(other => other.Name == task.Name) > 1)
-            _repeating.Add(task.Worker);
+        if (_attempts.Count(other => other.Name == task.Name) > 1)
+            _repeatingWorkers.Add(task.Worker);
         else
-            _repeating.Remove(task.Worker);
+            _repeatingWorkers.Remove(task.Worker);
         if (!task.IsMap)
-            _firstReduce ??= now;
-        if (_disturbed.Contains(task.Worker))
+            _firstReduceAt ??= now;
+        if (_workersWithFaults.Contains(task.Worker))
             return;
 
-        if (task.IsMap && now > _firstReduce + Slack)
+        // Before the first reduce, _firstReduceAt is null, so the comparison is false.
+        if (task.IsMap && now > _firstReduceAt + StartDelayMax)
             Fail($"worker {task.Worker.Id} begins {task.Name} after the first reduce, although all maps were done");
-        if (_lastCalm.TryGetValue(task.Name, out var last) && now - last.At < Pace.TaskTimeout - Slack)
+        if (_lastFaultFreeStart.TryGetValue(task.Name, out var last) && now - last.At < Pace.TaskTimeout - StartDelayMax)
             Fail($"worker {task.Worker.Id} begins {task.Name} only {TraceText.Seconds(now - last.At)} after worker {last.Worker.Id}");
-        _lastCalm[task.Name] = (task.Worker, now);
+        _lastFaultFreeStart[task.Name] = (task.Worker, now);
     }
 
-    /// <summary>Checks a call of the application that ends: if it took too long, an idle worker must have got its map, too.</summary>
+    /// <summary>Checks a call of the application as it ends. If a map has run far beyond its timeout, no worker may still be idle, because
+    /// an idle worker should have been given the same map.</summary>
+    /// <remarks>Only the first attempt to finish each map is checked. After that, the map need not be reassigned.</remarks>
     public void CheckEnd(RunningTask task)
     {
-        if (!task.IsMap || !task.IsAlive || !_mapped.Add(task.Name) || _hasOtherFaults)
+        if (!task.IsMap || !task.IsAlive || !_finishedMaps.Add(task.Name) || _hasNonCrashFaults)
             return;
-        var still = StillFor(cluster.World.Now);
-        var limit = LimitAfter(_crashes);
-        if (still > limit && cluster.Workers.FirstOrDefault(worker => worker is { IsUp: true, IsMapping: false }) is { } idle)
+        var stalled = TimeWithoutActivity(cluster.World.Now);
+        var limit = StallLimit(_crashes);
+        if (stalled > limit && cluster.Workers.FirstOrDefault(worker => worker is { IsUp: true, IsMapping: false }) is { } idle)
         {
             _ = Rules.NextWorker.Fail(
-                cluster.World, $"{idle} was idle for {TraceText.Seconds(still)}, while worker {task.Worker.Id} ran {task.Name}");
+                cluster.World, $"{idle} was idle for {TraceText.Seconds(stalled)}, while worker {task.Worker.Id} ran {task.Name}");
         }
     }
 
-    /// <summary>Checks the number of all maps of a job whose tasks are short, if all faults were crashes.</summary>
+    /// <summary>Checks that only a few maps were repeated for each crash, if all faults were crashes.</summary>
+    /// <remarks>Call it only for a job whose tasks are shorter than their timeout, because slow tasks are rightly repeated.</remarks>
     public void CheckCostOfCrashes()
     {
-        if (_hasOtherFaults)
+        if (_hasNonCrashFaults)
             return;
         Rules.OneWorker.Times(cluster.Watch.MapsPerCrash * _crashes).Check(
             cluster.World,
@@ -86,24 +103,28 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
             "look for maps that were done again although they were finished");
     }
 
-    private TimeSpan LimitAfter(int crashes) => Rules.NextWorker.Plus(Slack + (crashes * Pace.TaskTimeout)).ApplyIn(cluster.World);
+    // How long the job may stall: the limit for reassigning a task, plus a timeout for each of the given crashes. A request that a worker
+    // sent before its crash may still be waiting at the coordinator, and take the lost task once more.
+    private TimeSpan StallLimit(int crashes) =>
+        Rules.NextWorker.Plus(StartDelayMax + (crashes * Pace.TaskTimeout)).ApplyIn(cluster.World);
 
-    private TimeSpan StillFor(TimeSpan now) => now - (_lastChange > cluster.Watch.LastWork ? _lastChange : cluster.Watch.LastWork);
+    // The time since a call of the application last began or ended, a file changed, or a fault began or ended.
+    private TimeSpan TimeWithoutActivity(TimeSpan now) =>
+        now - (_lastStartOrFault > cluster.Watch.LastWork ? _lastStartOrFault : cluster.Watch.LastWork);
 
-    // If all faults were crashes, the job stands still only while the time of a lost task runs out.
-    private void CheckStandstill(RunningTask task, TimeSpan now)
+    // If all faults were crashes, the only reason for the job to stall is waiting for a lost task to time out.
+    private void CheckStall(RunningTask task, TimeSpan now)
     {
-        var still = StillFor(now);
-        _lastChange = now;
-        // A request of a crashed worker may wait at the coordinator, and take that task once more.
-        var limit = LimitAfter(Math.Max(0, _crashes - 1)) + cluster.Grace;
-        if (!_hasOtherFaults && still > limit)
+        var stalled = TimeWithoutActivity(now);
+        _lastStartOrFault = now;
+        // The rule's own limit covers the first crash. Grace is the extra time that a trial with a large input gets.
+        var limit = StallLimit(Math.Max(0, _crashes - 1)) + cluster.Grace;
+        if (!_hasNonCrashFaults && stalled > limit)
         {
             _ = Rules.NextWorker.Fail(
-                cluster.World, $"worker {task.Worker.Id} begins {task.Name} only after being idle for {TraceText.Seconds(still)}");
+                cluster.World, $"worker {task.Worker.Id} begins {task.Name} only after being idle for {TraceText.Seconds(stalled)}");
         }
     }
 
-    // Throws no exception, because it would pass through the student's code.
     private void Fail(string what) => _ = Rules.OneWorker.Fail(cluster.World, what);
 }

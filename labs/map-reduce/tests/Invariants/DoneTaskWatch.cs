@@ -1,38 +1,45 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Checks that a task that is done is not given out again, in a form that holds under any faults.</summary>
+/// <summary>Checks that the coordinator never gives out a task that it knows to be done, whatever the faults.</summary>
 /// <remarks>
-/// <para>The suite can't read a solution's messages, so it counts them. A task is certainly reported if its worker has written it, has got
-/// a reply to each request since, and has turned to something else. A worker that asks after that must not get the task.</para>
+/// <para>The tests can't read a solution's messages, so this class infers what the coordinator knows by counting requests and replies. A
+/// task has certainly been reported if its worker has written the result, has got a reply to every request since beginning the task, and
+/// has moved on to another task or to polling. A worker that asks after that must not get the task. When in doubt, the check stays silent,
+/// because it must never fail a correct solution.</para>
 /// <para>For example, worker 1 renames the files of map 0 at 1.0 s, sends a request, gets a reply, and begins map 1 at 1.1 s. So the
 /// coordinator has known since 1.1 s at the latest that map 0 is done. Worker 2 is busy until 1.2 s, asks, and begins map 0. It can't have
 /// asked before 1.2 s, so that breaks the rule.</para>
-/// <para>Once any worker does several things at once, the counts say nothing. This check then stays off for the rest of the trial, and only
-/// the totals of some scenarios check the rule.</para>
+/// <para>The inference assumes that a worker does one thing at a time. Once any worker is seen to overlap its tasks or requests, this check
+/// stays off for the rest of the trial. Only the scenarios that count attempts then check the rule.</para>
+/// <para>Two kinds of call appear here: a worker's remote calls to the coordinator (requests), and its calls of the application (the map
+/// and reduce functions).</para>
 /// </remarks>
 internal sealed class DoneTaskWatch(World world, SharedFolder files)
 {
-    // A worker may need several requests to report a task or to begin one. After this many in a row, it is waiting for a task.
-    private const int IdleRequests = 4;
+    // A worker may need several requests to report a task or to get one. After this many answered requests with no work in between, it is
+    // taken to be polling for a task.
+    private const int RequestsUntilIdle = 4;
 
     private readonly Dictionary<(SimulatedNode Node, int Life), Worker> _workers = [];
 
-    // For each task that is certainly reported: its worker, when that wrote it, and the latest time at which the report can have arrived.
+    // For each task that has certainly been reported: the worker that did it, when that worker wrote the result, and the latest time at
+    // which the coordinator can have got the report.
     private readonly Dictionary<string, (SimulatedNode By, TimeSpan WrittenAt, TimeSpan KnownBy)> _reported = [];
     private bool _hasSeenConcurrency;
 
-    /// <summary>Notes the requests that a node has sent in an event, and the replies that it has got.</summary>
+    /// <summary>Catches up with the requests that a node has sent and the replies that it has got. Call it after every event.</summary>
     public void CountCalls(SimulatedNode node)
     {
         if (!node.IsRunning)
             return;
-        var worker = WorkerOn(node);
+        var worker = StateOf(node);
         if (node.CallsAnswered > worker.CallsAnswered)
             NoteReply(worker);
         for (; worker.CallsSent < node.Calls; worker.CallsSent++)
         {
-            // The worker sends a request during a call of the application, or two requests at one instant.
+            // A request during a call of the application, or two requests at the same instant, show that the worker is concurrent.
             _hasSeenConcurrency |= worker.RunningCalls > 0 || worker.WaitsSince == world.Now;
+            // A new request while the previous one is unanswered means that the worker has given up on that reply.
             worker.HasMissedReply |= worker.WaitsSince is not null;
             worker.WaitsSince = world.Now;
         }
@@ -40,22 +47,22 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
         worker.CallsAnswered = node.CallsAnswered;
     }
 
-    /// <summary>Checks a call of the application that begins.</summary>
+    /// <summary>Checks a call of the application as it begins.</summary>
     public void Begin(RunningTask task)
     {
         CountCalls(task.Worker);
-        var worker = WorkerOn(task.Worker);
+        var worker = StateOf(task.Worker);
         _hasSeenConcurrency |= worker.RunningCalls > 0 && worker.Task != task;
         worker.RunningCalls++;
-        // A reduce makes a call for each key.
+        // A reduce makes one call for each key, so this call may just continue the current attempt.
         if (worker.Task == task && worker.WrittenAt is null)
             return;
 
-        // The worker has got a reply since its last work, and waits for no other. So it has asked for this task since. It has also
-        // reported that work, unless it has missed a reply.
+        // If the worker has got a reply since its last work and awaits no other, it must have asked for this task after that work. It has
+        // then also reported that work, unless it has missed a reply.
         if (worker.AnsweredRequests.Count > 0 && worker.WaitsSince is null && !_hasSeenConcurrency)
         {
-            NoteReport(worker);
+            NoteReportIfCertain(worker);
             Check(task, worker);
         }
 
@@ -67,47 +74,50 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
     /// <summary>Notes that a call of the application has ended.</summary>
     public void End(RunningTask task)
     {
-        var worker = WorkerOn(task.Worker);
+        var worker = StateOf(task.Worker);
         worker.RunningCalls--;
         worker.EarliestRequestForTask = world.Now;
         worker.AnsweredRequests.Clear();
     }
 
-    /// <summary>Notes that a worker has changed a file. Only a renamed file shows that a map was not abandoned.</summary>
+    /// <summary>Notes that a worker has changed a file, which may mean that it has written the result of its task.</summary>
+    /// <remarks>A reduce counts as written when it changes an output file. A map counts as written only when it renames a file, because a
+    /// plain write may belong to an attempt that is then abandoned.</remarks>
     public void Changed(SimulatedNode node, bool isRenamed, bool isOutput)
     {
-        var worker = WorkerOn(node);
+        var worker = StateOf(node);
         worker.AnsweredRequests.Clear();
         if (worker.Task is { } task && (task.IsMap ? isRenamed : isOutput))
             worker.WrittenAt ??= world.Now;
     }
 
-    // A worker that only polls has reported its last task, too, unless it has missed a reply. It can't have asked for its next task before
-    // the last few requests.
+    // Detects a worker that is polling. Such a worker has reported its last task even though it hasn't begun another. And its next task can
+    // only come from one of its last few requests, or from a later one.
     private void NoteReply(Worker worker)
     {
         worker.AnsweredRequests.Enqueue(worker.WaitsSince ?? worker.EarliestRequestForTask);
         worker.WaitsSince = null;
-        if (worker.AnsweredRequests.Count < IdleRequests)
+        if (worker.AnsweredRequests.Count < RequestsUntilIdle)
             return;
-        var first = worker.AnsweredRequests.Dequeue();
-        // With a slow folder, these may be the heartbeats of a worker that reads or writes.
+        var oldestRequestAt = worker.AnsweredRequests.Dequeue();
+        // If the folder is slower than its default, the requests may instead be heartbeats of a worker that is still reading or writing.
         if (files.Latency > 1.Milliseconds())
             return;
-        worker.EarliestRequestForTask = first;
-        NoteReport(worker);
+        worker.EarliestRequestForTask = oldestRequestAt;
+        NoteReportIfCertain(worker);
     }
 
-    private void NoteReport(Worker worker)
+    // Records the worker's last task as reported, provided that the result was written and the report can't have been lost.
+    private void NoteReportIfCertain(Worker worker)
     {
         if (worker is { Task: { } task, WrittenAt: { } written, HasMissedReply: false })
             _reported.TryAdd(task.Name, (task.Worker, written, world.Now));
     }
 
-    // Throws no exception, because it would pass through the student's code.
+    // Fails the run if the task has already been reported. It throws no exception, because that would pass through the student's code.
     private void Check(RunningTask task, Worker worker)
     {
-        // Another worker may have asked, and got the task, before the coordinator had the report.
+        // A different worker is excused if it may have asked for the task before the report reached the coordinator.
         if (!_reported.TryGetValue(task.Name, out var done) || (done.By != task.Worker && worker.EarliestRequestForTask <= done.KnownBy))
             return;
         _ = Rules.OneWorker.Fail(
@@ -115,7 +125,8 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
             $"worker {task.Worker.Id} begins {task.Name} again, although worker {done.By.Id} finished it at {TraceText.Time(done.WrittenAt)} and has reached the coordinator since");
     }
 
-    private Worker WorkerOn(SimulatedNode node)
+    // A node's counters include its earlier incarnations, so a new state starts from their current values.
+    private Worker StateOf(SimulatedNode node)
     {
         if (_workers.TryGetValue((node, node.Incarnation), out var worker))
             return worker;
@@ -124,32 +135,36 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
         return worker;
     }
 
-    /// <summary>A worker from its start to its crash.</summary>
+    /// <summary>What is known about one incarnation of a worker, from its start to its crash.</summary>
     private sealed class Worker
     {
+        /// <summary>The node's count of sent requests, as far as they have been processed here.</summary>
         public long CallsSent { get; set; }
 
+        /// <summary>The node's count of replies, as far as they have been processed here.</summary>
         public long CallsAnswered { get; set; }
 
         /// <summary>The number of calls of the application that are under way.</summary>
         public int RunningCalls { get; set; }
 
-        /// <summary>The task that it has begun last.</summary>
+        /// <summary>The task that the worker began last; null before its first task.</summary>
         public RunningTask? Task { get; set; }
 
-        /// <summary>The time at which it wrote that task's result; null if it hasn't.</summary>
+        /// <summary>When the worker wrote that task's result; null if it hasn't yet.</summary>
         public TimeSpan? WrittenAt { get; set; }
 
-        /// <summary>Whether it has gone on without a reply since that task began. Its report may be lost then.</summary>
+        /// <summary>Whether the worker has given up on a reply since that task began, in which case its report may have been
+        /// lost.</summary>
         public bool HasMissedReply { get; set; }
 
-        /// <summary>The time of its last request; null once a reply has come.</summary>
+        /// <summary>When the worker sent its last request; null once a reply has come.</summary>
         public TimeSpan? WaitsSince { get; set; }
 
-        /// <summary>The earliest time at which it can have asked for its next task.</summary>
+        /// <summary>The earliest time at which the worker can have asked for its next task.</summary>
         public TimeSpan EarliestRequestForTask { get; set; }
 
-        /// <summary>The times of its last answered requests, since it has worked or changed a file.</summary>
+        /// <summary>When the worker sent its last few answered requests, oldest first. Work or a change to a file clears the
+        /// queue.</summary>
         public Queue<TimeSpan> AnsweredRequests { get; } = new();
     }
 }

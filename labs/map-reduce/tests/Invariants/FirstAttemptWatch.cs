@@ -1,21 +1,22 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Checks that no task goes to a second worker while the job is so young that no task can be late.</summary>
-/// <remarks>This holds under any faults. Without it, workers that each do the whole job would pass most scenarios with faults.</remarks>
+/// <summary>Checks that no task goes to a second worker in the first seconds of a job, when no task can have timed out yet.</summary>
+/// <remarks>This holds under any faults. Without this check, a solution in which every worker does the whole job would pass most scenarios
+/// with faults. Create the watch when the job starts.</remarks>
 internal sealed class FirstAttemptWatch(World world)
 {
-    // The last second is left to the scenario that checks the exact timeout.
-    private readonly TimeSpan _end = world.Now + Pace.TaskTimeout - 1.Seconds();
-    private readonly Dictionary<string, RunningTask> _first = [];
+    // Stop a second before the timeout. A separate scenario checks that the timeout is exact.
+    private readonly TimeSpan _checkUntil = world.Now + Pace.TaskTimeout - 1.Seconds();
+    private readonly Dictionary<string, RunningTask> _firstAttempts = [];
 
-    /// <summary>Checks a call of the application that begins.</summary>
-    /// <remarks>It throws no exception, because that would pass through the student's code.</remarks>
+    /// <summary>Checks a call of the map or reduce function as it begins. A second worker is excused if the first has crashed.</summary>
+    /// <remarks>A violation ends the run without throwing, because an exception would pass through the student's code.</remarks>
     public void Begin(RunningTask task)
     {
-        if (world.Now >= _end)
+        if (world.Now >= _checkUntil)
             return;
-        _first.TryAdd(task.Name, task);
-        var first = _first[task.Name];
+        _firstAttempts.TryAdd(task.Name, task);
+        var first = _firstAttempts[task.Name];
         if (first.Worker != task.Worker && first.IsAlive)
         {
             _ = Rules.OneWorker.Fail(

@@ -1,34 +1,42 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Compares each call of the application and each change of an output file with a sequential run.</summary>
+/// <summary>Checks that a job computes what a sequential run would, and keeps the statistics on its tasks that scenarios wait for and
+/// check.</summary>
+/// <remarks>
+/// <para>The tests can't read a solution's messages or intermediate files. They see only its calls of the application (the map and reduce
+/// functions), which <see cref="TimedApplication"/> reports here, and its changes to the shared folder. Each call and each change is
+/// checked as it happens, so that a failure points to the first wrong step rather than to the final output.</para>
+/// <para>A task is visible only through those calls: a map makes one call, and a reduce makes one for each key, so none if it has no keys.
+/// Checks that run inside a call must fail the run without throwing, because the exception would pass through the student's code.</para>
+/// </remarks>
 internal sealed class JobWatch
 {
     private readonly World _world;
     private readonly SharedFolder _files;
     private readonly JobPlan _plan;
-    private readonly SequentialRun _right;
-    private readonly DoneTaskWatch _done;
+    private readonly SequentialRun _expected;
+    private readonly DoneTaskWatch _doneTasks;
     private readonly FirstAttemptWatch _firstAttempts;
     private readonly List<RunningTask> _running = [];
     private readonly Dictionary<string, int> _maps = [];
     private readonly Dictionary<string, int> _reduces = [];
-    private readonly Dictionary<SimulatedNode, RunningTask> _lastOf = [];
-    private readonly Dictionary<SimulatedNode, TimeSpan> _lastEnd = [];
-    private readonly HashSet<(SimulatedNode Worker, int Life)> _ended = [];
-    private readonly HashSet<string> _begun = [];
+    private readonly Dictionary<SimulatedNode, RunningTask> _lastTaskOf = [];
+    private readonly Dictionary<SimulatedNode, TimeSpan> _lastCallEndOf = [];
+    private readonly HashSet<(SimulatedNode Worker, int Life)> _endedWorkers = [];
+    private readonly HashSet<string> _begunTasks = [];
 
-    // The keys that each worker has reduced since it last wrote their output file.
-    private readonly HashSet<(SimulatedNode Worker, int Life, string Key)> _reduced = [];
-    private bool _hasRemoved;
-    private int _tasksOfOneWorker = 1;
+    // The keys that each incarnation of a worker has reduced since it last wrote their output file.
+    private readonly HashSet<(SimulatedNode Worker, int Life, string Key)> _reducedKeys = [];
+    private bool _lastChangeWasRemoval;
+    private int _tasksPerWorkerMax = 1;
 
     public JobWatch(World world, SharedFolder files, JobPlan plan)
     {
-        (_world, _files, _plan, _right) = (world, files, plan, new SequentialRun(plan.Functions, plan.Inputs, plan.Reduces));
-        files.Changed = CheckOutput;
-        _done = new DoneTaskWatch(world, files);
+        (_world, _files, _plan, _expected) = (world, files, plan, new SequentialRun(plan.Functions, plan.Inputs, plan.Reduces));
+        files.Changed = OnFileChanged;
+        _doneTasks = new DoneTaskWatch(world, files);
         _firstAttempts = new FirstAttemptWatch(world);
-        world.AddInvariant(_done.CountCalls);
+        world.AddInvariant(_doneTasks.CountCalls);
     }
 
     /// <summary>The calls of the application that are under way on running workers.</summary>
@@ -40,19 +48,20 @@ internal sealed class JobWatch
     /// <summary>The largest number of workers that ran reduces at the same time.</summary>
     public int ReducesAtOnce { get; private set; }
 
-    /// <summary>The number of maps that may run again after a crash: three for each task that a worker has run at the same time.</summary>
-    public int MapsPerCrash => 3 * _tasksOfOneWorker;
+    /// <summary>The number of repeated maps that one crash excuses. It grows with the number of tasks that a single worker has run at once,
+    /// because a crash loses them all.</summary>
+    public int MapsPerCrash => 3 * _tasksPerWorkerMax;
 
     /// <summary>Whether a reduce has begun.</summary>
     public bool HasReduced { get; private set; }
 
     /// <summary>The output files that don't exist yet.</summary>
-    public IReadOnlyList<string> Missing => [.. _right.Outputs.Keys.Where(name => _files.Read(name) is null)];
+    public IReadOnlyList<string> Missing => [.. _expected.Outputs.Keys.Where(name => _files.Read(name) is null)];
 
-    /// <summary>The number of maps of each file.</summary>
+    /// <summary>How often the map function has been called for each file. Files without a call have no entry.</summary>
     public IReadOnlyDictionary<string, int> Maps => _maps;
 
-    /// <summary>The number of reduces of each key.</summary>
+    /// <summary>How often the reduce function has been called for each key. Keys without a call have no entry.</summary>
     public IReadOnlyDictionary<string, int> Reduces => _reduces;
 
     /// <summary>The last time at which a call of the application has ended, or a file has changed.</summary>
@@ -65,60 +74,62 @@ internal sealed class JobWatch
     public Action<RunningTask>? Ending { get; set; }
 
     /// <summary>Returns the last time at which a call of the application has ended on a worker.</summary>
-    public TimeSpan LastWorkOf(SimulatedNode worker) => _lastEnd.GetValueOrDefault(worker);
+    public TimeSpan LastWorkOf(SimulatedNode worker) => _lastCallEndOf.GetValueOrDefault(worker);
 
-    /// <summary>Lets <see cref="MapsAtOnce"/> and <see cref="ReducesAtOnce"/> count from now on.</summary>
+    /// <summary>Resets <see cref="MapsAtOnce"/> and <see cref="ReducesAtOnce"/>, so that they measure only from now on.</summary>
     public void ForgetPeaks() => (MapsAtOnce, ReducesAtOnce) = (0, 0);
 
     /// <summary>Returns the name of the reduce that a key belongs to.</summary>
     public string ReduceOf(string key) => $"reduce {Job.PartitionOf(key, _plan.Reduces)}";
 
-    /// <summary>Whether a worker has ended its work since its last start.</summary>
-    public bool HasEnded(SimulatedNode worker) => _ended.Contains((worker, worker.Incarnation));
+    /// <summary>Whether a worker's <c>RunAsync</c> has completed since the worker last started.</summary>
+    public bool HasEnded(SimulatedNode worker) => _endedWorkers.Contains((worker, worker.Incarnation));
 
+    /// <summary>Records that a call of the application begins, and checks that its task wasn't given out needlessly.</summary>
     public void Begin(RunningTask task)
     {
-        // A worker that has crashed still runs to the end of the current event.
+        // The code of a crashed worker still runs to the end of the current event. Ignore what it does there.
         if (!task.IsAlive)
             return;
-        // A reduce task makes a call for each key.
-        if (_world.Tester.IsLogging && _lastOf.GetValueOrDefault(task.Worker) != task)
+        // Log a reduce task once, and not for each of its keys.
+        if (_world.Tester.IsLogging && _lastTaskOf.GetValueOrDefault(task.Worker) != task)
             _world.Tell($"worker {task.Worker.Id} begins {task.Name}");
-        _lastOf[task.Worker] = task;
-        _begun.Add(task.Name);
+        _lastTaskOf[task.Worker] = task;
+        _begunTasks.Add(task.Name);
         _running.Add(task);
-        _tasksOfOneWorker = Math.Max(_tasksOfOneWorker, Running.Where(other => other.Worker == task.Worker).Distinct().Count());
+        _tasksPerWorkerMax = Math.Max(_tasksPerWorkerMax, Running.Where(other => other.Worker == task.Worker).Distinct().Count());
         int workers = Running.Where(other => other.IsMap == task.IsMap).Select(other => other.Worker).Distinct().Count();
         if (task.IsMap)
             MapsAtOnce = Math.Max(MapsAtOnce, workers);
         else
             (HasReduced, ReducesAtOnce) = (true, Math.Max(ReducesAtOnce, workers));
-        _done.Begin(task);
+        _doneTasks.Begin(task);
         Begun?.Invoke(task);
         _firstAttempts.Begin(task);
     }
 
+    /// <summary>Records that a call of the application has ended.</summary>
     public void End(RunningTask task)
     {
         Ending?.Invoke(task);
         _running.Remove(task);
-        _done.End(task);
-        LastWork = _lastEnd[task.Worker] = _world.Now;
+        _doneTasks.End(task);
+        LastWork = _lastCallEndOf[task.Worker] = _world.Now;
     }
 
     /// <summary>Returns the name of a worker's current task; <see langword="null"/> if it has none.</summary>
     public string? TaskOf(SimulatedNode worker)
     {
-        if (!_lastOf.TryGetValue(worker, out var task) || !task.IsAlive)
+        if (!_lastTaskOf.TryGetValue(worker, out var task) || !task.IsAlive)
             return null;
-        // A reduce task continues with its next key at the same instant.
-        return _running.Contains(task) || _lastEnd.GetValueOrDefault(worker) == _world.Now ? task.Name : null;
+        // A reduce goes from one key to the next at the same instant. Don't show the worker as idle in between.
+        return _running.Contains(task) || _lastCallEndOf.GetValueOrDefault(worker) == _world.Now ? task.Name : null;
     }
 
-    /// <summary>Checks that the output is complete when a worker ends its work.</summary>
+    /// <summary>Records that a worker's <c>RunAsync</c> has completed, and checks that all output files exist by then.</summary>
     public void Ended(SimulatedNode worker)
     {
-        _ended.Add((worker, worker.Incarnation));
+        _endedWorkers.Add((worker, worker.Incarnation));
         if (Missing is [var first, ..])
             throw Rules.EndAfterJob.Fail(_world, $"worker {worker.Id} has ended, but {Loss(first)}");
     }
@@ -130,56 +141,59 @@ internal sealed class JobWatch
             throw Rules.DoneWhenWritten.Fail(_world, $"the coordinator says that the job is done, but {Loss(first)}");
     }
 
-    /// <summary>Compares a call of the map function with the job. A wrong call ends the run.</summary>
+    /// <summary>Checks the arguments of a call of the map function, and counts the call. A wrong call fails the run and returns
+    /// false.</summary>
     public bool IsRightMap(SimulatedNode worker, string file, string text)
     {
-        if (!_plan.Inputs.TryGetValue(file, out string? right))
+        if (!_plan.Inputs.TryGetValue(file, out string? expected))
             return Refuse(Rules.RightCalls, worker, $"maps the file '{file}', which is not an input of the job");
-        if (text != right)
+        if (text != expected)
         {
             return Refuse(
-                Rules.RightCalls, worker, $"maps '{file}' with a text that differs from the file: {TraceText.Difference(text, right)}");
+                Rules.RightCalls, worker, $"maps '{file}' with a text that differs from the file: {TraceText.Difference(text, expected)}");
         }
 
         _maps[file] = _maps.GetValueOrDefault(file) + 1;
         return true;
     }
 
-    /// <summary>Compares a call of the reduce function with a sequential run. A wrong call ends the run.</summary>
+    /// <summary>Checks the arguments of a call of the reduce function, and counts the call. A wrong call fails the run and returns
+    /// false.</summary>
     public bool IsRightReduce(SimulatedNode worker, string key, IReadOnlyList<string> values)
     {
-        var right = _right.ValuesOf(key);
-        if (right.Count == 0)
+        var expected = _expected.ValuesOf(key);
+        if (expected.Count == 0)
             return Refuse(Rules.RightCalls, worker, $"reduces {TraceText.Excerpt(key, 0)}, which no map has returned");
-        if (values.Order(StringComparer.Ordinal).SequenceEqual(right))
+        if (values.Order(StringComparer.Ordinal).SequenceEqual(expected))
         {
             _reduces[key] = _reduces.GetValueOrDefault(key) + 1;
-            _reduced.Add((worker, worker.Incarnation, key));
+            _reducedKeys.Add((worker, worker.Incarnation, key));
             return true;
         }
 
-        // Too many values are mostly values that were counted twice. But a value can also have been cut into several.
-        if (values.Count > right.Count && values.FirstOrDefault(value => !right.Contains(value)) is { } part)
+        // The values are wrong, and the rest only chooses the most helpful message. Surplus values are usually duplicates. But a value that
+        // no map returned suggests that a value was split into pieces.
+        if (values.Count > expected.Count && values.FirstOrDefault(value => !expected.Contains(value)) is { } unknownValue)
         {
             return Refuse(
                 Rules.RightCalls,
                 worker,
-                $"reduces \"{key}\" with the value {TraceText.Excerpt(part, 0)}, which no map has returned for it");
+                $"reduces \"{key}\" with the value {TraceText.Excerpt(unknownValue, 0)}, which no map has returned for it");
         }
 
-        if (values.Count != right.Count)
+        if (values.Count != expected.Count)
         {
-            var rule = values.Count < right.Count ? Rules.AllValues : Rules.AllValues.WithHints("too-many-values");
+            var rule = values.Count < expected.Count ? Rules.AllValues : Rules.AllValues.WithHints("too-many-values");
             string noun = values.Count == 1 ? "value" : "values";
-            return Refuse(rule, worker, $"reduces \"{key}\" with {values.Count} {noun}, but the maps returned {right.Count}");
+            return Refuse(rule, worker, $"reduces \"{key}\" with {values.Count} {noun}, but the maps returned {expected.Count}");
         }
 
         // The values may come in any order, so the message contrasts only the first wrong one with the first missing one.
-        string difference = TraceText.Difference(Without(values, right)[0] ?? "", Without(right, values)[0]);
+        string difference = TraceText.Difference(Without(values, expected)[0] ?? "", Without(expected, values)[0]);
         return Refuse(Rules.RightCalls, worker, $"reduces \"{key}\" with values that differ from the maps' output: {difference}");
     }
 
-    // Returns sorted values, without one copy for each of the removed ones.
+    // Returns the multiset difference, sorted: each removed value cancels one equal value.
     private static List<string> Without(IEnumerable<string> values, IEnumerable<string> removed)
     {
         var rest = values.Order(StringComparer.Ordinal).ToList();
@@ -188,58 +202,65 @@ internal sealed class JobWatch
         return rest;
     }
 
-    // Says what is known of the task that writes a missing file. The suite sees only its calls, and a task without keys makes none.
+    // Describes a missing output file, and whether its reduce has begun. That is unknown for a reduce without keys, which makes no calls.
     private string Loss(string output)
     {
-        if (_right.Outputs[output].Length == 0)
+        if (_expected.Outputs[output].Length == 0)
             return $"{output} is missing";
         string task = $"reduce {Enumerable.Range(0, _plan.Reduces).First(number => Job.OutputOf(number) == output)}";
-        return _begun.Contains(task)
+        return _begunTasks.Contains(task)
             ? $"{output} is missing: {task} has begun, but no worker has created a file with that name"
             : $"{output} is missing: no worker has called the reduce function for {task}";
     }
 
-    private void CheckOutput(SimulatedNode worker, string name)
+    // Runs after every change to any file. An output file must have exactly the expected text from the moment it exists.
+    private void OnFileChanged(SimulatedNode worker, string name)
     {
         LastWork = _world.Now;
-        // A rename first removes the old name. A file that is written in place may simply not be finished.
-        bool isRenamed = _hasRemoved;
-        _hasRemoved = _files.Read(name) is null;
-        _done.Changed(worker, isRenamed, isOutput: _right.Outputs.ContainsKey(name));
-        if (!_right.Outputs.TryGetValue(name, out string? right))
+        // A rename is reported as two changes: the removal of the old name, and then the write of the new one.
+        bool isRenamed = _lastChangeWasRemoval;
+        _lastChangeWasRemoval = _files.Read(name) is null;
+        _doneTasks.Changed(worker, isRenamed, isOutput: _expected.Outputs.ContainsKey(name));
+        if (!_expected.Outputs.TryGetValue(name, out string? expected))
             return;
-        var keys = right.Split('\n')[..^1].Select(line => (worker, worker.Incarnation, Key: line.Split(' ')[0]));
-        if (_files.Read(name) == right)
+        // Each output line is a key, a space and a result, and ends with a newline.
+        var keys = expected.Split('\n')[..^1].Select(line => (worker, worker.Incarnation, Key: line.Split(' ')[0]));
+        if (_files.Read(name) == expected)
         {
-            _reduced.ExceptWith(keys);
+            _reducedKeys.ExceptWith(keys);
             return;
         }
 
+        // The file is wrong, and the rest only decides which rule to blame. A correct prefix usually means that the file is visible while
+        // it is still being written. But if the file was renamed into place and a key was never reduced, the worker lacked that key's
+        // values.
         if (_files.Read(name) is not { } text)
             throw Unsafe(Rules.RightOutput, worker, $"renames {name}, which is a finished output file");
-        if (isRenamed && right.StartsWith(text, StringComparison.Ordinal)
-            && keys.FirstOrDefault(key => !_reduced.Contains(key)).Key is { } skipped)
+        if (isRenamed && expected.StartsWith(text, StringComparison.Ordinal)
+            && keys.FirstOrDefault(key => !_reducedKeys.Contains(key)).Key is { } skipped)
         {
             throw Unsafe(
                 Rules.AllValues,
                 worker,
-                $"writes {name} with {Lines(text)} of its {Lines(right)} lines, and has not reduced \"{skipped}\"");
+                $"writes {name} with {Lines(text)} of its {Lines(expected)} lines, and has not reduced \"{skipped}\"");
         }
 
-        if (right.StartsWith(text, StringComparison.Ordinal))
-            throw Unsafe(Rules.WholeFiles, worker, $"shows {name} with {Lines(text)} of its {Lines(right)} lines");
-        throw Unsafe(Rules.RightOutput, worker, $"writes a wrong {name}: {TraceText.Difference(text, right)}");
+        if (expected.StartsWith(text, StringComparison.Ordinal))
+            throw Unsafe(Rules.WholeFiles, worker, $"shows {name} with {Lines(text)} of its {Lines(expected)} lines");
+        throw Unsafe(Rules.RightOutput, worker, $"writes a wrong {name}: {TraceText.Difference(text, expected)}");
     }
 
-    // Throws no exception, because it would pass through the student's code.
+    // Fails the run without throwing, and returns false for the caller to pass on.
     private bool Refuse(Rule rule, SimulatedNode worker, string what)
     {
         _ = Unsafe(rule, worker, what);
         return false;
     }
 
-    private static int Lines(string text) => text.Count(letter => letter == '\n');
+    private static int Lines(string text) => text.Count(character => character == '\n');
 
+    // Fails the run for a broken safety rule, and returns the exception, which the caller may throw. CiteTask makes the report show how the
+    // worker got its task, and what it has done since.
     private FailureException Unsafe(Rule rule, SimulatedNode worker, string what)
     {
         worker.CiteTask();

@@ -1,23 +1,26 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>A job that keeps all workers busy for long after the repair, so that the limits of part A can be checked again.</summary>
+/// <summary>A long job with which the search checks that workers run in parallel again once all faults have been repaired.</summary>
+/// <remarks>A solution can survive faults and yet leave some workers idle ever after. The search's usual jobs end too soon to show that.
+/// This job has enough maps left after the repair to check the parallelism limits of part A again.</remarks>
 internal static class BusyJob
 {
     private const int MapsPerWorker = 30;
     private const int ReducesPerWorker = 2;
 
-    // Four workers must do twelve maps within the rule's limit.
+    // The limit of Rules.TwelveMaps is stated for twelve maps of 2 s on four workers. This number and MapTime must match it.
     private const int CheckedMapsPerWorker = 3;
 
     private static readonly TimeSpan MapTime = 2.Seconds();
 
-    // Longer than the time in which all workers must have begun to reduce.
+    // Longer than the limit of Rules.NextPhase, so that the first reduce is still running when the last worker must have begun one.
     private static readonly TimeSpan ReduceTime = 5.Seconds();
 
-    /// <summary>Returns the input for a number of workers. Each reduce has one key.</summary>
+    /// <summary>Returns the job for a number of workers. Each reduce has exactly one key, so it takes <see cref="ReduceTime"/>.</summary>
     public static JobInput Input(int workers) => new("the job keeps all workers busy for a minute", (_, _) =>
     {
         int reduces = ReducesPerWorker * workers;
+        // Try enough candidates to find one key for each partition.
         string[] keys = [.. Enumerable.Range(0, 1000).Select(i => $"key{i}").DistinctBy(key => Job.PartitionOf(key, reduces))];
         var inputs = Enumerable.Range(0, MapsPerWorker * workers).ToDictionary(i => $"part {i}.txt", i => $"{keys[i % reduces]} {i}\n");
         return new JobPlan(Functions.Collect, inputs, reduces) { MapTime = _ => MapTime, KeyTime = _ => ReduceTime };
@@ -26,18 +29,20 @@ internal static class BusyJob
     /// <summary>Checks that all workers share the rest of the maps, and then the reduces. Call it right after the repair.</summary>
     public static async Task CheckAsync(JobCluster cluster, JobPlan job, bool hadFaults)
     {
-        var (watch, workers, repaired) = (cluster.Watch, cluster.Workers, cluster.World.Now);
-        // A worker may still wait for a lost reply, or pause after one. And it may take two tasks at a time.
-        await cluster.PassUntilAsync(Rules.Job.Limit, () => watch.HasReduced || workers.All(IsBack));
-        if (watch.Maps.Count < job.Inputs.Count && workers.FirstOrDefault(worker => !IsBack(worker)) is { } idle)
+        var (watch, workers, repairedAt) = (cluster.Watch, cluster.Workers, cluster.World.Now);
+        // First, every worker must get back to work. That can take a while, because a worker may still be waiting for a lost reply, or
+        // pausing before a retry.
+        await cluster.PassUntilAsync(Rules.Job.Limit, () => watch.HasReduced || workers.All(IsBackAtWork));
+        if (watch.Maps.Count < job.Inputs.Count && workers.FirstOrDefault(worker => !IsBackAtWork(worker)) is { } idle)
         {
-            string time = TraceText.Seconds(cluster.World.Now - repaired);
+            string time = TraceText.Seconds(cluster.World.Now - repairedAt);
             throw Rules.TwelveMaps.Broken($"{idle} has not gone back to work {time} after the end of all faults, although maps are left");
         }
 
-        // A worker may have found no map left, or the rest may be too few to keep all workers busy.
-        int due = watch.Maps.Count + (CheckedMapsPerWorker * workers.Count);
-        if (!workers.All(IsBack) || 2 * due > job.Inputs.Count + watch.Maps.Count)
+        // Then measure the parallelism. Skip this if some worker found no map left, or if fewer than twice the maps to be measured remain,
+        // which may be too few to keep all workers busy.
+        int mapsDue = watch.Maps.Count + (CheckedMapsPerWorker * workers.Count);
+        if (!workers.All(IsBackAtWork) || 2 * mapsDue > job.Inputs.Count + watch.Maps.Count)
             return;
 
         watch.ForgetPeaks();
@@ -45,11 +50,12 @@ internal static class BusyJob
             Rules.TwelveMaps,
             "three maps for each worker, with all workers at the same time",
             "while nothing is wrong",
-            () => watch.Maps.Count >= due && watch.MapsAtOnce == workers.Count);
+            () => watch.Maps.Count >= mapsDue && watch.MapsAtOnce == workers.Count);
         await cluster.WhenAsync(Rules.JobWithFaults, "the first reduce", () => watch.HasReduced);
         await cluster.UntilAllWorkAsync(
             Rules.NextPhase, "reduces on all workers", "after the last map", () => watch.ReducesAtOnce == workers.Count);
 
-        bool IsBack(JobWorker worker) => !hadFaults || watch.LastWorkOf(worker.Node) > repaired + (2 * MapTime);
+        // A worker may hold two tasks from before the repair, so only work that ends after two map times shows that it gets new tasks.
+        bool IsBackAtWork(JobWorker worker) => !hadFaults || watch.LastWorkOf(worker.Node) > repairedAt + (2 * MapTime);
     }
 }

@@ -1,19 +1,25 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>The search: a small job, which the seed draws, with faults at single steps of its workers.</summary>
+/// <summary>The lab's randomized test: runs a random job, and injects faults right after individual actions of the workers, such as a write
+/// or a rename.</summary>
 /// <remarks>
-/// <para>The constructor draws the job and starts it, <see cref="Draw"/> chooses the plan's steps, <see cref="DrawAt"/> adds faults while
-/// the job runs, and <see cref="FinishAsync"/> checks the limits. A <see cref="JobPlan"/> is the job; a <i>plan</i> is the search's steps.
-/// The order of the draws decides the trials, so a change of it needs a release mark.</para>
-/// <para>One worker always remains, and the coordinator never fails. Most plans last until the job is done, which it must be without the
-/// workers that are gone forever. The others stop early, and leave the rest of the job to an ending.</para>
+/// <para>To <i>draw</i> is to choose at random. The constructor draws the job (a <see cref="JobPlan"/>) and starts it. <see cref="Draw"/>
+/// then calls <i>steps</i>, which mostly just let the job run. Meanwhile, <see cref="DrawAt"/> may inject a fault at each <i>point</i>:
+/// just before a message arrives, or just after a node has done something visible. Last, <see cref="FinishAsync"/> checks the limits on
+/// time and work. The cluster checks the output throughout.</para>
+/// <para>The steps and faults are recorded as the trial's <i>plan</i>, which can be saved, replayed and shrunk. A replay calls neither
+/// <see cref="Draw"/> nor <see cref="DrawAt"/>, so the checks must not depend on what only those two set. Changing the order of the random
+/// choices changes the trial of each seed, and needs a <c>ChangedIn</c> mark on the scenarios.</para>
+/// <para>The coordinator never crashes, and one worker always remains. Most plans last until the job is done, which must happen without the
+/// workers that are gone forever. The other plans stop early, and an <i>ending</i> then demands the rest of the job under special
+/// conditions (see <see cref="DefineEndings"/>).</para>
 /// </remarks>
 internal sealed class JobSearch : PlanSearch
 {
-    // Each task may take some requests, however short it is.
+    // The requests that each task may cost, however short it is. They don't count toward the limit on the request rate.
     private const int RequestsPerTask = 10;
 
-    private static readonly TimeSpan SlowMessage = 2.Seconds();
+    private static readonly TimeSpan BadLinkDelayMax = 2.Seconds();
 
     private readonly JobCluster _cluster;
     private readonly JobPlan _job;
@@ -21,19 +27,20 @@ internal sealed class JobSearch : PlanSearch
     private readonly AttemptWatch _attempts;
     private readonly bool _stopsEarly;
 
-    // The step that names the job's input; null for the usual input.
+    // The step that records a special input in the plan; null for the usual input.
     private Action? _inputStep;
 
-    // Two of the inputs need their own treatment: BusyJob has its own limits, and JobInput.Middling has hundreds of keys.
+    // Two inputs need special treatment: BusyJob checks its own limits, and JobInput.Middling has hundreds of keys, and so of points.
     private bool _isBusyJob;
     private bool _hasManyKeys;
 
-    // How many more attempts at a task will crash, and whether they crash when they write, or else when they call the application.
-    private int _failuresLeft;
-    private bool _failsAtWrite;
+    // For a series of failing attempts: how many more attempts will crash, and whether they crash at a write rather than at a call of the
+    // application (the map or reduce function).
+    private int _attemptCrashesLeft;
+    private bool _crashesAttemptsAtWrite;
 
-    // Set at a point of a repeated task, and counted down from that point on, also below 0. Idle points don't count. At exactly 0, a worker
-    // that seemed dead may come back.
+    // A countdown that starts when a worker repeats a task, and drops at every point that isn't idle. At exactly 0, a worker that seemed
+    // dead may come back. It keeps falling below 0, so it fires only once for each start.
     private int _pointsUntilReturn;
 
     public JobSearch(JobCluster cluster, Harm harms)
@@ -41,7 +48,7 @@ internal sealed class JobSearch : PlanSearch
     {
         _cluster = cluster;
         cluster.DemandsEndOfWorkers = true;
-        // Only the input can be long in this lab, so this dimension stands for all large inputs.
+        // Turn some trials into stress tests. The only long thing in this lab is the input, so Lengths stands for any large input.
         Scale.Allow(
             harms.HasFlag(Harm.Lose) ? Dimensions.Lengths | Dimensions.Losses | Dimensions.Durations : Dimensions.Lengths,
             harms switch { Harm.None => Odds.LargeWithoutFaults, Harm.Crash => Odds.LargeWithCrashes, _ => Odds.LargeWithAllFaults });
@@ -50,7 +57,7 @@ internal sealed class JobSearch : PlanSearch
         cluster.Start(job, pollInterval: 500.Milliseconds());
         _attempts = new AttemptWatch(cluster, job);
         cluster.Watch.Ending = _attempts.CheckEnd;
-        // Each call of the application is a point, named "map" or "reduce". The framework adds others, such as "write".
+        // Make each call of the application a point, named "map" or "reduce". The framework adds the other points, such as "write".
         cluster.Watch.Begun = task =>
         {
             _attempts.Check(task);
@@ -59,29 +66,31 @@ internal sealed class JobSearch : PlanSearch
 
         Faults.Allow(harms, cluster.Workers);
         Faults.Allow(harms == Harm.None ? Harm.None : Harm.Jump, World.Nodes);
-        (Faults.Permits, Faults.Changed) = (LeavesAWorker, _attempts.Disturb);
+        (Faults.Permits, Faults.Changed) = (KeepsJobFinishable, _attempts.Disturb);
         RandomFaults.Timeout = Pace.TaskTimeout;
         _runStep = Steps.Passive.Define("let the job run for {}", StepWord.Time, time => Time.WaitUntil(time, () => cluster.IsDone));
-        // Only saved plans have this step.
+        // This step is never drawn. It is defined so that saved plans which contain it can be replayed.
         Steps.Define("each operation on a file takes {}", StepWord.Time, time =>
             _attempts.Latency = cluster.Files.Latency = TimeSpan.FromTicks(Math.Clamp(time.Ticks, 1, 500.Milliseconds().Ticks)));
         if (harms == Harm.None)
             return;
+        // The small situation in which an exhaustive search tries every placement of a few faults.
         DefineStart("a job of one map and two reduces", () => _runStep(Rules.Job.Limit));
-        NameSituations();
+        DefineCoverageGoals();
         _stopsEarly = !_isBusyJob && Scale.Drawn == Dimensions.None && new Dice(World.RandomFor("length")).Chance(Odds.EarlyStop);
         DefineEndings();
     }
 
-    // A special input is named first, and the last step lets the job run. DrawAt adds most faults during these steps.
     protected override void Draw()
     {
         _inputStep?.Invoke();
-        // The workers of a busy job have finished some maps before the first fault.
+        // Let the workers of a busy job finish some maps before the first fault.
         if (_isBusyJob)
             _runStep(Dice.Between(TimeSpan.Zero, Odds.BusyTimeMax));
+        // From here on, faults happen at points: PerMille is the chance at each point, and Left is how many faults may follow.
         RandomFaults.DrawStyle();
         (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
+        // A trial that was chosen for a long duration inserts that time between steps. Short steps give it places in the middle of the job.
         for (int run = 0; run < Odds.ShortRuns && Scale.Drawn == Dimensions.Durations; run++)
             _runStep(Odds.ShortRun);
         if (Faults.Allowed != Harm.None && !_isBusyJob && Dice.Chance(Odds.FailingAttempts))
@@ -93,26 +102,28 @@ internal sealed class JobSearch : PlanSearch
             : Rules.Job.Limit);
     }
 
-    // A worker that seemed dead often comes back while another one repeats its task.
+    // Adds two patterns to the default random faults: attempts that crash one after another, and a worker that seemed dead coming back
+    // while another worker repeats its task.
     protected override void DrawAt(SearchPoint point)
     {
-        bool isTask = point.What is "map" or "reduce";
-        // Each key has a point. Hundreds of them would use up the faults before the task writes anything.
-        if (isTask && _hasManyKeys && !Dice.Chance(Odds.FaultsAtOneOfManyKeys))
+        bool isApplicationCall = point.What is "map" or "reduce";
+        // Each key's reduce call is a point. Skip most of them, or they would use up the faults before the task writes anything.
+        if (isApplicationCall && _hasManyKeys && !Dice.Chance(Odds.FaultsAtOneOfManyKeys))
             return;
         base.DrawAt(point);
+        // An idle point belongs to a message that only repeats an earlier one, as in polling.
         if (point.IsIdle)
             return;
-        bool mayFail = _failsAtWrite ? point.What == "write" : isTask;
-        if (mayFail && _failuresLeft > 0 && (_attempts.IsRepeating(point.Node) || Dice.Chance(Odds.FirstAttemptFails)))
-            FailAttempt(point.Node);
-        else if (isTask && _attempts.IsRepeating(point.Node))
+        bool isCrashPoint = _crashesAttemptsAtWrite ? point.What == "write" : isApplicationCall;
+        if (isCrashPoint && _attemptCrashesLeft > 0 && (_attempts.IsRepeating(point.Node) || Dice.Chance(Odds.FirstAttemptFails)))
+            CrashAttempt(point.Node);
+        else if (isApplicationCall && _attempts.IsRepeating(point.Node))
             _pointsUntilReturn = Dice.Between(1, Odds.PointsUntilReturnMax);
         if (--_pointsUntilReturn != 0)
             return;
 
-        // A worker that seemed dead returns: a paused one resumes, and this point's node may pause instead. If none is paused, a held
-        // message arrives. If none is held, this point's node may pause.
+        // Let an old attempt interfere with the new one. Resume a paused worker, and perhaps pause this point's node so that the two
+        // overlap. Failing that, deliver a delayed message. Failing that, perhaps pause this node, so that it becomes a late worker itself.
         if (Faults.InForce.FirstOrDefault(fault => fault.Harm == Harm.Pause).Node is { } paused)
         {
             Faults.Recover(paused);
@@ -131,81 +142,86 @@ internal sealed class JobSearch : PlanSearch
 
     protected override async Task FinishAsync()
     {
-        bool isFolderFast = _cluster.Files.Latency <= 1.Milliseconds(), isCalm = isFolderFast && Faults.Allowed == Harm.None;
-        // First, the limits on time. A busy job's are this lab's healthy ending: the framework's would come after the end of the job, when
-        // no limit is left to check.
+        // Only a saved plan can make the folder slower than its default of 1 ms.
+        bool isFolderFast = _cluster.Files.Latency <= 1.Milliseconds(), isFaultFree = isFolderFast && Faults.Allowed == Harm.None;
+        // First, the time limits. A busy job checks that the workers are back to full speed after the repair. Endings.HealthyAgain can't do
+        // that in this lab, because it runs after this method, when the job is over.
         if (_isBusyJob && isFolderFast)
         {
             Repair();
-            await BusyJob.CheckAsync(_cluster, _job, hadFaults: !isCalm);
+            await BusyJob.CheckAsync(_cluster, _job, hadFaults: !isFaultFree);
         }
-        else if (isCalm && World.Now >= Rules.Job.Limit + _cluster.Grace)
+        else if (isFaultFree && World.Now >= Rules.Job.Limit + _cluster.Grace)
         {
             Rules.Job.Check(_cluster.IsDone, $"the job has not ended after {TraceText.Seconds(World.Now)}: {_cluster.Describe()}");
         }
 
-        // Waits until only the faults that last forever remain. The bound is generous, and only keeps this wait from being endless.
+        // Wait for the temporary faults to expire. The job must then finish despite the permanent ones, such as workers that never restart.
+        // The bound only keeps this loop from being endless: if temporary faults outlast it, all faults are repaired.
         while (!_cluster.IsDone && Faults.InForce.Any(fault => fault.Duration != SearchFaults.Forever) && World.Now < 20 * Rules.Job.Limit)
             await _cluster.PassAsync(1.Seconds());
         if (Faults.InForce.Any(fault => fault.Duration != SearchFaults.Forever))
             Repair();
-        // A saved plan can make the folder slow. Each pair of a map and a reduce has a file, which is written, renamed and read.
-        // Eight operations for each pair leave room for repeated tasks.
-        var forFiles = isFolderFast ? TimeSpan.Zero : 8 * _job.Inputs.Count * _job.Reduces * _cluster.Files.Latency;
-        await _cluster.UntilAsync(Rules.JobWithFaults.Plus(forFiles), "the job to finish", "IsDone", () => _cluster.IsDone);
+        // A slow folder earns extra time. Each combination of a map and a reduce has a file, which is written, renamed and read. Eight
+        // operations for each file leave room for repeated tasks.
+        var extraTimeForFiles = isFolderFast ? TimeSpan.Zero : 8 * _job.Inputs.Count * _job.Reduces * _cluster.Files.Latency;
+        await _cluster.UntilAsync(Rules.JobWithFaults.Plus(extraTimeForFiles), "the job to finish", "IsDone", () => _cluster.IsDone);
         Repair();
-        await _cluster.FinishAsync(Rules.Job, forFiles);
+        await _cluster.FinishAsync(Rules.Job, extraTimeForFiles);
 
         // Last, the limits on requests and on repeated work.
         if (Faults.Allowed == Harm.None)
             CheckRequests();
-        // The tasks of other jobs can take longer than their timeout.
-        if (isCalm && _cluster.Watch.HasReduced)
+        // Only these two kinds of trial are sure to have short tasks. Elsewhere, a task may outlast its timeout and rightly be repeated.
+        if (isFaultFree && _cluster.Watch.HasReduced)
             _cluster.CheckDoneOnce();
         else if (_isBusyJob && isFolderFast)
             _attempts.CheckCostOfCrashes();
     }
 
+    // A plan that stops early must finish the job in one of three conditions: with all faults repaired, with some workers unavailable, or
+    // with one worker on a slow or lossy link.
     private void DefineEndings()
     {
         SimulatedNode[] workers = [.. _cluster.Workers.Select(worker => worker.Node)];
-        Endings.Quiet(Share(Odds.QuietEnding), () => FinishJobAsync(Rules.Job, "the rest of the job after the end of all faults"));
+        Endings.Quiet(
+            ShareIfStoppingEarly(Odds.QuietEnding), () => FinishJobAsync(Rules.Job, "the rest of the job after the end of all faults"));
         Endings.WithoutMinority(
-            Share(Odds.OneWorkerRemains),
+            ShareIfStoppingEarly(Odds.OneWorkerRemains),
             workers,
-            away => away.Count < workers.Length,
+            unavailable => unavailable.Count < workers.Length,
             _ => FinishJobAsync(Rules.JobWithFaults, "the rest of the job while workers stay away"));
-        // The handout promises nothing if the only worker keeps a bad link, and part B has a reliable network.
+        // The README promises nothing if the only worker keeps a bad link, and part B has a reliable network.
         if (workers.Length == 1 || !Faults.Allowed.HasFlag(Harm.Lose))
             return;
-        Endings.OverBadLinks(Share(Odds.LinkStaysBad), workers, SlowMessage, worker =>
+        Endings.OverBadLinks(ShareIfStoppingEarly(Odds.LinkStaysBad), workers, BadLinkDelayMax, worker =>
         {
             _attempts.Disturb(Harm.Lose, worker, begins: true);
             return FinishJobAsync(Rules.JobWithFaults, "the rest of the job while one worker has a bad link");
         });
 
-        // Only a plan that stops early draws one of these endings.
-        int Share(int percent) => _stopsEarly ? percent : 0;
+        int ShareIfStoppingEarly(int percent) => _stopsEarly ? percent : 0;
     }
 
-    // The limits are for short tasks, so the job also gets the time that a single worker needs to do each task twice.
+    // Waits for the rest of the job. The rules' limits assume short tasks, so add the time that one worker needs to do every task twice.
     private Task FinishJobAsync(TimeRule rule, string what)
     {
         _cluster.Files.Latency = 1.Milliseconds();
-        // Whole timeouts keep the margins that a soak prints few.
+        // Round up to whole timeouts. A soak test prints a margin for each distinct limit, and rounding keeps that list short.
         long timeouts = (2 * _job.SequentialTime.Ticks / Pace.TaskTimeout.Ticks) + 1;
         return _cluster.UntilAsync(rule.Plus(timeouts * Pace.TaskTimeout), what, "IsDone", () => _cluster.IsDone);
     }
 
-    // Plans a series of attempts that crash. DrawAt crashes them.
+    // Sets up a series of attempts for DrawAt to crash, and lets the job run long enough for all of them.
     private void DrawFailingAttempts()
     {
-        _failuresLeft = Dice.Chance(Odds.ManyFailedAttempts) ? Odds.FailedAttemptsMax : Dice.Pick(Odds.FailedAttempts);
-        _failsAtWrite = Dice.Chance(Odds.AttemptsFailAtWrite);
+        _attemptCrashesLeft = Dice.Chance(Odds.ManyFailedAttempts) ? Odds.FailedAttemptsMax : Dice.Pick(Odds.FailedAttempts);
+        _crashesAttemptsAtWrite = Dice.Chance(Odds.AttemptsFailAtWrite);
         RandomFaults.Left = Dice.Pick(Odds.FaultsBesidesFailedAttempts);
-        _runStep(_failuresLeft * Odds.DownTime.Max);
+        _runStep(_attemptCrashesLeft * Odds.DownTime.Max);
     }
 
+    // Injects a fault at a random time rather than at a point, so that it can also hit an idle worker or the coordinator's clock.
     private void DrawFaultAtAnyTime()
     {
         _runStep(Dice.Between(TimeSpan.Zero, Odds.FaultTimeMax));
@@ -217,9 +233,9 @@ internal sealed class JobSearch : PlanSearch
             RandomFaults.HarmNode(Dice.Pick(_cluster.Workers).Node);
     }
 
-    // The last worker that fails doesn't come back.
-    private void FailAttempt(SimulatedNode worker) =>
-        Faults.Crash(worker, --_failuresLeft == 0 ? SearchFaults.Forever : Dice.Between(Odds.DownTime.Min, Odds.DownTime.Max));
+    // The last worker of the series never restarts.
+    private void CrashAttempt(SimulatedNode worker) =>
+        Faults.Crash(worker, --_attemptCrashesLeft == 0 ? SearchFaults.Forever : Dice.Between(Odds.DownTime.Min, Odds.DownTime.Max));
 
     private void CheckRequests()
     {
@@ -228,23 +244,25 @@ internal sealed class JobSearch : PlanSearch
         Rules.Requests.Check(World, Math.Max(0, requests) / seconds, "requests from one worker in a second, besides those for its tasks");
     }
 
-    // The coordinator gets its job before the first step, so these steps only say which input it has got. This defines a step for
-    // each special input, and returns the job of the one that was drawn or that a saved plan has. It also sets the fields about the input.
+    // Returns the job to run, and sets the fields that describe its input. The coordinator needs its job before the first step runs, so a
+    // step can't change the input. Instead, each special input has a step that only records the choice, and WillHave looks ahead for that
+    // step in a replayed plan.
     private JobPlan ChooseInput(JobPlan usual, Harm harms)
     {
         var busy = BusyJob.Input(_cluster.Size);
-        // In part A, no task takes longer than its timeout.
+        // LongMap is left out of part A, in which no task may outlast its timeout.
         List<JobInput> large = harms == Harm.None ? [.. JobInput.Large] : [.. JobInput.Large, JobInput.LongMap];
         var drawn = DrawInput(large, busy, harms);
         _hasManyKeys = drawn == JobInput.Middling;
-        // This input gets more time like the large ones, but DrawInput must not pick it as one of them.
+        // Middling gets extra time like the large inputs. It is added only here, so that DrawInput doesn't pick it as one of them.
         large.Add(JobInput.Middling);
         var job = usual;
         foreach (var input in large.Append(JobInput.Unusual).Append(busy))
         {
             var step = Steps.Define(input.Sentence, () =>
             {
-                // Each unit gives 400 ms, so this is enough for each file and each map.
+                // Each unit extends the time limits by 400 ms. Grant one for each intermediate file, and three for each second of the
+                // longest map.
                 if (large.Contains(input))
                     Scale.Grow((job.Inputs.Count * job.Reduces) + (3 * (int)job.Inputs.Keys.Max(job.MapTime).TotalSeconds));
             });
@@ -271,8 +289,8 @@ internal sealed class JobSearch : PlanSearch
         return dice.Chance(middling) ? JobInput.Middling : null;
     }
 
-    // Draws the usual job: its size, the texts of its files, and the times of its tasks. With HasStart, an exhaustive search runs, whose
-    // job must be small and plain.
+    // Draws the usual job: its size, the texts of its files, and the times of its tasks. HasStart means that an exhaustive search is
+    // running, which needs a small and plain job.
     private JobPlan DrawJob(Dice dice, bool hasSlowTasks)
     {
         var (files, reduces) = HasStart ? (1, 2)
@@ -294,19 +312,21 @@ internal sealed class JobSearch : PlanSearch
         return job with { Inputs = inputs, MapTime = file => times[file], KeyTime = _ => keyTime };
     }
 
-    // Whether a fault is allowed. One worker must stay free of faults that last forever, apart from those of single messages. And at most
-    // one cut may last forever, because two workers that get no replies could pass a task back and forth forever.
-    private bool LeavesAWorker(Harm harm, SimulatedNode node, TimeSpan duration)
+    // Vetoes the faults after which even a correct solution couldn't finish. One worker must stay free of permanent faults, not counting
+    // faults of single messages. And at most one cut may be permanent, because two workers that get no replies could pass a task back and
+    // forth forever.
+    private bool KeepsJobFinishable(Harm harm, SimulatedNode node, TimeSpan duration)
     {
         if (duration != SearchFaults.Forever || (harm & Harm.Messages) != Harm.None)
             return true;
-        var lasting = Faults.InForce
+        var permanentFaults = Faults.InForce
             .Where(fault => fault.Duration == SearchFaults.Forever && (fault.Harm & Harm.Messages) == Harm.None).ToList();
-        return _cluster.Workers.Any(worker => worker.Node != node && lasting.TrueForAll(fault => fault.Node != worker.Node))
-            && (harm != Harm.Cut || lasting.TrueForAll(fault => fault.Harm != Harm.Cut));
+        return _cluster.Workers.Any(worker => worker.Node != node && permanentFaults.TrueForAll(fault => fault.Node != worker.Node))
+            && (harm != Harm.Cut || permanentFaults.TrueForAll(fault => fault.Harm != Harm.Cut));
     }
 
-    private void NameSituations()
+    // Names situations that some trials should reach; a soak test reports how often they do. The point is null after a step.
+    private void DefineCoverageGoals()
     {
         Sometimes("a task is done again", point => point is not null && _attempts.IsRepeating(point.Node));
         Sometimes("two workers run the same task at the same time", _ =>

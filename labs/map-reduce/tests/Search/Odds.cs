@@ -1,56 +1,68 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>The probabilities and ranges of the search. A single number is a percentage, unless its name says otherwise. From a list, one
-/// value is drawn.</summary>
-/// <remarks>The seed draws the usual job before the plan begins. So a change of its values would change the runs of saved plans.</remarks>
+/// <summary>The probabilities and ranges from which <see cref="JobSearch"/> generates its jobs and faults, with the bugs that each choice
+/// is meant to expose.</summary>
+/// <remarks>
+/// <para>A single number is a percentage, unless its name says otherwise. From a list, one value is picked, so a repeated value is more
+/// likely. The suffixes WithoutFaults, WithCrashes and WithAllFaults refer to the searches of parts A, B and C, and WithFaults to both B
+/// and C.</para>
+/// <para>A failed trial can be saved as a <i>plan</i>, which lists its steps and faults. The job is not in the plan, but is generated again
+/// from the seed. So changing a value that shapes the job also changes what saved plans replay.</para>
+/// </remarks>
 internal static class Odds
 {
     // ---- The usual job -------------------------------------------------------------------------------------------------------
 
-    // Numbers with two digits find files that are chosen by the beginning of their names.
+    // Twelve maps or reduces. Two-digit numbers expose a solution that selects files by prefix, so that "map-1" also matches "map-10".
     public const int TwelveTasks = 6;
 
-    // Empty and equal files find maps that are skipped.
+    // Some input files are empty or identical, which exposes a solution that skips their maps.
     public const int OddFiles = 25;
 
-    // A word that occurs very often finds a reduce that passes its values in batches.
+    // One word occurs FrequentWordCount times, which exposes a reduce that passes the values of a key in batches.
     public const int FrequentWordWithoutFaults = 8;
     public const int FrequentWordWithFaults = 1;
     public const int FrequentWordCount = 2500;
 
-    // Tasks that take longer than their timeout find reports that are ignored.
+    // Tasks that outlast their timeout expose a coordinator that ignores late reports. SlowMap applies to each map of a slow job. Its
+    // reduces can be slow only if the job has few files.
     public const int SlowJob = 20;
     public const int SlowMap = 40;
     public const int FilesWithSlowKeysMax = 3;
 
-    // Workers whose maps take equally long do the same things at nearly the same time.
+    // All maps take equally long, so that the workers do the same things at nearly the same time.
     public const int EqualMaps = 20;
 
     // ---- The plan ------------------------------------------------------------------------------------------------------------
 
-    // Unusual texts find formats that confuse data with separators, and two different orders of the keys.
+    // Awkward keys and values expose file formats that confuse data with separators, and inconsistent sort orders. EmptyFile applies to
+    // each file of such an input.
     public const int UnusualInput = 15;
     public const int EmptyFile = 15;
 
-    // Hundreds of keys find a task that is saved in batches, and resumed wrongly.
+    // An input with hundreds of keys exposes a task that is saved in batches and resumed wrongly. A fault is then considered at only a few
+    // calls of the map and reduce functions, so that some faults are left for the writes.
     public const int MiddlingWithCrashes = 20;
     public const int MiddlingWithAllFaults = 3;
     public const int FaultsAtOneOfManyKeys = 2;
 
-    // Large trials find limits on the numbers of tasks, keys, values and lost messages.
+    // Stress tests expose built-in limits on the numbers of tasks, keys, values and lost messages. LargestSize is the chance that a large
+    // input has its maximum size.
     public const int LargeWithoutFaults = 30;
     public const int LargeWithCrashes = 3;
     public const int LargeWithAllFaults = 6;
     public const int LargestSize = 35;
 
-    // A long time matters only while the job is under way, so such a trial begins with this many short steps.
+    // A count. Some stress tests let a long time pass between two steps, which matters only in the middle of the job. So they begin with
+    // this many steps of length ShortRun.
     public const int ShortRuns = 12;
 
-    // A busy job finds workers that work one after the other, and finished maps that a crash undoes.
+    // A BusyJob exposes workers that don't run in parallel, and finished maps that are redone after a crash.
     public const int BusyWithoutFaults = 15;
     public const int BusyWithFaults = 3;
 
-    // Plans that stop early, and the shares of their endings. These find pauses that outlast a fault, and waits for a certain worker.
+    // Some plans stop in the middle of the job. The rest must then be done with all faults repaired, without some workers, or over a bad
+    // link. This exposes retry pauses that outlast a fault, and a coordinator that waits for a particular worker.
     public const int EarlyStop = 15;
     public const int QuietEnding = 35;
     public const int OneWorkerRemains = 35;
@@ -58,27 +70,32 @@ internal static class Odds
     public const int StopMillisecondsMin = 50;
     public const int StopMillisecondsMax = 12_000;
 
-    // Several attempts in a row fail, so the coordinator may blame a task or a worker.
+    // Several attempts in a row crash, which exposes a coordinator that gives up on a task or a worker. While the series lasts, repeated
+    // attempts always crash, and first attempts with the chance FirstAttemptFails. Rarely, the series has the maximum length.
     public const int FailingAttempts = 20;
     public const int FirstAttemptFails = 60;
     public const int ManyFailedAttempts = 3;
     public const int FailedAttemptsMax = 40;
 
-    // Attempts that fail while they write leave files behind, which a later attempt may trust.
+    // Attempts that crash while they write leave files behind, which a later attempt may wrongly trust.
     public const int AttemptsFailAtWrite = 60;
 
-    // A fault at any time also hits idle workers. A jump of the coordinator's clock finds timeouts by the time of day.
+    // A fault at a random time, rather than right after an action, also hits idle workers. A jump of the coordinator's clock exposes
+    // timeouts that are measured by the time of day.
     public const int FaultAtAnyTime = 25;
     public const int ClockJump = 40;
 
-    // A worker that is cut off for minutes may give up, or pause for longer and longer.
+    // A worker is cut off for minutes, which exposes workers that give up, or that pause for longer and longer.
     public const int LongCut = 15;
 
-    // A worker that seemed dead comes back within some points of the one that repeats its task. That one then pauses in its turn.
+    // While a worker repeats a task, a paused worker resumes within a few points (moments at which a fault can be injected). PauseAtReturn
+    // is the chance that the node at that point is paused in exchange. PauseOfRepeater is that chance if no worker was paused and no
+    // message was delayed.
     public const int PointsUntilReturnMax = 8;
     public const int PauseAtReturn = 50;
     public const int PauseOfRepeater = 40;
 
+    // The usual job: its numbers of files, reduces and words per file, and the times of its tasks.
     public static readonly int[] Files = [1, 1, 2, 2, 3, 4];
     public static readonly int[] Reduces = [1, 1, 2, 2, 3];
     public static readonly int[] Words = [3, 5, 9];
@@ -90,16 +107,31 @@ internal static class Odds
     public static readonly TimeSpan EqualMapTime = 100.Milliseconds();
     public static readonly (TimeSpan Min, TimeSpan Max) SlowMapTime = (8.Seconds(), 16.Seconds());
 
+    // The chance of a fault at each point, and the number of such faults in a trial.
     public static readonly int[] FaultsPerMille = [30, 60, 120];
     public static readonly int[] Faults = [1, 2, 3, 4, 6];
+
+    // The usual length of a series of crashing attempts, and the number of other faults in the same trial.
     public static readonly int[] FailedAttempts = [2, 3, 4, 5, 6];
     public static readonly int[] FaultsBesidesFailedAttempts = [0, 0, 1];
+
+    // How far the coordinator's clock jumps.
     public static readonly int[] JumpSeconds = [-3600, -15, 15, 3600];
+
+    // The longest pause that PauseAtReturn causes.
     public static readonly int[] PauseMillisecondsMax = [5, 1000, 5000];
+
     public static readonly TimeSpan ShortRun = 100.Milliseconds();
+
+    // How long a BusyJob may run before its first fault.
     public static readonly TimeSpan BusyTimeMax = 20.Seconds();
+
+    // How long a worker stays down after a crashed attempt. This exceeds the task timeout, so the task is reassigned meanwhile.
     public static readonly (TimeSpan Min, TimeSpan Max) DownTime = (11.Seconds(), 18.Seconds());
+
+    // The longest wait before the fault of FaultAtAnyTime.
     public static readonly TimeSpan FaultTimeMax = 4.Seconds();
+
     public static readonly (TimeSpan Min, TimeSpan Max) LongCutTime = (60.Seconds(), 130.Seconds());
     public static readonly (TimeSpan Min, TimeSpan Max) RepeaterPause = (5.Seconds(), 15.Seconds());
 }
