@@ -1,13 +1,20 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>The commits of one clone, as versions of a submission. It grades nothing.</summary>
-/// <remarks>A <see cref="Snapshot"/> stands for all commits with the same sources, and each snapshot is one version.</remarks>
-/// <param name="head">The clone's checked-out commit. The clone may be a teammate's, because a team has one score.</param>
-/// <param name="checkedOut">The submission's version with the same sources as the clone.</param>
+/// <summary>Presents the commits of one Git clone as versions of a submission, so that an earlier commit can count instead of the
+/// checked-out one.</summary>
+/// <remarks>
+/// <para>Students go on committing after the deadline, which must not make their punctual work late. Grading every commit would take too
+/// long, so only the last commit of each <i>penalty period</i> competes for the score. A period is a span with a constant late penalty,
+/// usually a day, and all time before the deadline is one period. This class only lists commits, and grades nothing.</para>
+/// <para>Commits with the same graded sources form one <see cref="Snapshot"/>, and each snapshot is one version. So "commit" below means a
+/// snapshot. A version's <see cref="WorkVersion.Branch"/> is null unless only an unmerged branch has it.</para>
+/// </remarks>
+/// <param name="head">What the clone has checked out. The clone may be a teammate's, because a team has one score.</param>
+/// <param name="checkedOut">The submission's existing version for the checked-out sources.</param>
 internal sealed class CommitVersions(
     CloneState head, CloneCommits commits, WorkVersion checkedOut, Func<SubmittedVersion, Lateness> latenessOf, VersionResults results)
 {
-    // A team that squashes its pull requests leaves many old branches behind.
+    // The most commits of unmerged branches that compete. A team that squashes its pull requests leaves many old branches behind.
     private const int UnmergedMax = 3;
 
     private readonly Dictionary<Snapshot, WorkVersion> _versions = [];
@@ -18,41 +25,44 @@ internal sealed class CommitVersions(
     /// <summary>The version with the checked-out sources.</summary>
     public WorkVersion CheckedOut => checkedOut;
 
-    /// <summary>All commits, the latest first.</summary>
+    /// <summary>All commits of the lab: first the checked-out history, from the latest commit backwards, and then the other
+    /// branches.</summary>
     public IEnumerable<WorkVersion> All => VersionsOf(History.SnapshotsOfLab);
 
-    /// <summary>The later work on other branches; none for most clones.</summary>
+    /// <summary>The commits of other branches that are later work than the checked-out commit; empty for most clones.</summary>
     public IEnumerable<WorkVersion> LaterOnBranches => VersionsOf(History.LaterWork().Select(History.SnapshotOf));
 
-    /// <summary>The work that only the upstream branch has, the latest first; none for most clones.</summary>
+    /// <summary>The commits that were fetched from upstream but not pulled, the latest first; empty for most clones.</summary>
     public IEnumerable<WorkVersion> Unpulled => head.Unpulled is { } upstream ? VersionsOf(History.OnlyOn(upstream).Distinct()) : [];
 
     private CloneHistory History => commits.History;
 
-    // If the time comes from the roster, the download or an override for the whole clone, no other commit counts unless it is chosen.
+    // Commits can compete only if each is timed by its own date. If the time comes from the roster, the download or the instructor's
+    // override for the whole clone, another commit counts only if the instructor chooses it.
     private bool CommitsCompete => checkedOut.Lateness.Times.IsTimedOnlyByCommit;
 
-    /// <summary>Lists the versions for which the instructor has written 'counts', each with that decision.</summary>
+    /// <summary>Lists the versions that the instructor has chosen by writing 'counts' in <c>decisions.csv</c>.</summary>
     public IEnumerable<ChosenVersion> Chosen()
     {
         foreach (var snapshot in commits.Decisions.DecidedSnapshots)
         {
-            // A decision about uncommitted sources has no snapshot. It lapses once the clone has no such sources.
+            // A null snapshot stands for uncommitted sources. A decision about them lapses once the clone has no uncommitted sources.
             if (snapshot is null && head.Snapshot is not null) continue;
             foreach (var decision in commits.Decisions.About(snapshot).Where(decision => decision.IsChoice))
                 yield return new ChosenVersion(snapshot is null ? checkedOut : VersionOf(snapshot), decision);
         }
     }
 
-    /// <summary>Lists the commits that compete with the checked-out one: the last of each penalty period.</summary>
-    /// <remarks>Of unmerged branches, only a few commits take part, and only if they are less late than the checked-out one.</remarks>
+    /// <summary>Lists the commits that compete with the checked-out commit: the last commit of each penalty period.</summary>
+    /// <remarks>Only a few commits of unmerged branches are included, and only if they are less late than the checked-out commit.</remarks>
     public IEnumerable<WorkVersion> Competing()
     {
         if (!CommitsCompete)
             return [];
 
-        var ends = History.LastOfEachPeriod(checkedOut.Lateness.PeriodOf, snapshot => VersionOf(snapshot).Lateness.At ?? snapshot.First.At);
-        var others = VersionsOf(ends).Except([checkedOut]).ToList();
+        var periodEnds = History.LastOfEachPeriod(
+            checkedOut.Lateness.PeriodOf, snapshot => VersionOf(snapshot).Lateness.At ?? snapshot.First.At);
+        var others = VersionsOf(periodEnds).Except([checkedOut]).ToList();
         var merged = others.Where(commit => commit.Branch is null);
         var unmerged = others.Where(commit => commit.Branch is not null && commit.Lateness.Days < checkedOut.Lateness.Days)
             .OrderBy(commit => commit.Lateness.Days)
@@ -60,14 +70,15 @@ internal sealed class CommitVersions(
         return merged.Concat(unmerged.Take(UnmergedMax));
     }
 
-    /// <summary>Lists the last commit of each penalty period, by the commits' own dates, whatever the instructor has overridden.</summary>
+    /// <summary>Lists the last commit of each penalty period, going by Git's dates and ignoring the instructor's time overrides.</summary>
+    /// <remarks>Unlike <see cref="Competing"/>, it includes all branches, and works even if the commits don't compete.</remarks>
     public List<WorkVersion> PeriodEndsByDate() =>
         [.. VersionsOf(History.LastOfEachPeriod(checkedOut.Lateness.PeriodOf, snapshot => snapshot.First.At))];
 
-    /// <summary>Lists the commits that the checked-out one has replaced.</summary>
+    /// <summary>Lists the versions that directly precede the checked-out commit; empty if the commits don't compete.</summary>
     public IEnumerable<WorkVersion> ParentsOfHead() => CommitsCompete ? VersionsOf(History.Before(History.Head)) : [];
 
-    /// <summary>Picks those of some commits that are in the checked-out commit's history, and sorts them, the earliest first.</summary>
+    /// <summary>Filters the given commits down to the ancestors of the checked-out commit, and sorts them, the earliest first.</summary>
     public List<WorkVersion> AncestorsAmong(IEnumerable<WorkVersion> some) =>
         [.. some.Where(commit => commit != checkedOut && commit.Branch is null).OrderBy(commit => commit.CommittedAt)];
 
@@ -80,6 +91,7 @@ internal sealed class CommitVersions(
         if (_versions.GetValueOrDefault(snapshot) is { } known) return known;
 
         var latest = checkedOut.Open();
+        // A commit's lateness doesn't depend on its sources, so reading them from Git is put off until the version is opened.
         var unopened = commits.VersionOf(snapshot, latest);
         var version = new WorkVersion(latenessOf(unopened), () => commits.VersionOf(snapshot, latest, commits.Open(snapshot)), results)
         {
@@ -91,5 +103,6 @@ internal sealed class CommitVersions(
     }
 }
 
-/// <summary>A commit or a replaced upload, and the instructor's decision that it counts.</summary>
+/// <summary>A version that the instructor has chosen to count, and the decision that says so. The version is a commit, or an upload that a
+/// later download has replaced.</summary>
 internal sealed record ChosenVersion(WorkVersion Version, Decision Decision);

@@ -2,19 +2,22 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The version of a submission that counts, and the points that it would get with late days.</summary>
+/// <summary>Works out which version of a submission counts for the score, what the instructor must be asked first, and what the submission
+/// would get with shared late days.</summary>
 /// <remarks>
-/// <para>A <i>version</i> is an upload, a folder or a commit (<see cref="WorkVersion"/>). <see cref="VersionFinder"/> lists them, and sets
-/// aside those that the instructor has excluded. <see cref="StoredWork"/> adds the uploads that a newer download has replaced. <i>Shared
-/// late days</i> are free days that a student can spend on any lab, and each day may let a later version count.</para>
-/// <para>For each number of late days, <see cref="VersionChoice"/> returns the version that counts, and any <i>rivals</i>: versions that
-/// should perhaps count instead. <see cref="VersionQuestions"/> turns a rival or an unclear time into a question for the instructor.</para>
-/// <para>A change must preserve this: a version is graded only if it can change the score (<see cref="VersionSearch"/>), because a grade
-/// may take minutes. In this folder, a public method may start one only if its name begins with <c>Grade</c>. The dry run, the grading and
-/// the gradebook all use this code, and differ only in how they supply the results.</para>
-/// <para>Within one penalty period, usually a day, a commit that compiles replaces those that it builds on; all time before the deadline is
-/// one period. Otherwise <c>--attempts best</c> would have to grade each student's whole history. Uploads don't replace each other in this
-/// way. An unmerged branch never counts by itself, because it may be somebody else's work.</para>
+/// <para>This is the entry point of the folder. A student may have several <i>versions</i> (<see cref="WorkVersion"/>): uploads, folders
+/// within an upload, and commits. <see cref="VersionFinder"/> lists them, including the uploads that a newer download has replaced
+/// (<see cref="StoredWork"/>), and sets aside those that the instructor has excluded. <see cref="VersionChoice"/> selects one version, and
+/// names any <i>rivals</i>: versions that should perhaps count instead. <see cref="VersionQuestions"/> turns a rival or an unclear time
+/// into a question for the instructor.</para>
+/// <para><i>Shared late days</i> are free days that a student can spend on any lab. Each day may let a later version win, and it is not yet
+/// known how many days this lab will get. So the choice is repeated for each number of days.</para>
+/// <para>Grading a version may take minutes, so a version must be graded only if it can change the score (<see cref="VersionSearch"/>). In
+/// this folder, a public method may start grading only if its name begins with <c>Grade</c>; <c>Recall</c> methods use the results fetched
+/// so far. The dry run, the real grading and the gradebook all use this code, and differ only in how they supply the results.</para>
+/// <para>Within one penalty period, usually a day, a commit that compiles supersedes its ancestors; all time before the deadline is one
+/// period. Otherwise <c>--attempts best</c> would have to grade each student's whole history. Uploads don't supersede each other in this
+/// way. An unmerged branch counts only if the instructor chooses it, because it may be somebody else's work.</para>
 /// </remarks>
 internal sealed class CountedWork
 {
@@ -34,10 +37,10 @@ internal sealed class CountedWork
     /// <summary>The version that counts without shared late days.</summary>
     public WorkVersion Counted => _selection.Counted;
 
-    /// <summary>The versions that it was chosen from.</summary>
+    /// <summary>The versions from which <see cref="Counted"/> was chosen.</summary>
     public required VersionList Versions { get; init; }
 
-    /// <summary>What the instructor must decide before its points count; null for most.</summary>
+    /// <summary>What the instructor must decide before the score is final; null if nothing is unclear.</summary>
     public required OpenQuestion? Question { get; init; }
 
     /// <summary>The points with shared late days.</summary>
@@ -46,33 +49,35 @@ internal sealed class CountedWork
     /// <inheritdoc cref="VersionResults.IsWaiting"/>
     public bool IsWaiting => _results.IsWaiting;
 
-    /// <summary>Chooses a version for each number of late days. This grades all versions that matter, and no other.</summary>
+    /// <summary>Chooses a version for each number of late days, grading only the versions that can affect the outcome.</summary>
     /// <param name="submission">The submission's name.</param>
-    /// <param name="othersHaveTimes">Whether most submissions have a time.</param>
+    /// <param name="othersHaveTimes">Whether most of the class's submissions have a time, which makes a missing time suspicious.</param>
     public static CountedWork GradeAndChoose(
         string submission, VersionList versions, VersionResults results, AttemptPolicy policy, bool othersHaveTimes)
     {
-        // The order of these steps matters: they share one limit of graded commits, and each sees which results are still missing.
+        // The order of these steps matters. They share one limit on the number of graded commits, and each step sees whether the earlier
+        // steps have found a result missing.
         var questions = new VersionQuestions(submission, versions, results, policy, othersHaveTimes);
         var selection = VersionChoice.GradeAndChoose(versions, policy, lateDays: 0);
         var question = questions.GradeAndAskAboutOverride(selection) ?? questions.GradeAndAsk(selection, lateDays: 0);
         var withLateDays = question is null ? GradeWithLateDays(versions, policy, questions) : LateDayScores.None;
 
-        // A question about late days holds back only the total. But a 0 is not final while another version could get points.
+        // A question that arises only with late days normally holds back the course total, and not this lab's score. But a 0 must not be
+        // published while another version could still get points, so in that case ask right away.
         if (withLateDays.HasRivals && selection.Counted.RecallPoints(lateDays: 0) == 0)
             question = withLateDays.Question;
 
         return new CountedWork(selection, results, policy) { Versions = versions, Question = question, WithLateDays = withLateDays };
     }
 
-    /// <summary>Says what the instructor should know about the versions that don't count.</summary>
+    /// <summary>Lists the notes about other versions for the explanation of the score, such as why an earlier commit counts.</summary>
     public IEnumerable<Fact> FactsAboutOtherVersions() =>
         new[] { VersionText.WhyThisVersion(Versions, _selection, _policy), VersionText.AboutLaterWork(Versions, Counted) }.OfType<Fact>();
 
     // Repeats the choice with one late day, with two, and so on, until more days can't help, or until a question arises.
     private static LateDayScores GradeWithLateDays(VersionList versions, AttemptPolicy policy, VersionQuestions questions)
     {
-        int usefulDays = Math.Min(LateDaysMax, DaysOfLatestWork(versions));
+        int usefulDays = Math.Min(LateDaysMax, MaxDaysLate(versions));
         List<decimal> points = [];
         for (int days = 1; days <= usefulDays; days++)
         {
@@ -90,8 +95,10 @@ internal sealed class CountedWork
         return new LateDayScores(points, Question: null);
     }
 
-    // Work that is newer than an answer, or that was not pulled, can't count. But with enough late days, it raises a question.
-    private static int DaysOfLatestWork(VersionList versions)
+    // Returns how many days late the latest relevant version is, since more late days than that change nothing. Work that arrived after the
+    // instructor chose a version, or that was not pulled, can't count. It is included because enough late days can make it raise a
+    // question.
+    private static int MaxDaysLate(VersionList versions)
     {
         var newerThanAnswer = versions.Answers
             .SelectMany(answer => answer.LeftOut.HandedIn.Concat(answer.LeftOut.AllCommits).Where(answer.IsNewer));
@@ -101,14 +108,16 @@ internal sealed class CountedWork
     }
 }
 
-/// <summary>What shared late days would give a submission.</summary>
-/// <param name="Points">The points after the penalty with one day, with two, and so on.</param>
-/// <param name="Question">What must be decided before more days can be spent; null if more days change nothing.</param>
+/// <summary>The points that a submission would get with each number of shared late days.</summary>
+/// <param name="Points">The points after the penalty: index 0 is for one late day, index 1 for two, and so on.</param>
+/// <param name="Question">The question that arises with one more day than <paramref name="Points"/> covers; null if further days change
+/// nothing.</param>
 internal sealed record LateDayScores(IReadOnlyList<decimal> Points, OpenQuestion? Question)
 {
     /// <summary>The scores of a student whom late days don't help.</summary>
     public static readonly LateDayScores None = new([], Question: null);
 
-    /// <summary>Whether the question is about another version than the one that counts.</summary>
+    /// <summary>Whether, with the late days at which the question arises, another version should perhaps count instead of the selected
+    /// one.</summary>
     public bool HasRivals { get; init; }
 }

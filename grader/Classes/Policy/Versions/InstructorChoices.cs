@@ -1,27 +1,34 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds out which of the instructor's choices for a submission holds, if there are several.</summary>
-/// <remarks>As a rule, the choice of the latest round holds (<see cref="SeenWork"/>). For example, the instructor chooses one of Ana's
-/// commits. A later run finds a new commit, and the instructor chooses that one. The first row is still in <c>decisions.csv</c>, but has no
-/// effect. However, the choice of a downloaded version doesn't cancel the choice of a commit in that version's own clone.</remarks>
+/// <summary>Decides which choice is in force when the instructor has chosen several versions of one submission over time.</summary>
+/// <remarks>
+/// <para>The instructor chooses a version by writing 'counts' in a row of <c>decisions.csv</c>, and old rows stay in that file. So each
+/// choice is dated by its <i>round</i>, a number that grows whenever a run finds new versions (<see cref="SeenWork"/>). As a rule, the
+/// latest round wins. For example, the instructor chooses one of Ana's commits. A later run finds a new commit, and the instructor chooses
+/// that commit, so the first row no longer has any effect.</para>
+/// <para>A choice can name a commit, a <i>replaced upload</i> that only an earlier download had, or a version in the current download. The
+/// import has already resolved the last kind into <see cref="ClassSubmission.Choice"/>. Choosing a downloaded version never cancels the
+/// choice of a commit in that version's own clone.</para>
+/// </remarks>
 internal sealed class InstructorChoices(ClassSubmission submission, SeenWork seen)
 {
-    /// <summary>Whether the instructor has preferred the downloaded version to the uploads that it has replaced.</summary>
-    /// <remarks>In Moodle, a new upload has the name of the old one. So a choice of that name is about the new upload only if a run had
-    /// seen that upload before the choice.</remarks>
+    /// <summary>Whether the instructor has chosen the version in the current download over the uploads that it has replaced.</summary>
+    /// <remarks>In Moodle, a new upload has the same name as the old one. So a choice of that name refers to the new upload only if a run
+    /// had already seen the new upload when the choice was made.</remarks>
     public bool PreferDownloadToReplaced =>
         submission.Choice is { IsAboutVersion: true } choice && choice.Round >= seen.RoundOf(submission.Name, submission.First.Fingerprint);
 
-    /// <summary>Returns the commit or the replaced upload that the instructor has chosen; null if no such choice holds.</summary>
+    /// <summary>Returns the commit or the replaced upload that the instructor has chosen; null if no such choice is in force.</summary>
     /// <param name="eligible">The versions that may count.</param>
-    /// <param name="setAside">The versions that the choice of a downloaded version leaves out.</param>
+    /// <param name="setAside">The versions that are excluded because the instructor has chosen another downloaded version.</param>
     /// <param name="replaced">The uploads that the download no longer has.</param>
     public ChosenVersion? FindCommitOrReplacedUpload(
         List<HandedInVersion> eligible, List<HandedInVersion> setAside, IReadOnlyList<WorkVersion> replaced)
     {
         var allChosen = ChosenCommitsIn(eligible).Concat(ChosenAfterSettingAside(setAside)).Concat(ChosenUploadsIn(replaced));
 
-        // Of several choices in one round, that of the checked-out commit holds, or else that of the latest version.
+        // Tuples compare from left to right. The latest round wins. Within a round, the checked-out commit or an upload beats any other
+        // commit, and after that the version with the latest time wins.
         return allChosen.MaxBy(chosen =>
             (chosen.Decision.Round, IsCheckedOut: !chosen.Version.Open().IsOtherCommit, HandedInAt: chosen.Version.Lateness.At));
     }
@@ -29,7 +36,7 @@ internal sealed class InstructorChoices(ClassSubmission submission, SeenWork see
     private static IEnumerable<ChosenVersion> ChosenCommitsIn(List<HandedInVersion> handedIn) =>
         handedIn.SelectMany(version => version.Clones).SelectMany(clone => clone.Chosen());
 
-    // The choice that has set a folder aside rejects its commits, too. So only a choice of a later round brings one back.
+    // A choice that sets a folder aside also rejects the folder's commits. Only a choice from a later round can bring such a commit back.
     private IEnumerable<ChosenVersion> ChosenAfterSettingAside(List<HandedInVersion> setAside) =>
         ChosenCommitsIn(setAside).Where(chosen => chosen.Decision.Round > submission.Choice?.Round);
 

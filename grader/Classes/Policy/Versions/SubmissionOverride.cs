@@ -1,39 +1,44 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>A time override that was entered for a whole submission, and that may be meant for another version than the one that got it.
-/// </summary>
+/// <summary>A time that the instructor has entered for a whole submission, which leaves open which of its versions was meant.</summary>
 /// <remarks>
 /// <para>For example, Ana uploads one hour late, and again two days later. After a run has seen both uploads, the instructor forgives the
-/// hour by entering the deadline in the row <c>ana</c>. The override goes to her latest upload, which is its <i>target</i>, but the first
-/// upload is a <i>candidate</i> for it, too. If the two have different points, the instructor is asked which one was meant.</para>
-/// <para><see cref="CandidateAttempts"/> and <see cref="CandidateCommits"/> find the candidates. This class has what both need.</para>
+/// hour by entering the deadline in the row <c>ana</c> of <c>decisions.csv</c>. Labs applies this override to her latest upload, its
+/// <i>target</i>. But it may be meant for the first upload, which is therefore a <i>candidate</i>. If the two uploads would get different
+/// points, the instructor is asked which was meant.</para>
+/// <para>This class holds the logic that <see cref="CandidateAttempts"/> and <see cref="CandidateCommits"/> share. A <i>penalty period</i>
+/// is a span with a constant late penalty, usually a day.</para>
 /// </remarks>
 /// <param name="at">The override's time.</param>
 /// <param name="ownTimeOf">Returns a version's time without the override; null if that is unknown.</param>
 internal sealed class SubmissionOverride(WorkVersion target, DateTimeOffset at, Func<WorkVersion, DateTimeOffset?> ownTimeOf)
 {
+    // Every candidate is graded, which may take minutes.
     private const int CandidatesMax = 3;
 
-    /// <summary>Whether the override moves its target into an earlier penalty period. That is assumed if its own time is unknown.</summary>
+    /// <summary>Whether the override moves its target into an earlier penalty period; true if the target's own time is unknown.</summary>
     public bool ReducesLateness => IsAfterOverride(target) && ChangesPeriodOf(target);
 
     /// <summary>Grades the target and the candidates, and returns whether it matters which of them gets the override.</summary>
     public static bool GradeAndCompare(WorkVersion target, List<WorkVersion> candidates)
     {
-        var overridden = target.Lateness;
-        decimal points = overridden.ScoreOf(target.Grade().Score);
+        // The target's lateness is based on the override, so it gives the penalty that any version would get with the override.
+        var withOverride = target.Lateness;
+        decimal points = withOverride.ScoreOf(target.Grade().Score);
         foreach (var candidate in candidates) candidate.GradeWithoutLimit();
 
-        // An override that was first read with other sources needs an answer anyway, and that answer must name a version.
-        bool needsAnswerAnyway = overridden.Times.BoundToOtherSources is not null;
-        return needsAnswerAnyway || candidates.Exists(candidate => overridden.ScoreOf(candidate.Recall().Score) != points);
+        // If the submission's sources have changed since the override was first read, the instructor is asked even if the points are equal,
+        // and must then name a version.
+        bool needsAnswerAnyway = withOverride.Times.BoundToOtherSources is not null;
+        return needsAnswerAnyway || candidates.Exists(candidate => withOverride.ScoreOf(candidate.Recall().Score) != points);
     }
 
-    /// <summary>Whether the override would put a version into another penalty period. That is assumed if its own time is unknown.</summary>
+    /// <summary>Whether the override would move a version into another penalty period; true if the version's own time is unknown.</summary>
     public bool ChangesPeriodOf(WorkVersion version) =>
         ownTimeOf(version) is not { } own || target.Lateness.PeriodOf(own) != target.Lateness.PeriodOf(at);
 
-    /// <summary>Lists the first few versions that were made after the override's time, because it usually forgives one of these.</summary>
+    /// <summary>Lists the first few versions whose own time is after the override's time, or unknown.</summary>
+    /// <remarks>An override is usually meant to forgive one of these versions.</remarks>
     public IEnumerable<WorkVersion> FirstFewAfter(IEnumerable<WorkVersion> earliestFirst) =>
         earliestFirst.Where(IsAfterOverride).Take(CandidatesMax);
 

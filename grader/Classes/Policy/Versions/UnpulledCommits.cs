@@ -1,7 +1,14 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds out whether <c>git pull</c> would change the score of a clone that was fetched, but not updated.</summary>
-/// <remarks>It grades the upstream branch's commits that would take part in the choice after a pull, if they are early enough.</remarks>
+/// <summary>Finds out whether <c>git pull</c> would change the score of a clone whose upstream commits were fetched, but not
+/// pulled.</summary>
+/// <remarks>
+/// <para>Labs never changes a clone, so it has to ask the instructor to pull. To ask only when it matters, this class predicts which
+/// upstream commits would compete for the score after a pull, and grades those that are early enough to make a difference. The prediction
+/// must agree with the rules of <see cref="VersionChoice"/> and <see cref="CommitVersions.Competing"/>.</para>
+/// <para>A <i>period</i> is a span with a constant late penalty, usually a day. A version's <c>Ceiling</c> is the most points that it could
+/// get after its penalty.</para>
+/// </remarks>
 /// <param name="counted">The version that counts without a pull.</param>
 /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
 internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted, int lateDays)
@@ -9,20 +16,22 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
     // The latest first.
     private readonly List<WorkVersion> _unpulled = [.. clone.Unpulled];
 
+    // The last commit of each period, on all branches.
     private List<WorkVersion> PeriodEnds => field ??= clone.PeriodEndsByDate();
 
-    /// <summary>Grades the commits that matter, and returns those that would change the points, or still could.</summary>
+    /// <summary>Returns the unpulled commits that would change the points, or that might because they have no result yet.</summary>
     public List<WorkVersion> Grade(AttemptPolicy policy)
     {
         if (_unpulled.Count == 0)
             return [];
 
+        // If the counted version has no result yet, as in a dry run, assume that it gets the most it can.
         decimal points = counted.RecallPoints(lateDays) ?? counted.Ceiling(lateDays);
         return policy == AttemptPolicy.Best ? GradeEachPeriod(points) : GradeLatest(points);
     }
 
-    // Skips the commits that have no work, or don't compile.
-    private static WorkVersion? GradeUntilOneMayCount(List<WorkVersion> latestFirst)
+    // Returns the latest commit that has work and is not known to be refused, as for a compile error; null if there is none.
+    private static WorkVersion? GradeToFindLatestUsable(List<WorkVersion> latestFirst)
     {
         foreach (var commit in latestFirst)
         {
@@ -45,45 +54,47 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
         return pointsAfterPull == points ? [] : [latest];
     }
 
-    // After a pull, the last commit of each penalty period would compete.
+    // Under the policy 'best', the last commit of each period would compete after a pull.
     private List<WorkVersion> GradeEachPeriod(decimal points)
     {
         var lateness = clone.CheckedOut.Lateness;
         var earliestPeriodFirst = _unpulled.GroupBy(commit => lateness.PeriodOf(commit.Lateness.At ?? commit.CommittedAt)).Reverse();
-        List<WorkVersion> found = [];
+        List<WorkVersion> scoreChanging = [];
         foreach (var period in earliestPeriodFirst)
         {
-            // A commit replaces the earlier ones of its period, even if it gets fewer points. So a pull can lower the score if the
+            // A commit supersedes the earlier commits of its period, even if it gets fewer points. So a pull can lower the score if the
             // checked-out commit counts, has points to lose, and is in this period. Otherwise only better commits matter.
             bool replacesCounted = counted == clone.CheckedOut && points > 0 && period.Key == lateness.PeriodOf(counted.CommittedAt);
             var commits = period.Where(commit => replacesCounted || commit.Ceiling(lateDays) > points).ToList();
-            var last = GradeUntilOneMayCount(commits);
-            if (replacesCounted && last is not null) found.AddRange(GradeReplacement(last, points));
-            found.AddRange(GradeBetter(last, commits, points));
+            var latestUsable = GradeToFindLatestUsable(commits);
+            if (replacesCounted && latestUsable is not null) scoreChanging.AddRange(GradeReplacement(latestUsable, points));
+            scoreChanging.AddRange(GradeBetter(latestUsable, commits, points));
         }
 
-        return [.. found.Distinct()];
+        return [.. scoreChanging.Distinct()];
     }
 
-    // Returns the commit that would replace the counted one, unless it or another competing commit keeps the same points.
+    // Returns the commit that would supersede the counted version. The list is empty if the student would keep the current points, either
+    // through this commit or through another competing commit.
     private List<WorkVersion> GradeReplacement(WorkVersion replacement, decimal points)
     {
         if (replacement.RecallPoints(lateDays) == points)
             return [];
 
-        bool anotherKeepsPoints = GradeUntilOneGets(points);
+        bool anotherKeepsPoints = GradeUntilAnyGets(points);
         return anotherKeepsPoints ? [] : [replacement];
     }
 
-    // Returns the commits of one period that would raise the score. If the history has several lines of work, each has its own end.
-    private List<WorkVersion> GradeBetter(WorkVersion? last, List<WorkVersion> ofPeriod, decimal points)
+    // Returns the commits of one period that would raise the score. Besides the latest usable commit, it checks the other commits that end
+    // the period, because each of several parallel lines of history has its own last commit.
+    private List<WorkVersion> GradeBetter(WorkVersion? latestUsable, List<WorkVersion> ofPeriod, decimal points)
     {
-        WorkVersion[] lastIfAny = last is null ? [] : [last];
+        WorkVersion[] lastIfAny = latestUsable is null ? [] : [latestUsable];
         return VersionSearch.GradeForWinners(lastIfAny.Union(ofPeriod.Intersect(PeriodEnds)), points, lateDays);
     }
 
     // Returns whether any commit that would compete after a pull gets exactly these points.
-    private bool GradeUntilOneGets(decimal points)
+    private bool GradeUntilAnyGets(decimal points)
     {
         var competing = clone.AncestorsAmong(PeriodEnds).Concat(_unpulled.Intersect(PeriodEnds));
         foreach (var commit in competing.Where(commit => commit.Ceiling(lateDays) >= points))

@@ -1,22 +1,30 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the attempts and folders that a student's latest upload may not be meant to replace.</summary>
+/// <summary>Looks for signs that a student's latest upload is not the version that the student meant to be graded.</summary>
+/// <remarks>Normally the latest attempt replaces the earlier ones, even if it gets fewer points. But Bo may upload all his files, and later
+/// only a corrected <c>Raft.cs</c>, or one archive may contain two copies of the lab. In such cases the instructor decides.</remarks>
 internal static class UploadDoubts
 {
-    /// <summary>Grades what is needed to say whether the instructor must decide between the latest version and another one.</summary>
+    /// <summary>Returns whether the instructor must decide between two versions, and grades them as far as is needed to tell.</summary>
+    /// <param name="other">An earlier attempt, or another folder of the latest attempt.</param>
+    /// <param name="latest">The version that counts by default.</param>
+    /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
     public static bool GradeToCompare(WorkVersion other, WorkVersion latest, int lateDays)
     {
-        decimal? toBeat = latest.GradeForPoints(lateDays);
+        // Points are after the late penalty. They are null if the version has no result yet, as in a dry run.
+        decimal? latestPoints = latest.GradeForPoints(lateDays);
+        // Tied folders are equally likely to be the one that the student meant, so ask unless they are known to get the same points.
         if (latest.Open().IsTied && other.Open().IsTied)
-            return toBeat is null || other.GradeForPoints(lateDays) != toBeat;
+            return latestPoints is null || other.GradeForPoints(lateDays) != latestPoints;
 
+        // If the latest attempt lacks files of an earlier attempt, the missing files may be why it falls short of full points.
         if (MayComplete(other, latest))
         {
             var grade = latest.Grade();
             if (grade.IsUngraded || grade.Score < grade.MaxScore) return true;
         }
 
-        // The same sources can only lose by being handed in again.
+        // A student who hands in the same sources again (ResultKey is their hash) gains nothing, but may incur a larger penalty. Ask if so.
         bool isSameAttempt = other.Open().AttemptsAgo == latest.Open().AttemptsAgo;
         if (!isSameAttempt && other.Open().ResultKey == latest.Open().ResultKey)
         {
@@ -24,16 +32,20 @@ internal static class UploadDoubts
             return other.Lateness.ScoreOf(score, lateDays) > latest.Lateness.ScoreOf(score, lateDays);
         }
 
-        bool isReplaced = !isSameAttempt && !Lacks(latest, other);
-        if (isReplaced || toBeat is not { } points || other.Ceiling(lateDays) <= points)
+        // An earlier attempt is simply replaced if the latest attempt has all of its file names. For any other version, ask if it gets more
+        // points. Its Ceiling, the most that its lateness allows, may rule that out without grading.
+        bool isReplaced = !isSameAttempt && !LacksFilesOf(latest, other);
+        if (isReplaced || latestPoints is not { } points || other.Ceiling(lateDays) <= points)
             return false;
 
-        return other.GradeForPoints(lateDays) is { } ofOther && ofOther > points;
+        return other.GradeForPoints(lateDays) is { } otherPoints && otherPoints > points;
     }
 
-    /// <summary>Whether the latest attempt may only add or correct some files of another. That matters if it loses points.</summary>
+    /// <summary>Whether the latest attempt lacks files of an earlier attempt, and so may be meant only to add to it or to correct
+    /// it.</summary>
     public static bool MayComplete(WorkVersion other, WorkVersion latest) =>
-        other.Open().AttemptsAgo > latest.Open().AttemptsAgo && latest.Open().Refusal is null && Lacks(latest, other);
+        other.Open().AttemptsAgo > latest.Open().AttemptsAgo && latest.Open().Refusal is null && LacksFilesOf(latest, other);
 
-    private static bool Lacks(WorkVersion latest, WorkVersion other) => !other.Open().FileNames.IsSubsetOf(latest.Open().FileNames);
+    private static bool LacksFilesOf(WorkVersion latest, WorkVersion other) =>
+        !other.Open().FileNames.IsSubsetOf(latest.Open().FileNames);
 }

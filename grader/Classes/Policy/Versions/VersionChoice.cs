@@ -1,20 +1,23 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides which version of a submission counts, or which other versions the instructor must be asked about.</summary>
+/// <summary>Decides which of a student's attempts, folders or commits counts for the score, and which others the instructor must be asked
+/// about.</summary>
 /// <remarks>
-/// <para>The choice has three steps:</para>
+/// <para>Those others are <i>rivals</i>: versions that should perhaps count instead. For example, Ana's latest upload doesn't compile, but
+/// the upload before it would get points. The choice has three steps:</para>
 /// <list type="number">
-/// <item>The <see cref="AttemptPolicy"/> selects the latest version or the <see cref="BestVersion"/>, and names its <i>rivals</i>: versions
-/// that should perhaps count instead. For example, Ana's latest upload doesn't compile, but the one before it would get points.</item>
-/// <item>If there are rivals, better work on unmerged branches is added to them.</item>
-/// <item>If there are none, better work that has arrived since the instructor last chose a version becomes a rival.</item>
+/// <item>Depending on the <see cref="AttemptPolicy"/>, select the latest version or the <see cref="BestVersion"/>, and find its
+/// rivals.</item>
+/// <item>If there are rivals, add better work on unmerged branches to them.</item>
+/// <item>If there are none, check the instructor's earlier choices of a version (each an <see cref="Answer"/>). Better work that has
+/// arrived since such a choice becomes a rival.</item>
 /// </list>
 /// <para>The policies <see cref="AttemptPolicy.Ask"/> and <see cref="AttemptPolicy.Latest"/> both select the latest version. They differ
-/// only in where they look for rivals: the second one doesn't see earlier attempts and commits.</para>
+/// only in that <c>Latest</c> doesn't look for rivals among earlier attempts and commits.</para>
 /// </remarks>
 internal static class VersionChoice
 {
-    /// <summary>Grades the versions that matter, and chooses one.</summary>
+    /// <summary>Selects a version and finds its rivals, grading only the versions that can affect the outcome.</summary>
     /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
     public static Selection GradeAndChoose(VersionList versions, AttemptPolicy policy, int lateDays)
     {
@@ -38,7 +41,7 @@ internal static class VersionChoice
         return selection;
     }
 
-    // The instructor must choose anyway, so better work on branches is offered, too.
+    // The instructor has to choose anyway, so the question also offers any better work on unmerged branches.
     private static Selection GradeToAddBranches(Selection selection, VersionSearch search, decimal points)
     {
         var onBranches = search.GradeForWinners(search.GradeBranches(points), points);
@@ -48,7 +51,8 @@ internal static class VersionChoice
     private static VersionSearch SearchIn(VersionList versions, AttemptPolicy policy, int lateDays) =>
         new(policy == AttemptPolicy.Latest ? versions.OnlyLatest() : versions, lateDays);
 
-    // An answer is not about work that arrived after it. So such work is a rival if it beats the chosen version's points.
+    // An answer covers only the versions that Labs had seen when it was given. This searches the versions that the answer excludes for
+    // newer work, and returns the versions that beat the chosen version's points, or still could.
     private static List<WorkVersion> GradeNewerWork(Answer answer, VersionSearch leftOut, WorkVersion chosen, decimal points)
     {
         var newer = leftOut with { Includes = version => version != chosen && answer.IsNewer(version) };
@@ -69,16 +73,18 @@ internal static class VersionChoice
             if (mayBeMeantInstead) rivals.Add(other);
         }
 
-        // Without a result, as in a dry run, the points are null. The latest version is then expected to get some.
+        // This includes null, which means that there is no result yet, as in a dry run. The latest version is then assumed to get points.
         if (points is not 0)
             return new Selection(latest, rivals) { BestWouldSettle = true };
 
-        // The latest version gets nothing. So the best version and its rivals become rivals, if they may get points.
+        // The latest version gets no points, which is often an accident. Run the search for the best version, and make a rival of each
+        // version it comes up with that may get points.
         var best = BestVersion.GradeAndChoose(search);
         var withPoints = search.GradeForWinners(best.Rivals.Prepend(best.Counted).Except([latest]), points: 0);
         return new Selection(latest, [.. rivals.Union(withPoints)])
         {
             Tried = best.Tried,
+            // A rival that merely awaits its result is no obstacle, because grading will decide it.
             BestWouldSettle = best.Rivals.All(rival => rival.Recall().Stage == VersionStage.NotGradedYet),
         };
     }
@@ -88,27 +94,27 @@ internal static class VersionChoice
 /// <param name="Rivals">The versions that should perhaps count instead. If there are any, the instructor must decide.</param>
 internal sealed record Selection(WorkVersion Counted, IReadOnlyList<WorkVersion> Rivals)
 {
-    /// <summary>The instructor's answer that the rivals are newer than; null if there are no rivals, or if they have another
-    /// cause.</summary>
+    /// <summary>The instructor's earlier choice, if the rivals are work that arrived after it; otherwise null.</summary>
     public Answer? OvertakenAnswer { get; init; }
 
-    /// <summary>The versions that were tried before a 0 became final; none if the version that counts gets points.</summary>
+    /// <summary>The versions that were tried before accepting a score of 0; empty if the version that counts gets points.</summary>
     public IReadOnlyList<WorkVersion> Tried { get; init; } = [];
 
-    /// <summary>Whether <c>--attempts best</c> would choose without rivals, as far as the results show. The batch then suggests
-    /// it.</summary>
+    /// <summary>Whether <c>--attempts best</c> would leave no rivals, as far as the results so far show. The grader can then suggest that
+    /// option to the instructor.</summary>
     public bool BestWouldSettle { get; init; }
 }
 
-/// <summary>The rules for a student with several attempts.</summary>
+/// <summary>The rule for choosing among a student's versions, as set by the option <c>--attempts</c>.</summary>
 internal enum AttemptPolicy
 {
-    /// <summary>The latest counts, but the instructor is asked if it gets nothing, or if <see cref="UploadDoubts"/> has doubts.</summary>
+    /// <summary>The latest version counts, but the instructor is asked if it gets no points and another version could, or if
+    /// <see cref="UploadDoubts"/> finds signs that the student meant another version.</summary>
     Ask,
 
-    /// <summary>The latest counts, even if an earlier attempt or commit would get more points.</summary>
+    /// <summary>The latest version counts, even if an earlier attempt or commit would get more points.</summary>
     Latest,
 
-    /// <summary>The one with the most points after the penalty counts.</summary>
+    /// <summary>The version with the most points after the late penalty counts.</summary>
     Best,
 }

@@ -1,13 +1,14 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Lists the versions of a submission, and sets those aside that the instructor's answers leave out.</summary>
+/// <summary>Builds the list of a submission's versions that may count, taking the instructor's choices into account.</summary>
 /// <remarks>
-/// <para>The import has already applied the answers that choose one of the downloaded attempts or folders
-/// (<see cref="ClassSubmission.Choice"/>). This class adds the commits and the replaced uploads, which an answer can choose, too
-/// (<see cref="InstructorChoices"/>).</para>
-/// <para>Answers and versions are dated by <i>rounds</i>: each run that finds new versions begins a round (<see cref="SeenWork"/>). For
-/// example, round 1 sees two uploads, and the instructor chooses the first. That answer has round 1. A third upload gets round 2, so it is
-/// newer than the answer.</para>
+/// <para>The import has found the attempts and folders in the download, and has applied any choice among them
+/// (<see cref="ClassSubmission.Choice"/>). This class adds the commits of clones, and the <i>replaced uploads</i> that only earlier
+/// downloads had. The instructor can choose those, too (<see cref="InstructorChoices"/>).</para>
+/// <para>A choice, or <see cref="Answer"/>, keeps the versions that it excludes, so that better work that arrives later can raise the
+/// question again. Answers and versions are dated by <i>rounds</i>: each run that finds new versions begins a round
+/// (<see cref="SeenWork"/>). For example, round 1 sees two uploads, and the instructor chooses the first. That answer has round 1. A third
+/// upload gets round 2, so it is newer than the answer.</para>
 /// </remarks>
 /// <param name="teamCopies">The submission itself, and the copies that teammates have handed in.</param>
 internal sealed class VersionFinder(
@@ -29,6 +30,7 @@ internal sealed class VersionFinder(
         else
             eligible.AddRange(replaced.Where(upload => Competes(upload, policy)).Select(WithoutClones));
 
+        // A chosen commit or replaced upload is the only version that may count, even if it doesn't compile.
         if (choices.FindCommitOrReplacedUpload(eligible, setAside, replaced) is { } chosen)
         {
             return new VersionList([chosen.Version], CompetingCommits: [])
@@ -45,12 +47,14 @@ internal sealed class VersionFinder(
         return ListOf(eligible);
     }
 
-    /// <summary>Lists all versions as left out by a decision for another submission.</summary>
+    /// <summary>Turns the instructor's decision in favor of another submission into an answer that excludes all versions of this
+    /// submission.</summary>
     public Answer LeftOutBy(Decision decision) =>
         AnswerOf(decision, [.. submission.Versions.Select(WithClones)]) with { Submission = submission.Name };
 
-    // A replaced upload that needs an answer, or whose sources are lost, competes only with --attempts best. Otherwise it counts only if
-    // the instructor chooses it, and BetterWork can still name it.
+    // A replaced upload normally competes with the downloaded versions. If it needs the instructor's approval, or if only its old result is
+    // left and not its sources, it competes only with --attempts best. Under the other policies it can still be chosen by the instructor,
+    // and BetterWork can still point it out.
     private static bool Competes(WorkVersion replaced, AttemptPolicy policy)
     {
         bool hasLostSources = replaced.Open().StandInResult is not null;
@@ -59,8 +63,8 @@ internal sealed class VersionFinder(
 
     private static VersionList ListOf(List<HandedInVersion> handedIn)
     {
-        var clones = handedIn.SelectMany(one => one.Clones).ToList();
-        var latestFirst = handedIn.Select(one => one.Version).OrderBy(version => version.Open().AttemptsAgo);
+        var clones = handedIn.SelectMany(item => item.Clones).ToList();
+        var latestFirst = handedIn.Select(item => item.Version).OrderBy(version => version.Open().AttemptsAgo);
         var competing = clones.SelectMany(clone => clone.Competing()).OrderBy(commit => commit.Lateness.At);
         return new VersionList([.. latestFirst], [.. competing])
         {
@@ -75,18 +79,21 @@ internal sealed class VersionFinder(
     private Answer AnswerOf(Decision decision, List<HandedInVersion> leftOut) =>
         new(decision.Submission, ListOf(leftOut), version => IsNewer(version, decision));
 
+    // Whether a version was first seen, in any teammate's copy, in a later round than the answer.
     private bool IsNewer(WorkVersion version, Decision answer)
     {
-        // A replaced upload without a round is from before the folder began to count rounds, so it is not new.
+        // A version without a round normally counts as new. But a replaced upload was recorded by an earlier run, so if it has no round, it
+        // dates from before the results folder began to count rounds.
         if (version.Recorded is not null && !teamCopies.Any(copy => seen.Has(copy.Name, version.Open())))
             return false;
 
         return teamCopies.Min(copy => seen.RoundOf(copy.Name, version.Fingerprint())) > answer.Round;
     }
 
-    // Each teammate's copy may be a clone with a history of its own.
+    // Wraps a downloaded version, and attaches the commits of each teammate's clone, because each clone may have its own history.
     private HandedInVersion WithClones(SubmittedVersion submitted)
     {
+        // The version and its clones refer to each other, so Parents captures this list before it is filled.
         List<CommitVersions> clones = [];
         var version = new WorkVersion(latenessOf(submitted), () => submitted, results)
         {

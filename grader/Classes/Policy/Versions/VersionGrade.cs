@@ -1,38 +1,40 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>What the grading has shown about a version.</summary>
-/// <param name="Stage">Whether it has a result, or why it has none.</param>
-/// <param name="Score">The points of its scenarios, or the most that they could be if it has no result.</param>
+/// <summary>What is known so far about the score of one version of a submission, which may not have been graded.</summary>
+/// <param name="Stage">Whether the version has a result, or why it has none.</param>
+/// <param name="Score">The points before any late penalty. Without a result, this is an upper bound: 0 if the version has no work, and
+/// otherwise <paramref name="MaxScore"/>.</param>
+/// <param name="MaxScore">The lab's maximum points.</param>
 internal readonly record struct VersionGrade(VersionStage Stage, int Score, int MaxScore)
 {
-    /// <summary>Whether it has been graded.</summary>
+    /// <summary>Whether the version has been graded, so that <see cref="Score"/> is its real score.</summary>
     public bool HasResult => Stage is VersionStage.Refused or VersionStage.Graded;
 
-    /// <summary>Whether it has work that can be graded, but no result.</summary>
+    /// <summary>Whether the version could be graded, but has no result. An empty or unreadable version is not "ungraded".</summary>
     public bool IsUngraded => Stage is VersionStage.NotGradedYet or VersionStage.BeyondLimit;
 
-    /// <summary>Whether it has no work, or doesn't compile.</summary>
+    /// <summary>Whether the student's work is missing or was refused, as for a compile error.</summary>
     public bool IsUnfinished => Stage is VersionStage.NoWork or VersionStage.Refused;
 }
 
-/// <summary>How far the grading of a version has got.</summary>
+/// <summary>How far the grading of a version has progressed.</summary>
 internal enum VersionStage
 {
-    /// <summary>It is the skeleton, or has no sources.</summary>
+    /// <summary>The version is the unchanged skeleton from the handout, or has no sources.</summary>
     NoWork,
 
-    /// <summary>Its sources can't be opened.</summary>
+    /// <summary>The sources can't be opened, as with a damaged archive.</summary>
     Unreadable,
 
-    /// <summary>It has no result yet, as in a dry run.</summary>
+    /// <summary>No result has been requested yet, or none was available, as in a dry run.</summary>
     NotGradedYet,
 
-    /// <summary>It gets no result, because too many other commits have one.</summary>
+    /// <summary>The version is a commit that is left ungraded, because <see cref="VersionResults.CommitsMax"/> has been reached.</summary>
     BeyondLimit,
 
-    /// <summary>It doesn't compile, or breaks a rule.</summary>
+    /// <summary>The grader has rejected the sources, because they don't compile or break a rule.</summary>
     Refused,
 
-    /// <summary>Its trials have run.</summary>
+    /// <summary>The version's trials have run.</summary>
     Graded,
 }

@@ -1,38 +1,42 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>The versions of a submission that may count: its attempts, their folders, and their commits.</summary>
-/// <remarks>The choice is made among <see cref="HandedIn"/> and <see cref="CompetingCommits"/>, and among the parents of those that don't
-/// compile. The other lists are searched only for rivals, and for work to tell the instructor about. Without clones, there are no
-/// commits.</remarks>
-/// <param name="HandedIn">The attempts and folders, the latest first.</param>
-/// <param name="CompetingCommits">The last commit of each penalty period, the earliest first.</param>
+/// <summary>The versions of a submission (its attempts, their folders, and commits) from which <see cref="VersionChoice"/> picks the one
+/// that counts.</summary>
+/// <remarks>The choice is made among <see cref="HandedIn"/> and <see cref="CompetingCommits"/>, and among the parents of commits that don't
+/// compile. The other lists are searched only for work that the instructor should be asked or told about. The lists of commits are empty
+/// unless the submission is a Git clone.</remarks>
+/// <param name="HandedIn">The attempts and folders, the latest first. For a clone, this includes the checked-out sources.</param>
+/// <param name="CompetingCommits">The other commits that may count, the earliest first. Each is the last commit of a penalty period, such
+/// as the last before the deadline, or the last of a late day.</param>
 internal sealed record VersionList(IReadOnlyList<WorkVersion> HandedIn, IReadOnlyList<WorkVersion> CompetingCommits)
 {
-    /// <summary>The version that counts if nothing speaks against it.</summary>
+    /// <summary>The version that counts by default.</summary>
     public WorkVersion Latest => HandedIn[0];
 
-    /// <summary>The clones that have the commits; none if the instructor has chosen a commit or a replaced upload.</summary>
+    /// <summary>The clones that the commits come from; empty if the instructor has chosen a commit or a replaced upload.</summary>
     public IReadOnlyList<CommitVersions> Clones { get; init; } = [];
 
-    /// <summary>All commits of these clones, the latest first. The list is built only when it is needed.</summary>
+    /// <summary>All commits of these clones, the latest first. The sequence is lazy, because it is rarely needed.</summary>
     public IEnumerable<WorkVersion> AllCommits { get; init; } = [];
 
     /// <summary>The commits of unmerged branches that are later than the checked-out one, the latest first.</summary>
     public IEnumerable<WorkVersion> LaterOnBranches { get; init; } = [];
 
-    /// <summary>All work of the students that earlier runs have recorded.</summary>
+    /// <summary>All work of the submission's students that earlier runs have recorded, whether or not the download still has it.</summary>
     public IReadOnlyList<WorkVersion> Recorded { get; init; } = [];
 
     /// <summary>Whether the search falls back on a commit's parents if the commit has no work, or doesn't compile.</summary>
     public bool TriesParents { get; init; } = true;
 
-    /// <summary>Whether the instructor has chosen a commit or a replaced upload, so that the list has no other version.</summary>
+    /// <summary>Whether the instructor has chosen a commit, or an upload that a later download has replaced. That version is then the only
+    /// entry of <see cref="HandedIn"/>.</summary>
     public bool IsChosenByInstructor { get; init; }
 
-    /// <summary>The instructor's answers that have taken other versions off the list.</summary>
+    /// <summary>The instructor's choices that have excluded other versions from this list.</summary>
     public IReadOnlyList<Answer> Answers { get; init; } = [];
 
-    /// <summary>Leaves out the earlier attempts and commits. Other branches stay, because they may have the real latest work.</summary>
+    /// <summary>Returns a copy without the earlier attempts and commits, for <c>--attempts latest</c>.</summary>
+    /// <remarks><see cref="LaterOnBranches"/> stays, because an unmerged branch may hold the student's real latest work.</remarks>
     public VersionList OnlyLatest() => this with
     {
         HandedIn = [.. HandedIn.Where(version => version.Open().AttemptsAgo == Latest.Open().AttemptsAgo)],
@@ -43,11 +47,14 @@ internal sealed record VersionList(IReadOnlyList<WorkVersion> HandedIn, IReadOnl
 }
 
 /// <summary>The instructor's choice of a version, which is usually the word 'counts' in a row of <c>decisions.csv</c>.</summary>
-/// <param name="RowName">The name in that row.</param>
-/// <param name="LeftOut">The versions that the answer leaves out.</param>
-/// <param name="IsNewer">Whether a version arrived after the answer, so that the answer is not about it.</param>
+/// <remarks>An answer covers only the versions that Labs had seen when it was given. It keeps the excluded versions, so that the instructor
+/// can be asked again if newer work among them is better.</remarks>
+/// <param name="RowName">The name of the version or submission in that row.</param>
+/// <param name="LeftOut">The versions that the answer excludes.</param>
+/// <param name="IsNewer">Whether a version arrived after the answer was given.</param>
 internal sealed record Answer(string RowName, VersionList LeftOut, Func<WorkVersion, bool> IsNewer)
 {
-    /// <summary>The other submission that has these versions; null if they are the submission's own.</summary>
+    /// <summary>The name of the submission that <see cref="LeftOut"/> belongs to, if the instructor chose between two submissions; null if
+    /// the excluded versions belong to the same submission as the chosen one.</summary>
     public string? Submission { get; init; }
 }

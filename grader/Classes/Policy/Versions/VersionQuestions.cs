@@ -1,14 +1,17 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides what the instructor must be asked about a <see cref="Selection"/>. <see cref="VersionText"/> words the
-/// questions.</summary>
-/// <remarks>A submission gets one question at a time, so each method returns the first one that applies, or null.</remarks>
+/// <summary>Decides what the instructor must be asked before the version in a <see cref="Selection"/> can give a final score.</summary>
+/// <remarks>A submission gets one question at a time, so the order of the checks is their priority. Each method returns the first question
+/// that applies, or null, and may grade further versions to find out. <see cref="VersionText"/> supplies the wording. A <i>rival</i> is a
+/// version that should perhaps count instead of the selected version.</remarks>
 /// <param name="submission">The submission's name.</param>
-/// <param name="othersHaveTimes">Whether most submissions have a time.</param>
+/// <param name="othersHaveTimes">Whether most of the class's submissions have a time, which makes a missing time suspicious.</param>
 internal sealed class VersionQuestions(
     string submission, VersionList versions, VersionResults results, AttemptPolicy policy, bool othersHaveTimes)
 {
-    /// <summary>Asks which version a <see cref="SubmissionOverride"/> is for, if that matters. A dry run can't know this yet.</summary>
+    /// <summary>Asks which commit or attempt the instructor meant by a time that was entered for the whole submission
+    /// (<see cref="SubmissionOverride"/>), if that affects the score.</summary>
+    /// <remarks>Only the results can show whether it does, so nothing is asked while a result is missing, as in a dry run.</remarks>
     public OpenQuestion? GradeAndAskAboutOverride(Selection selection)
     {
         foreach (var clone in versions.Clones)
@@ -26,8 +29,9 @@ internal sealed class VersionQuestions(
         return null;
     }
 
-    /// <summary>Asks about a clone that needs a pull, an unclear time, the rivals, or sources that can't be opened.</summary>
-    /// <param name="lateDays">The shared late days with which the choice was made.</param>
+    /// <summary>Asks about a clone that needs a pull, an unclear time, the rivals, or sources that can't be opened, in this
+    /// order.</summary>
+    /// <param name="lateDays">The shared late days with which the selection was made.</param>
     public OpenQuestion? GradeAndAsk(Selection selection, int lateDays)
     {
         var aboutPull = GradeAndAskAboutPull(selection, lateDays);
@@ -36,10 +40,11 @@ internal sealed class VersionQuestions(
 
         bool asksAboutRivals = selection.Rivals.Count > 0 && !ResultsMaySettle(selection);
 
-        // The answer about a rival's time may settle the choice, so it comes first. But if the rivals are only newer
-        // than an answer, their times are not asked for, so that one new row can confirm the answer.
-        var needTimes = asksAboutRivals && selection.OvertakenAnswer is null ? selection.Rivals : [];
-        var aboutTime = GradeAndAskAboutTime(needTimes.Prepend(selection.Counted), lateDays);
+        // Clearing up a rival's time may settle the choice, so ask about times first. The exception is rivals that arrived after the
+        // instructor had chosen a version (OvertakenAnswer). Their times are not asked for, so that the instructor can confirm the old
+        // choice with a single new row in decisions.csv.
+        var rivalsToCheck = asksAboutRivals && selection.OvertakenAnswer is null ? selection.Rivals : [];
+        var aboutTime = GradeAndAskAboutTime(rivalsToCheck.Prepend(selection.Counted), lateDays);
         if (aboutTime is not null)
             return aboutTime;
 
@@ -50,12 +55,13 @@ internal sealed class VersionQuestions(
                 : VersionText.WhichCounts(submission, selection, policy, lateDays);
         }
 
+        // A clone that has no sources of this lab is not a damaged submission. It simply gets no points.
         var counted = selection.Counted.Open();
         return counted.Refusal is null || counted.IsCloneWithoutLab ? null : VersionText.Unopened(submission, counted);
     }
 
-    // With --attempts best, or after an answer, a rival is just a version that could get more points. A result that is still missing, as
-    // in a dry run, may rule it out.
+    // Whether the question about rivals should wait for missing results, as in a dry run. With --attempts best, or after the instructor has
+    // chosen a version, a rival is just a version that could get more points, so its result may rule it out.
     private bool ResultsMaySettle(Selection selection) =>
         results.IsWaiting && (policy == AttemptPolicy.Best || selection.OvertakenAnswer is not null);
 
@@ -74,7 +80,7 @@ internal sealed class VersionQuestions(
     {
         foreach (var version in contenders)
         {
-            // The time of work without points doesn't matter.
+            // The time doesn't matter for a version that gets no points or can't be opened.
             var grade = version.Grade();
             if (grade.Stage == VersionStage.Unreadable || grade.Score == 0) continue;
 

@@ -2,54 +2,60 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Fetches the results of one submission's versions, but only those of a few commits.</summary>
-/// <remarks>The limit counts stored results, too, so that a resumed batch decides like a fresh one.</remarks>
-/// <param name="grade">Grades a version, or returns its stored result; null if there is none yet.</param>
+/// <summary>Fetches and caches the results of one submission's versions, and limits how many commits are graded.</summary>
+/// <remarks>Grading may take minutes, and a clone can have many commits. The limit also counts results that an earlier run has stored,
+/// although these cost nothing, so that a resumed batch makes the same choice as a fresh batch.</remarks>
+/// <param name="grade">Grades a version, or returns its stored result. It returns null if it can do neither, as in a dry run.</param>
 internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabResult?> grade)
 {
-    /// <summary>The most competing commits that are graded beside the checked-out one.</summary>
+    /// <summary>The most commits that <see cref="Grade"/> grades, apart from the checked-out commit.</summary>
     public const int CommitsMax = 8;
 
+    // The key is ResultKey, so versions with the same sources share a result. A null value means that a result was requested, but was not
+    // available.
     private readonly Dictionary<string, LabResult?> _fetched = [];
-    private int _commits;
+    private int _gradedCommits;
 
     /// <summary>The lab's maximum points.</summary>
     public int MaxScore => maxScore;
 
-    /// <summary>Whether a result was needed that doesn't exist yet, as in a dry run.</summary>
+    /// <summary>Whether a result was requested that doesn't exist yet, as in a dry run.</summary>
     public bool IsWaiting => _fetched.ContainsValue(null);
 
-    /// <summary>Grades a version on the first call, which counts towards the limit of commits.</summary>
+    /// <summary>Fetches a version's result, unless it was requested before, there is nothing to grade, or the version is a commit beyond
+    /// the limit.</summary>
     public VersionGrade Grade(SubmittedVersion version)
     {
         if (Recall(version).Stage == VersionStage.NotGradedYet && !_fetched.ContainsKey(version.ResultKey))
         {
             _fetched[version.ResultKey] = grade(version);
-            if (version.IsOtherCommit) _commits++;
+            if (version.IsOtherCommit) _gradedCommits++;
         }
 
         return Recall(version);
     }
 
-    /// <summary>Grades a version on the first call, however many commits have been graded.</summary>
+    /// <summary>Fetches a version's result like <see cref="Grade"/>, but neither checks the limit on commits nor counts towards
+    /// it.</summary>
     public void GradeWithoutLimit(SubmittedVersion version)
     {
         if (Recall(version).IsUngraded && !_fetched.ContainsKey(version.ResultKey)) _fetched[version.ResultKey] = grade(version);
     }
 
-    /// <summary>Returns what is known about a version so far, and grades nothing.</summary>
+    /// <summary>Returns what is known about a version so far. It grades nothing, and doesn't look for a stored result.</summary>
     public VersionGrade Recall(SubmittedVersion version)
     {
         if (!version.MayHaveWork)
             return new VersionGrade(VersionStage.NoWork, Score: 0, maxScore);
 
+        // A version's Refusal says why its sources can't be opened. A result's Refusal, below, says why the grader rejected them.
         if (version.Refusal is not null)
             return new VersionGrade(VersionStage.Unreadable, maxScore, maxScore);
 
         if (_fetched.GetValueOrDefault(version.ResultKey) is { } result)
             return new VersionGrade(result.Refusal is null ? VersionStage.Graded : VersionStage.Refused, result.Score, result.MaxScore);
 
-        bool isBeyondLimit = version.IsOtherCommit && _commits >= CommitsMax && !_fetched.ContainsKey(version.ResultKey);
+        bool isBeyondLimit = version.IsOtherCommit && _gradedCommits >= CommitsMax && !_fetched.ContainsKey(version.ResultKey);
         return new VersionGrade(isBeyondLimit ? VersionStage.BeyondLimit : VersionStage.NotGradedYet, maxScore, maxScore);
     }
 }

@@ -1,27 +1,32 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides which versions of a list are worth a grade, and in which order.</summary>
+/// <summary>Searches a submission's versions for those with the most points, while grading as few as possible, because grading a version
+/// may take minutes.</summary>
 /// <remarks>
-/// <para>It is a branch-and-bound search. A version's <see cref="WorkVersion.Ceiling"/> is what its late penalty leaves of full points. The
-/// versions are graded from the highest ceiling down, and one whose ceiling can't beat the best points so far is skipped. For example, if
-/// the punctual commit gets 28 of 30 points, the search without shared late days skips a commit that loses 10 %.</para>
-/// <para>The order decides ties, and also which commits get a result, because <see cref="VersionResults"/> grades only a few. So all sorts
-/// here must be stable, as those of LINQ are.</para>
+/// <para>This is a branch-and-bound search. The bound is a version's <see cref="WorkVersion.Ceiling"/>: full points minus its late penalty.
+/// Versions are graded from the highest ceiling down, and a version is skipped if its ceiling can't beat the best points so far. For
+/// example, if the punctual commit gets 28 of 30 points, a commit that loses 10 % for lateness need not be graded.</para>
+/// <para>The order decides ties, and also which commits get a result at all, because <see cref="VersionResults"/> grades only a few
+/// commits. So all sorts here must be stable, as LINQ's are.</para>
 /// </remarks>
-/// <param name="LateDays">The shared late days that the student spends on this lab.</param>
+/// <param name="LateDays">The shared late days that the student spends on this lab. They reduce the penalty, and so raise the
+/// ceilings.</param>
 internal sealed record VersionSearch(VersionList Versions, int LateDays)
 {
-    // How many earlier commits are tried, in addition to a branch's latest commit or the checked-out one.
+    // How many commits are tried before a branch's latest commit, or before the checked-out commit.
     private const int EarlierMax = 2;
 
-    // The limits for all branches together. A team that squashes its pull requests leaves many old branches behind.
+    // The most commits that are tried from all unmerged branches together: from those with later work than the checked-out commit, and from
+    // the rest. A team that squashes its pull requests leaves many old branches behind.
     private const int LaterWorkMax = 6;
     private const int OldBranchesMax = 2;
 
-    /// <summary>Whether a version takes part.</summary>
+    /// <summary>Restricts the search to some of the versions. <c>GradeForWinners</c>, which is handed its versions, ignores this
+    /// filter.</summary>
     public Func<WorkVersion, bool> Includes { get; init; } = _ => true;
 
-    /// <summary>Grades the versions that are early enough to beat some points, and returns those that beat them, or still could.</summary>
+    /// <summary>Grades the versions whose ceiling is above the given points, and returns those that beat these points, or still could
+    /// because their result is missing or their time is unclear.</summary>
     public static List<WorkVersion> GradeForWinners(IEnumerable<WorkVersion> versions, decimal points, int lateDays)
     {
         List<WorkVersion> winners = [];
@@ -34,12 +39,14 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
         return winners;
     }
 
-    /// <summary>Does the same with this search's late days.</summary>
+    /// <summary>Calls the static overload with this search's late days.</summary>
     public List<WorkVersion> GradeForWinners(IEnumerable<WorkVersion> versions, decimal points) =>
         GradeForWinners(versions, points, LateDays);
 
-    /// <summary>Grades the attempts, the folders and the competing commits, and skips each one that is too late to win.</summary>
-    /// <param name="chosen">The version to beat; null if the instructor has chosen none.</param>
+    /// <summary>Runs the search over the attempts, the folders and the competing commits.</summary>
+    /// <param name="chosen">The version that the instructor has chosen, whose points must be beaten; null if there is none.</param>
+    /// <returns>The best version, and all versions that were not skipped. If no version wins, the best is <paramref name="chosen"/>, or
+    /// else the preferred attempt or folder, and it may have no result.</returns>
     public (WorkVersion Best, List<WorkVersion> Tried) GradeContenders(WorkVersion? chosen)
     {
         var handedIn = HandedInByPreference();
@@ -48,43 +55,45 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
         decimal toBeat = chosen?.GradeForPoints(LateDays) ?? 0;
 
         var leastLateFirst = handedIn.Concat(CommitsByPreference()).Where(Includes).OrderByDescending(version => version.Ceiling(LateDays));
-        // The least late version is on top.
-        var waiting = new Stack<WorkVersion>(leastLateFirst.Reverse());
+        // The least late version is on top. This is a stack so that the parents of a broken commit can be tried next.
+        var pending = new Stack<WorkVersion>(leastLateFirst.Reverse());
         List<WorkVersion> tried = [];
-        while (waiting.Count > 0)
+        while (pending.Count > 0)
         {
-            var version = waiting.Pop();
+            var version = pending.Pop();
             if (!Wins(version, version.Ceiling(LateDays)) || tried.Contains(version))
                 continue;
 
             tried.Add(version);
             var grade = version.Grade();
-            // A version without a result, as in a dry run, beats nothing. So any other could still win.
+            // A version can't become the best if it needs the instructor's approval, or if it has no result, as in a dry run.
             if (!version.NeedsAnswer && version.RecallPoints(LateDays) is { } points && Wins(version, points))
             {
                 best = version;
                 toBeat = points;
             }
 
-            // A commit that doesn't compile must not hide the work before it. Its parents come next, while the limit of commits lasts.
+            // A commit that doesn't compile, or has no work, must not hide the working code before it, so try its parents next.
             if (grade.IsUnfinished && Versions.TriesParents)
             {
-                foreach (var parent in version.Parents().Where(Includes)) waiting.Push(parent);
+                foreach (var parent in version.Parents().Where(Includes)) pending.Push(parent);
             }
         }
 
         return (best, tried);
 
-        // A tie goes to the favorite, or else to the version that was tried first. With shared late days, only the points matter, so a
-        // tie is not worth a grade.
+        // A tie above 0 goes to the favorite, and any other tie to the version that was tried first. With shared late days, only the points
+        // matter and not which version gets them, so a possible tie is not worth grading.
         bool Wins(WorkVersion version, decimal points) =>
             points > toBeat || (points == toBeat && points > 0 && version == favorite && LateDays == 0);
     }
 
-    /// <summary>Grades a few commits of unmerged branches that are early enough to beat some points. Later work comes first.</summary>
+    /// <summary>Grades a few commits of unmerged branches whose ceiling is above the given points, and returns them, whatever they
+    /// get.</summary>
+    /// <remarks>Work that is later than the checked-out commit comes first, and then the latest commits of a few other branches.</remarks>
     public List<WorkVersion> GradeBranches(decimal points)
     {
-        // The branches take turns: first each one's latest commit, then the commit before that, and so on.
+        // Go through the branches round-robin: first the latest commit of each branch, then the commit before that, and so on.
         var laterWork = EarlyEnoughToBeat(points, Versions.LaterOnBranches, LateDays)
             .GroupBy(commit => commit.Branch)
             .SelectMany(branch => branch.Take(1 + EarlierMax).Index())
@@ -96,12 +105,14 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
         return [.. GradeFirst(laterWork, LaterWorkMax), .. GradeFirst(latestOfEachBranch.Except(laterWork), OldBranchesMax)];
     }
 
-    /// <summary>Grades the latest few commits before the checked-out one that are early enough to beat some points.</summary>
-    /// <remarks>Shared late days don't count here, or each of them could bring more commits to grade.</remarks>
+    /// <summary>Grades the latest few ancestors of the checked-out commit whose ceiling is above the given points, and returns them,
+    /// whatever they get.</summary>
+    /// <remarks>These ceilings ignore shared late days. Otherwise each additional day could bring more commits to grade.</remarks>
     public List<WorkVersion> GradeEarlier(decimal points) =>
         GradeFirst(EarlyEnoughToBeat(points, Versions.AllCommits, lateDays: 0).Where(commit => commit.Branch is null), EarlierMax);
 
-    // These few are graded however many commits have competed before.
+    // Grades and returns the first few commits that have distinct work. They are exempt from the limit in VersionResults, which the
+    // competing commits may have used up.
     private static List<WorkVersion> GradeFirst(IEnumerable<WorkVersion> commits, int count)
     {
         var first = commits.Where(commit => commit.Open().MayHaveWork).DistinctBy(commit => commit.Open().ResultKey).Take(count).ToList();
@@ -112,17 +123,20 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
     private IEnumerable<WorkVersion> EarlyEnoughToBeat(decimal points, IEnumerable<WorkVersion> commits, int lateDays) =>
         commits.Except(Versions.HandedIn).Where(commit => Includes(commit) && commit.Ceiling(lateDays) > points);
 
-    // The first one wins a tie. Canvas doesn't say how late an attempt is, so an equal one that is on time is better.
+    // Orders the attempts and folders so that the first is the one to win a tie; otherwise equal versions stay latest first. Canvas marks
+    // an attempt as late without saying how late, so an attempt that is on time is preferred to one with that mark (IsLate).
     private List<WorkVersion> HandedInByPreference()
     {
-        // A student who uploads again has replaced a damaged archive. But a missing copy is not the student's fault.
+        // Drop an unreadable upload if the student has since replaced it. But keep unreadable work that an earlier run has recorded,
+        // because it is not the student's fault if our saved copy is missing.
         var readable = Versions.HandedIn.Where(one => one == Versions.Latest || one.Open() is { Refusal: null } or { Recorded: not null });
         var gradableFirst = readable.OrderBy(version => version.NeedsAnswer)
             .ThenBy(version => version.Open() is not { MayHaveWork: true, Refusal: null });
         return [.. gradableFirst.ThenBy(version => version.Open().IsLate == true)];
     }
 
-    // Of the commits with one penalty, as during an extension, the last one usually has the most points. So it comes first.
+    // Among commits with the same penalty, as during an extension, the last commit usually has the most points, so it is moved to the front
+    // of its group.
     private IEnumerable<WorkVersion> CommitsByPreference() =>
         Versions.CompetingCommits.GroupBy(commit => commit.Ceiling(LateDays)).SelectMany(same => same.SkipLast(1).Prepend(same.Last()));
 }

@@ -3,10 +3,20 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Puts a choice among versions into words. It grades nothing.</summary>
+/// <summary>Writes what the instructor reads about the choice among a student's versions: the open questions, and the notes that explain a
+/// score.</summary>
+/// <remarks>
+/// <para>An <see cref="OpenQuestion"/> consists of a problem, advice on how to fix it, and the names of the rows that are added to
+/// <c>decisions.csv</c> for the instructor's answer. A <see cref="Fact"/> is a note in the explanation of a score. All these texts are
+/// clauses without a full stop. A parameter <c>name</c> is the submission's name.</para>
+/// <para>Nothing here may start grading, so use only a version's <c>Recall</c> methods. Among a version's properties, <c>Refusal</c> says
+/// why its sources can't be opened, <c>IsOtherCommit</c> marks a commit that is not checked out, and <c>Recorded</c> is set for work that
+/// is known from an earlier run.</para>
+/// </remarks>
 internal static class VersionText
 {
-    private const int NamedMax = 4;
+    // The most earlier commits that a note names.
+    private const int NamedCommitsMax = 4;
 
     private const string Choose = $"in {Decisions.FileName}, write 'counts' beside one of them";
 
@@ -25,7 +35,8 @@ internal static class VersionText
         return new OpenQuestion(QuestionKind.Content, $"{name} can't be opened: {version.Refusal}", fix, []);
     }
 
-    /// <summary>Asks about the commits of a clone's upstream branch that would change its score.</summary>
+    /// <summary>Asks the instructor to pull or to choose a version, because commits of a clone's upstream branch could change the
+    /// score.</summary>
     public static OpenQuestion OutOfDate(string name, CloneState head, Selection selection, List<WorkVersion> unpulled, int lateDays)
     {
         List<WorkVersion> all = [.. unpulled.Prepend(selection.Counted).Union(selection.Rivals)];
@@ -35,15 +46,16 @@ internal static class VersionText
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Where(version => !CannotBeChosen(version)).Select(NameOf)]);
     }
 
-    /// <summary>Asks which commit an override for a whole clone is meant for.</summary>
+    /// <summary>Asks which commit the instructor meant by a time that was entered for the whole clone.</summary>
     public static OpenQuestion WhichCommitHasTime(string name, List<WorkVersion> commits, AttemptPolicy policy) =>
         WhichHasTime(name, "commit", [.. commits.Select(commit => (commit, NameOf(commit), commit.CommittedAt))], policy);
 
-    /// <summary>Asks which attempt an override for a whole submission is meant for.</summary>
+    /// <summary>Asks which attempt the instructor meant by a time that was entered for the whole submission.</summary>
     public static OpenQuestion WhichAttemptHasTime(string name, List<WorkVersion> attempts, AttemptPolicy policy) => WhichHasTime(
         name, "attempt", [.. attempts.Select(one => (one, one.Lateness.Version.LastingName, CandidateAttempts.OwnTimeOf(one)))], policy);
 
-    /// <summary>Asks about a student whose work only earlier downloads had. The latest version comes first.</summary>
+    /// <summary>Asks about a student who has no submission in this download, but had work in an earlier download.</summary>
+    /// <param name="gone">That earlier work, the latest first. It must not be empty.</param>
     public static OpenQuestion Missing(RosterStudent member, List<WorkVersion> gone)
     {
         var copy = gone[0].Open().Path;
@@ -55,45 +67,52 @@ internal static class VersionText
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. gone.Select(NameOf)]);
     }
 
-    /// <summary>Asks which version of a submission counts.</summary>
+    /// <summary>Asks whether the selected version counts, or one of its rivals, which should perhaps count instead.</summary>
     public static OpenQuestion WhichCounts(string name, Selection selection, AttemptPolicy policy, int lateDays)
     {
         var all = selection.Rivals.Prepend(selection.Counted).DistinctBy(version => version.Open().Label).ToList();
         bool hasCommits = all.Exists(version => version.Open().IsOtherCommit);
-        var lost = all.FindAll(CannotBeChosen);
+        var unchoosable = all.FindAll(CannotBeChosen);
+        // The latest attempt lacks files of an earlier attempt, so the student may have meant the two to be combined.
         bool mayComplete = policy != AttemptPolicy.Best
             && selection.Rivals.Any(other => UploadDoubts.MayComplete(other, selection.Counted));
 
         string fix = Choose;
-        if (lost.Exists(version => version.Recorded is null)) fix += "; or fetch what the clone lacks, as with 'git fetch --unshallow'";
+        if (unchoosable.Exists(version => version.Recorded is null))
+            fix += "; or fetch what the clone lacks, as with 'git fetch --unshallow'";
         if (all.Exists(version => version.Open() is { Recorded: not null, Refusal: not null })) fix += RestoreAdvice;
         if (all.Exists(HasLostItsTime)) fix += "; if an earlier download's attempt was late, write its time in that row, too";
         if (mayComplete) fix += "; or, if they belong together, copy the missing files into the latest attempt";
 
         string problem = $"it is not clear which version of {name} counts: {Outcomes(all, RowOf, lateDays)}";
+        // --attempts best never picks an unmerged branch or an unreadable version by itself, so it can't settle a question about them.
         bool areAllEligible = selection.Rivals.All(rival => rival.Branch is null && rival.Open().Refusal is null);
-        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Except(lost).Select(RowOf)])
+        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Except(unchoosable).Select(RowOf)])
         {
             IsRepeated = all.Exists(version => version.Recorded is not null),
             IsSettledByBest = policy == AttemptPolicy.Ask && selection.BestWouldSettle && areAllEligible && !mayComplete,
         };
 
+        // A commit's label, such as "commit 3f2a91c", is not a row name in decisions.csv. Its name, such as ana~3f2a91c, is.
         string RowOf(WorkVersion version) => hasCommits ? NameOf(version) : version.Open().Label;
     }
 
-    /// <summary>Asks whether an answer still holds, now that there is newer work.</summary>
+    /// <summary>Asks whether the instructor's earlier choice of a version still holds, now that newer work may get more points.</summary>
     public static OpenQuestion WhichCountsNow(string name, Selection selection, Answer answer, int lateDays)
     {
         var newer = selection.Rivals.DistinctBy(NameOf).ToList();
         string old = $"you chose {PlainText.Line(answer.RowName)}, which {Outcome(selection.Counted, lateDays)}";
         string problem = $"{name} has newer work than your answer: {old}, but {Outcomes(newer, NameOf, lateDays)}";
         var rows = newer.Where(version => !CannotBeChosen(version)).Select(version => answer.Submission ?? NameOf(version));
+        // The old choice gets a new row, too. Filling it in tells Labs that the instructor has seen the newer work and stands by the
+        // choice.
         string[] rowNames = [.. rows.Prepend(answer.RowName).Distinct()];
         return new OpenQuestion(QuestionKind.Score, problem, ChooseAgain, rowNames) { IsRepeated = true };
     }
 
-    /// <summary>Names the earlier version that counts, the commits that were tried for a 0, or those with a smaller penalty.</summary>
-    /// <returns>The fact; null if there are no such versions.</returns>
+    /// <summary>Explains a choice that may be surprising; null if there is nothing to explain.</summary>
+    /// <remarks>The note says the first of these that applies: why a version other than the latest counts, which commits were tried before
+    /// accepting a 0, or which commits have a smaller penalty than the version that counts.</remarks>
     public static Fact? WhyThisVersion(VersionList versions, Selection selection, AttemptPolicy policy)
     {
         var counted = selection.Counted;
@@ -108,21 +127,21 @@ internal static class VersionText
 
         var tried = selection.Tried.Where(version => version.Open().IsOtherCommit && version.Recall().HasResult).ToList();
         if (tried.Count > 0)
-            return new Fact(HowFar(tried), Reasons.Version);
+            return new Fact(DescribeTriedCommits(tried), Reasons.Version);
 
         return AboutEarlierWork(versions, counted, policy);
     }
 
     private static Fact? AboutEarlierWork(VersionList versions, WorkVersion counted, AttemptPolicy policy)
     {
-        var earlier = versions.CompetingCommits.Where(commit => IsEarlier(commit, counted) && commit.Open().MayHaveWork)
-            .DistinctBy(commit => commit.Open().Label).Take(NamedMax).ToList();
+        var earlier = versions.CompetingCommits.Where(commit => IsLessLate(commit, counted) && commit.Open().MayHaveWork)
+            .DistinctBy(commit => commit.Open().Label).Take(NamedCommitsMax).ToList();
         if (earlier.Count == 0)
             return null;
 
         if (policy == AttemptPolicy.Best)
         {
-            var outcomes = earlier.Select(commit => $"{Describe(commit)}, which {WhyNot(commit, counted)}");
+            var outcomes = earlier.Select(commit => $"{Describe(commit)}, which {WhyNotCounted(commit, counted)}");
             return new Fact($"there is earlier work in {string.Join(", and in ", outcomes)}", Reasons.Version);
         }
 
@@ -131,37 +150,44 @@ internal static class VersionText
         return new Fact($"there is earlier work in {string.Join(" and ", earlier.Select(Describe))}, {advice}", Reasons.Version);
     }
 
-    /// <summary>Names the latest work of a submission if an answer leaves it out; otherwise returns null.</summary>
+    /// <summary>Points out that the instructor's choice excludes the submission's latest work; null if it doesn't.</summary>
     public static Fact? AboutLaterWork(VersionList versions, WorkVersion counted)
     {
+        // An answer's Submission is null if it chose among this submission's own versions, and not between two submissions.
         var latest = versions.Answers.FirstOrDefault(answer => answer.Submission is null)?.LeftOut.Latest;
         if (latest is null) return null;
         bool isLater = latest.Open().AttemptsAgo < counted.Open().AttemptsAgo || latest.Lateness.At > counted.Lateness.At;
         if (!isLater) return null;
 
         string name = PlainText.Line(NameOf(latest));
-        return new Fact($"{Decisions.FileName} leaves out the later work in {name}{When(latest)}", Reasons.Version);
+        return new Fact($"{Decisions.FileName} leaves out the later work in {name}{TimeSuffix(latest)}", Reasons.Version);
     }
 
-    /// <summary>Says what a version would get in place of the final score.</summary>
+    /// <summary>Says how many points a version that doesn't count would get, with "up to" if its time is uncertain.</summary>
+    /// <param name="score">The version's score before the late penalty.</param>
+    /// <param name="points">The most that it would keep after the penalty.</param>
     public static string WouldGet(WorkVersion version, int score, decimal points)
     {
+        // The time is uncertain if it is lost, if it raises a question, or if it was entered for the whole clone and not for this commit.
         bool isUnclear = HasLostItsTime(version) || version.Lateness.Question(score, othersHaveTimes: false) is not null
             || (version.Git is { } head && version.Lateness.Times.Overrides.CommitWithCloneOverride == head);
-        return $"{PlainText.Line(version.Name)}{When(version)} would get {(isUnclear ? "up to " : "")}{Points(points)}";
+        return $"{PlainText.Line(version.Name)}{TimeSuffix(version)} would get {(isUnclear ? "up to " : "")}{Points(points)}";
     }
 
+    // "kind" is the word "commit" or "attempt". Each candidate comes with the time that it has without the override, if that is known.
     private static OpenQuestion WhichHasTime(
-        string name, string kind, List<(WorkVersion Version, string Row, DateTimeOffset? At)> meant, AttemptPolicy policy)
+        string name, string kind, List<(WorkVersion Version, string Row, DateTimeOffset? At)> candidates, AttemptPolicy policy)
     {
-        var outcomes = meant.Select(one => $"{one.Row} ({(one.At is { } at ? one.Version.Lateness.DescribeTime(at) : "time unknown")}) "
+        var outcomes = candidates.Select(one =>
+            $"{one.Row} ({(one.At is { } at ? one.Version.Lateness.DescribeTime(at) : "time unknown")}) "
             + $"has {Count(one.Version.Recall().Score, "point")} before any penalty");
         string fix = $"in {Decisions.FileName}, move the time from the submission's name to the row of that {kind}";
         if (policy != AttemptPolicy.Best) fix += ", and write 'counts' there";
         string problem = $"it is not clear which {kind} the time beside {name} is for: {NameList.Of(outcomes)}";
-        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. meant.Select(one => one.Row)]) { AsksForTime = true };
+        return new OpenQuestion(QuestionKind.Score, problem, fix, [.. candidates.Select(one => one.Row)]) { AsksForTime = true };
     }
 
+    // Whether work from an earlier run has no known time, and may have been late. IsLate is Canvas's mark, and null on other platforms.
     private static bool HasLostItsTime(WorkVersion version) =>
         version is { Recorded: not null, Lateness.At: null } && version.Open().IsLate != false;
 
@@ -169,17 +195,19 @@ internal static class VersionText
 
     private static string NameOf(WorkVersion version) => version.Name;
 
-    private static string Describe(WorkVersion commit) => commit.Open().Label + When(commit);
+    private static string Describe(WorkVersion commit) => commit.Open().Label + TimeSuffix(commit);
 
+    // An unreadable commit, or unreadable earlier work without a stored result, could never be scored, so it is not offered as a choice.
     private static bool CannotBeChosen(WorkVersion version) =>
         version.Open() is { Refusal: not null } and ({ IsOtherCommit: true } or { Recorded.Result: null });
 
+    // Whether the version is the placeholder for the commits that a shallow clone lacks. Its date is meaningless.
     private static bool IsAbsentFromClone(WorkVersion version) => version.Git?.Snapshot?.First == GitCommit.Missing;
 
-    private static bool IsEarlier(WorkVersion commit, WorkVersion counted) =>
+    private static bool IsLessLate(WorkVersion commit, WorkVersion counted) =>
         !IsAbsentFromClone(commit) && (commit.Lateness.Days < counted.Lateness.Days || commit.Ceiling(0) > counted.Ceiling(0));
 
-    private static string HowFar(List<WorkVersion> tried)
+    private static string DescribeTriedCommits(List<WorkVersion> tried)
     {
         List<string> places = [];
         var earlier = tried.Where(commit => commit.Branch is null).DistinctBy(commit => commit.Open().ResultKey).ToList();
@@ -190,7 +218,7 @@ internal static class VersionText
         return $"the grader also tried {string.Join(", and ", places)}, but found no points";
     }
 
-    private static string WhyNot(WorkVersion commit, WorkVersion counted)
+    private static string WhyNotCounted(WorkVersion commit, WorkVersion counted)
     {
         if (commit.RecallPoints(lateDays: 0) is not null)
             return Outcome(commit, lateDays: 0);
@@ -201,7 +229,8 @@ internal static class VersionText
         return commit.Recall().Stage == VersionStage.BeyondLimit ? "is not graded" : "counts only if it gets more points";
     }
 
-    private static string When(WorkVersion version)
+    // Returns a suffix for a version's name, such as " (24 Oct 20:00, on time)" or " (2 days late)"; empty if there is nothing to say.
+    private static string TimeSuffix(WorkVersion version)
     {
         var lateness = version.Lateness;
         if (version.Recorded is { IsGone: true } former)
@@ -217,11 +246,11 @@ internal static class VersionText
         return $" ({lateness.DescribeTime(at)}{branch})";
     }
 
-    // A long list is cut, so the versions without a result come last.
+    // NameList truncates a long list, so the commits that were left ungraded because of the limit come last.
     private static string Outcomes(List<WorkVersion> versions, Func<WorkVersion, string> nameOf, int lateDays)
     {
         var byLimit = versions.ToLookup(version => version.Recall().Stage == VersionStage.BeyondLimit);
-        var outcomes = byLimit[false].Concat(byLimit[true]).Select(one => $"{nameOf(one)}{When(one)} {Outcome(one, lateDays)}");
+        var outcomes = byLimit[false].Concat(byLimit[true]).Select(one => $"{nameOf(one)}{TimeSuffix(one)} {Outcome(one, lateDays)}");
         return NameList.Of(outcomes) + (byLimit.Contains(true) ? $"; only {VersionResults.CommitsMax} earlier commits are graded" : "");
     }
 

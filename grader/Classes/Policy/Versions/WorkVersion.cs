@@ -1,50 +1,60 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>An attempt, a folder or a commit, with its time. It is opened and graded only when that is needed.</summary>
-/// <remarks>Only the methods whose names begin with "Grade" can start a grade, which may take minutes.</remarks>
-/// <param name="open">Reads its sources.</param>
-/// <param name="results">The results of the submission's versions.</param>
+/// <summary>One version of a student's work that may count (an attempt, a folder or a commit), with its lateness and its points.</summary>
+/// <remarks>
+/// <para>A student can have hundreds of versions, so the expensive steps happen only on demand. The lateness is known from the start, and
+/// gives an upper bound on the points (<see cref="Ceiling"/>). <see cref="Open"/> reads the sources. Only the methods whose names begin
+/// with <c>Grade</c> can start grading, which may take minutes. The <c>Recall</c> methods use only the results fetched so far.</para>
+/// <para>A <i>score</i> is before the late penalty, and <i>points</i> are after it. A parameter <c>lateDays</c> is the number of shared
+/// late days that the student spends on this lab to reduce the penalty. Versions are compared by reference.</para>
+/// </remarks>
+/// <param name="open">Reads the version's sources.</param>
+/// <param name="results">The cache of results that all versions of the submission share.</param>
 internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open, VersionResults results)
 {
     private readonly Lazy<SubmittedVersion> _opened = new(open);
 
-    /// <summary>Its time, and the penalty for it.</summary>
+    /// <summary>When the version was handed in, and the penalty for that time.</summary>
     public Lateness Lateness => lateness;
 
-    /// <summary>Its commit; null if it is not from a clone.</summary>
+    /// <summary>The version's commit; null if the version is not from a clone.</summary>
     public CloneState? Git { get; init; }
 
-    /// <summary>The branch that has it; null unless that branch was never merged.</summary>
+    /// <summary>The unmerged branch that holds this commit; null if the version is in the checked-out history, or is not a
+    /// commit.</summary>
     public string? Branch => Git?.Snapshot?.Branch;
 
     /// <inheritdoc cref="SubmittedVersion.Recorded"/>
     public RecordedWork? Recorded { get; init; }
 
-    /// <summary>Its name in decisions.</summary>
+    /// <summary>The name of the version's row in <c>decisions.csv</c>, such as <c>ana~3f2a91c</c> or <c>lab.zip</c>.</summary>
     public string Name => Git?.Name ?? Open().Label;
 
-    /// <summary>Whether it counts only if the instructor says so.</summary>
+    /// <summary>Whether the version can count only if the instructor chooses it. An unmerged branch, for example, may be somebody else's
+    /// work.</summary>
     public bool NeedsAnswer => Branch is not null || Recorded is { NeedsAnswer: true };
 
-    /// <summary>The date of its commit, ignoring any time override.</summary>
+    /// <summary>The commit's date, ignoring any time that the instructor has entered; the minimum value if there is no such date.</summary>
     public DateTimeOffset CommittedAt => Git?.At ?? default;
 
-    /// <summary>Lists the commits that it has replaced.</summary>
+    /// <summary>Lists the versions that directly precede this commit, to fall back on if it doesn't compile or has no work.</summary>
     public Func<IEnumerable<WorkVersion>> Parents { get; init; } = () => [];
 
-    /// <summary>Reads its sources on the first call. For a commit, that runs Git.</summary>
+    /// <summary>Returns the version with its sources, which are read on the first call. For a commit, that runs Git.</summary>
     public SubmittedVersion Open() => _opened.Value;
 
-    /// <summary>Returns its <see cref="SubmittedVersion.Fingerprint"/>, without opening a commit.</summary>
+    /// <summary>Returns the <see cref="SubmittedVersion.Fingerprint"/> that identifies the sources, without opening a commit.</summary>
     public string Fingerprint() => Git?.Snapshot?.Fingerprint ?? Open().ResultKey;
 
-    /// <summary>Returns the most points that any work of its time could get. This needs neither its sources nor its result.</summary>
+    /// <summary>Returns the points that a perfect solution would get with this version's lateness, without opening or grading the
+    /// version.</summary>
+    /// <remarks>If the time is unclear, the most favorable time is assumed, so that the result is a true upper bound.</remarks>
     public decimal Ceiling(int lateDays) => lateness.HighestScoreOf(results.MaxScore, lateDays);
 
     /// <inheritdoc cref="VersionResults.Recall"/>
     public VersionGrade Recall() => results.Recall(Open());
 
-    /// <summary>Returns its points after the penalty, and grades nothing; null if they need a result that it lacks.</summary>
+    /// <summary>Returns the version's points without grading it; null if they depend on a result that has not been fetched.</summary>
     public decimal? RecallPoints(int lateDays)
     {
         if (IsTooLate(lateDays)) return 0;
@@ -59,14 +69,15 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
     /// <inheritdoc cref="VersionResults.GradeWithoutLimit"/>
     public void GradeWithoutLimit() => results.GradeWithoutLimit(Open());
 
-    /// <summary>Grades it unless it is too late for any points, and returns its points after the penalty; null without a result.</summary>
+    /// <summary>Grades the version unless it is too late for any points, and returns its points; null if it has no result.</summary>
     public decimal? GradeForPoints(int lateDays)
     {
         if (!IsTooLate(lateDays)) Grade();
         return RecallPoints(lateDays);
     }
 
-    /// <summary>Grades it unless it is too late to beat some points, and returns whether it beats them, or still could.</summary>
+    /// <summary>Returns whether the version beats the given points, and grades it unless its ceiling already rules that out.</summary>
+    /// <remarks>It is optimistic: a missing result counts as a full score, and an unclear time as the most favorable time.</remarks>
     public bool GradeToBeat(decimal points, int lateDays)
     {
         if (Ceiling(lateDays) <= points) return false;
