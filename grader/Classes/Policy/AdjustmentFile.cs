@@ -3,10 +3,22 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The table in a results folder in which the instructor changes scores and the points of scenarios.</summary>
+/// <summary>Reads and validates <c>adjustments.csv</c>, the results folder's table in which the instructor changes scores.</summary>
+/// <remarks>
+/// <para>Each row fills in either <c>student</c> or <c>scenario</c>, either <c>add</c> or <c>set</c>, and always <c>reason</c>:</para>
+/// <list type="bullet">
+/// <item><c>student</c>: the student, group or submission whose score changes. <see cref="AdjustmentMatcher"/> resolves the name.</item>
+/// <item><c>scenario</c>: the scenario whose points change for the whole class. <see cref="Rubric"/> resolves the name.</item>
+/// <item><c>add</c>: points to add to a student's score after the late penalty. A negative number takes points off.</item>
+/// <item><c>set</c>: the student's new score, the word <c>excused</c>, or the scenario's new points.</item>
+/// <item><c>reason</c>: the explanation for the student's report.</item>
+/// </list>
+/// <para>A misread row would silently change a grade, so anything ambiguous is an error that names the line and the fix.</para>
+/// </remarks>
+/// <param name="Path">The file's path, as messages show it.</param>
 internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Rows)
 {
-    /// <summary>The content of a new file. Without the byte order mark, Excel would save it in a code page.</summary>
+    /// <summary>The content of a new file. Without the byte order mark, Excel would save it in a legacy code page, not UTF-8.</summary>
     public const string Empty = $"\uFEFF{Header}\r\n";
 
     /// <summary>The names that the file may have, because spreadsheets like to save it as a workbook.</summary>
@@ -18,8 +30,8 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
     private const string Header = "student,add,set,reason,scenario";
     private const int PointsMax = 100_000;
 
-    /// <summary>Reads the adjustments of a results folder.</summary>
-    /// <exception cref="InputException">A row is wrong.</exception>
+    /// <summary>Reads the adjustments of a results folder from the CSV file or the workbook, whichever has rows.</summary>
+    /// <exception cref="InputException">The table is invalid, or both files have rows.</exception>
     public static AdjustmentFile In(UserPath folder) =>
         Names.Select(name => ResultsLayout.Find(folder, name)).Where(path => File.Exists(path))
             .Select(path => Read(path.Shown, Table.Read(path))).Where(file => file.Rows.Count > 0).ToArray() switch
@@ -29,8 +41,8 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
             var both => throw new InputException($"both {both[0].Path} and {both[1].Path} have adjustments; keep one of them"),
         };
 
-    /// <summary>Reads a table of adjustments.</summary>
-    /// <exception cref="InputException">A row is wrong.</exception>
+    /// <summary>Parses a table of adjustments. The columns may be in any order, and unused columns may be missing.</summary>
+    /// <exception cref="InputException">The header or a row is invalid.</exception>
     public static AdjustmentFile Read(string path, Table table)
     {
         var file = new AdjustmentFile(path, []);
@@ -38,25 +50,32 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
         var columns = NamedColumns.Find(
             table, head => head.IndexOf("student", "scenario") is not null && head.IndexOf("add", "set") is not null)
             ?? throw new InputException($"{path} has no header; write {Header} in its first line");
+
+        // Reject entries that would be skipped unnoticed: above the header, in a repeated column, or on another sheet.
         WrittenTable.Check(path, columns, Header.Split(','));
-        if (columns.Head.Cells.FirstOrDefault(IsOfPercent) is { } heading)
+        if (columns.Head.Cells.FirstOrDefault(IsPercentHeading) is { } heading)
             throw file.Wrong(columns.Head.Line, $"'{PlainText.Line(heading)}' asks for percentages, but adjustments are points; remove the %, and write points");
         return file with { Rows = [.. columns.Rows.Select(row => file.Read(columns, row))] };
     }
 
-    /// <summary>Makes the error for a wrong row.</summary>
+    /// <summary>Creates the exception for a problem in a line of this file.</summary>
     public InputException Wrong(int line, string problem) => new($"{Path}, line {line}: {problem}");
 
-    private static bool IsOfPercent(string heading) =>
+    // Headings are matched without their punctuation, so "add (%)" would otherwise be read as a column of points.
+    private static bool IsPercentHeading(string heading) =>
         Classes.Names.Letters(heading) is "add" or "set" && Typography.Plain(heading).Contains('%', StringComparison.Ordinal);
 
     private Adjustment Read(NamedColumns columns, TableRow row)
     {
         string Cell(string name) => PlainText.Line(columns.Cell(row, name).ReplaceLineEndings(" "));
         var (student, scenario, add, set, reason) = (Cell("student"), Cell("scenario"), Cell("add"), Cell("set"), Cell("reason"));
+
+        // Cells beyond the last column suggest an unquoted comma. "a > 0 == b > 0" is true if both cells are filled in, or neither is.
         if (row.Cells.Skip(columns.Head.Cells.Count).Any(cell => cell.Trim().Length > 0) || student.Length > 0 == scenario.Length > 0)
             throw Wrong(row.Line, "name either a student or a scenario, and put a text that has commas in quotation marks");
         if (add.Length > 0 == set.Length > 0) throw Wrong(row.Line, "write a number in either 'add' or 'set'");
+
+        // Exactly one of the two cells is filled in, so the concatenation "add + set" is the text of that cell.
         bool excuses = student.Length > 0 && set.ToUpperInvariant() is "EXCUSED" or "EX";
         if ((excuses ? 0 : PointsText.Read(add + set)) is not { } points || (set.Length > 0 && points < 0))
             throw Wrong(row.Line, $"'{add}{set}' is not a number of points; write one such as {(set.Length > 0 ? "25 or 27.5, or the word excused" : "3 or -1.5")}");
@@ -75,11 +94,11 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
     }
 }
 
-/// <summary>An instructor's change of a student's score, or of a scenario's points.</summary>
+/// <summary>One row of an <see cref="AdjustmentFile"/>: a change to a student's score, or to the points of a scenario.</summary>
 /// <param name="Student">The student, the group or the submission; empty if a scenario is changed.</param>
 /// <param name="Scenario">The scenario; empty if a student's score is changed.</param>
-/// <param name="Points">The points to add, or the new points.</param>
-/// <param name="IsOverride">Whether the points replace the old ones.</param>
+/// <param name="Points">The points to add, or the new points; 0 for an excuse.</param>
+/// <param name="IsOverride">True if the row uses the column <c>set</c>, as an excuse does, and false for <c>add</c>.</param>
 /// <param name="Reason">The reason, which students see.</param>
 internal sealed record Adjustment(int Line, string Student, string Scenario, decimal Points, bool IsOverride, string Reason)
 {
@@ -89,7 +108,7 @@ internal sealed record Adjustment(int Line, string Student, string Scenario, dec
     /// <summary>The name of the file that has the row, without its folder.</summary>
     public required string FileName { get; init; }
 
-    /// <summary>The change with its reason and its source, as a clause.</summary>
+    /// <summary>The text for a score's explanation, such as "3 points added: Found a bug (adjustments.csv, line 2)".</summary>
     public string Fact => $"{ToString().TrimEnd('.')} ({FileName}, line {Line})";
 
     /// <summary>Describes the change of a score, with its reason.</summary>

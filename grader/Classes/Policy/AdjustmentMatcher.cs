@@ -1,15 +1,17 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the students whom each row of <c>adjustments.csv</c> is about.</summary>
-/// <remarks>A row's column <c>student</c> may have an id, a student's name, a group or a submission. If the text is several of these, all
-/// must stand for the same students. For example, <c>lee</c> is refused if it is one student's login, and also the name of a group
-/// with other members.</remarks>
+/// <summary>Works out which students each row of <c>adjustments.csv</c> refers to, and attaches the row to those students.</summary>
+/// <remarks>The instructor may fill the column <c>student</c> with an id (such as a login or an email address), a full name, a group or the
+/// name of a submission. All four interpretations are tried, and those that match must agree on the students, so that points never go to
+/// the wrong person. For example, <c>lee</c> is rejected if it is both a student's login and the name of a group with other
+/// members.</remarks>
+/// <param name="recipients">The students of the gradebook, without adjustments so far.</param>
 internal sealed class AdjustmentMatcher(Recipient[] recipients, Authorship authorship, AdjustmentFile file)
 {
     private PersonIndex<Recipient> Index => field ??= new(recipients, recipient => recipient.Person);
 
-    /// <summary>Returns the recipients with their adjustments. One that sets the score comes before those that add to it.</summary>
-    /// <exception cref="InputException">A row fits no student, has several meanings, or contradicts another row.</exception>
+    /// <summary>Returns the recipients with their adjustments. A row that sets the score is listed before rows that add to it.</summary>
+    /// <exception cref="InputException">A row matches no student, is ambiguous, or sets a score that another row already sets.</exception>
     public IReadOnlyList<Recipient> AddAdjustments()
     {
         // A row without a student changes the points of a scenario, and Rubric applies it.
@@ -25,21 +27,22 @@ internal sealed class AdjustmentMatcher(Recipient[] recipients, Authorship autho
         return [.. recipients.Select(recipient => recipient with { Adjustments = [.. rowsOf[recipient].OrderBy(row => !row.IsOverride)] })];
     }
 
-    private static bool IsSame(string text, string? name) => text.Equals(name, StringComparison.OrdinalIgnoreCase);
+    private static bool IsSameName(string text, string? name) => text.Equals(name, StringComparison.OrdinalIgnoreCase);
 
     private IReadOnlyList<Recipient> StudentsOf(Adjustment row)
     {
         string place = $"{file.Path}, line {row.Line}";
+        // Meaning.Only ignores interpretations without students, and throws if the remaining ones disagree.
         var students = Meaning.Only(place, row.Student, student => student.Member?.Label ?? student.Name, MeaningsOf(row.Student));
         return students.Count > 0 ? students : throw Unknown(row);
     }
 
-    // Each meaning has the words for a message, and the students for whom the text then stands.
+    // Lists each interpretation of the text with the students that it selects. "What" describes it in the error about an ambiguity.
     private List<(string What, IReadOnlyList<Recipient> Students)> MeaningsOf(string text)
     {
         var withId = CertainMatches(new Person("", [new(IdKind.Any, text)]));
-        // If the text is an id, a name must be spelled exactly like it to be a second meaning.
-        var withName = CertainMatches(new Person(text, [])).Where(student => withId.Count == 0 || IsSame(text, student.Name));
+        // Names are normally matched loosely. But if the text is also an id, a name competes with it only if it differs at most in case.
+        var withName = CertainMatches(new Person(text, [])).Where(student => withId.Count == 0 || IsSameName(text, student.Name));
         List<(string What, IReadOnlyList<Recipient> Students)> meanings =
         [
             .. withId.Select(student => ("an id of", new[] { student })),
@@ -47,13 +50,15 @@ internal sealed class AdjustmentMatcher(Recipient[] recipients, Authorship autho
             .. authorship.Roster.TeamsCalled(text).Select(team => ("the group of", RecipientsIn(team))),
         ];
 
-        // A submission that is named after one of its authors, or after their group, is not a second meaning of that name.
-        var authors = Array.FindAll(recipients, student => IsSame(text, student.Submission?.Name));
+        // A submission is often named after an author or the group. If "ana" is a login and also the name of the submission that Ana shares
+        // with Ben, it means only Ana, and is not ambiguous.
+        var authors = Array.FindAll(recipients, student => IsSameName(text, student.Submission?.Name));
         bool isNamedAfterAuthor = meanings.SelectMany(meaning => meaning.Students).Intersect(authors).Any();
         if (!isNamedAfterAuthor) meanings.Add(("the submission of", authors));
         return meanings;
     }
 
+    // Discards matches that the index considers a guess. Several students may still match, such as two with the same name.
     private IReadOnlyList<Recipient> CertainMatches(Person person) => Index.Find(person) is { Doubt: null } match ? match.Rows : [];
 
     private Recipient[] RecipientsIn(IEnumerable<RosterStudent> team) =>
@@ -61,7 +66,8 @@ internal sealed class AdjustmentMatcher(Recipient[] recipients, Authorship autho
 
     private InputException Unknown(Adjustment row)
     {
-        if (authorship.Submissions.Any(submission => IsSame(row.Student, submission.Name)))
+        // The submission exists but has no recipients, because its authors are not settled.
+        if (authorship.Submissions.Any(submission => IsSameName(row.Student, submission.Name)))
             return file.Wrong(row.Line, $"the submission '{row.Student}' counts for no student yet; write the student's login");
 
         var known = recipients.Select(student => student.Member?.Login ?? student.Submission?.Name).OfType<string>().Distinct();

@@ -1,11 +1,15 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Remembers the name and the time of each attempt in <c>attempts.csv</c>, because the next download may no longer have
-/// it.</summary>
-/// <remarks>An attempt has one row for each of its authors. <see cref="AttemptLogWriter"/> writes the file.</remarks>
+/// <summary>Reads <c>attempts.csv</c>, in which a results folder remembers every attempt (upload) that earlier runs have seen.</summary>
+/// <remarks>
+/// <para>A platform such as Moodle keeps only a student's latest upload. If a late upload replaces one that was on time, the next download
+/// no longer shows the earlier attempt or its time, although that attempt may deserve to count.</para>
+/// <para>The file has one row per attempt and author, and <see cref="AttemptLogWriter"/> writes it. <see cref="LoggedAttempt"/> explains
+/// the columns. Files from earlier releases must stay readable.</para>
+/// </remarks>
 internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
 {
-    /// <summary>The file's rows, the oldest first.</summary>
+    /// <summary>The file's rows. Attempts that only earlier downloads contained come first.</summary>
     public IReadOnlyList<LoggedAttempt> Entries => entries;
 
     /// <summary>The attempts, by the submission's name.</summary>
@@ -14,15 +18,19 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
     /// <summary>The names of the submissions that have counted for each login.</summary>
     public ILookup<string, string> ByLogin { get; } = entries.ToLookup(entry => entry.Login, entry => entry.Submission);
 
-    /// <summary>Lists the names of some submissions about which nothing more is known, and then those of the log.</summary>
+    /// <summary>Lists the submission names that the results folder already uses, so that a new download can reuse them.</summary>
+    /// <param name="others">Names from other records, which have no login or label. They come before the names from the log.</param>
     public EarlierName[] NamesAfter(IEnumerable<string> others) =>
     [
         .. others.Select(name => new EarlierName(name)),
         .. entries.Select(entry => new EarlierName(entry.Submission, entry.Login, entry.Label)),
     ];
 
-    /// <summary>Reads the log of a results folder. Before release 1.13.0, the gradebook had the attempts that counted.</summary>
-    /// <param name="deadline">The deadline, which settles the order of day and month; null if there is none.</param>
+    /// <summary>Reads the log of a results folder.</summary>
+    /// <remarks>Releases before 1.13.0 wrote no log. If the file is missing, the attempts that counted are recovered from the gradebook,
+    /// whose columns have the same names.</remarks>
+    /// <param name="deadline">Used to tell day from month in a date such as 10/11/2026, which a spreadsheet may have saved; null if there
+    /// is no deadline.</param>
     /// <exception cref="InputException">The file is damaged.</exception>
     public static AttemptLog Read(UserPath folder, Moment? deadline = null)
     {
@@ -30,21 +38,27 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
         var rows = File.Exists(path)
             ? TimeRecord.Read(path, deadline, needsTimes: false)
             : TimeRecord.ReadGradebook(folder, deadline).FindAll(WasScoredFromWork);
-        var read =
+        var attempts =
             from row in rows
             where row.Hash.Length > 0
             let isLate = row.Text("late").Length == 0 ? (bool?)null : row.Text("late") != "no"
             select new LoggedAttempt(row.Text("student"), row.Text("login"), row.Text("version"), row.Hash, row.At, isLate);
-        return new([.. read]);
+        return new([.. attempts]);
     }
 
-    // In an old gradebook, only such a row shows that its time was settled, and was used.
+    // A time in an old gradebook can be trusted only if a final score was computed from it. Without a final score, or with one that the
+    // instructor set by hand, the time may still have been in doubt.
     private static bool WasScoredFromWork(TimedRow row) => row.Text("final_score") != "" && row.Text("set_score") == "";
 }
 
-/// <summary>An attempt that a download had, with one of its authors.</summary>
-/// <param name="Label">Its file or folder, such as <c>lab.zip</c>; empty if an earlier release has not recorded it.</param>
-/// <param name="IsLate">Whether Canvas marked it as late; null for other platforms.</param>
+/// <summary>One row of <c>attempts.csv</c>: an attempt that a download contained, and one of its authors.</summary>
+/// <param name="Submission">Column <c>student</c>: despite that heading, the name of the submission.</param>
+/// <param name="Login">Column <c>login</c>: the author's login; empty if the attempt was not matched to a student on the roster.</param>
+/// <param name="Label">Column <c>version</c>: the attempt's file or folder, such as <c>lab.zip</c>; empty if an earlier release didn't
+/// record it.</param>
+/// <param name="Hash">Column <c>submission_hash</c>: the hash of the attempt's source files.</param>
+/// <param name="At">Column <c>handed_in</c>: when the attempt was submitted; null if that was unknown or in doubt.</param>
+/// <param name="IsLate">Column <c>late</c>: whether Canvas marked the attempt as late; null for other platforms.</param>
 internal sealed record LoggedAttempt(string Submission, string Login, string Label, string Hash, Moment? At, bool? IsLate)
 {
     /// <summary>The label, or the submission's name if the label is unknown.</summary>
@@ -53,15 +67,16 @@ internal sealed record LoggedAttempt(string Submission, string Login, string Lab
     /// <inheritdoc cref="SubmittedVersion.LastingName"/>
     public string LastingName => SubmittedVersion.NameWithHash(LabelOrSubmission, Hash);
 
-    /// <summary>Whether a version may be this attempt, and not a late upload of the same sources.</summary>
-    /// <param name="version">A version that the caller has found to have this attempt's sources.</param>
+    /// <summary>Whether a downloaded version may be this very attempt, rather than a second, late upload of the same sources.</summary>
+    /// <param name="version">A version whose sources are already known to equal this attempt's.</param>
     public bool MayBeSameAttemptAs(SubmittedVersion version)
     {
         if (version.IsLate != true)
             return true;
 
-        // Canvas has no times, so only another file name shows that the same sources were uploaded again, late. An old entry has no file
-        // name. If it has a time, the instructor has entered that for a late upload.
+        // Canvas marks this version as late but gives no times, so only a different file name can reveal a second upload. An entry from an
+        // earlier release has no file name. If such an entry has a time, the instructor must have entered it for a late upload, so assume
+        // that it is this one.
         bool wasLateWithoutLabel = Label.Length == 0 && At is not null;
         return Label == version.Label.Trim() || wasLateWithoutLabel;
     }

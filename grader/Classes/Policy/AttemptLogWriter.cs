@@ -2,15 +2,23 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Writes the <see cref="AttemptLog"/> after a run.</summary>
-/// <remarks>The order of the entries is the order of the attempts. So the entries of attempts that are gone stay at the top, and the
-/// downloaded attempts get new entries below them.</remarks>
+/// <summary>Merges the attempts (uploads) of this run into the <see cref="AttemptLog"/>, so that later runs still know them if a newer
+/// download no longer contains them.</summary>
+/// <remarks>
+/// <para>An attempt is <i>gone</i> if an earlier run saw it but the current download lacks it. The entries of gone attempts are kept, and
+/// those of downloaded attempts are written afresh below them. The order matters: later runs take an earlier row for an older
+/// attempt.</para>
+/// <para>Later runs trust a logged time without asking the instructor, so a time that is still in doubt must never be written.</para>
+/// </remarks>
 /// <param name="log">The log as it was before the run.</param>
 internal sealed class AttemptLogWriter(AttemptLog log)
 {
+    // One row per attempt and author: the name of the submission (despite the heading "student"), the author's login, the attempt's file or
+    // folder, the hash of its sources, its submission time, and whether Canvas marked it as late. Unknown values are left empty.
     private static readonly string[] Header = ["student", "login", "version", "submission_hash", "handed_in", "late"];
 
-    /// <summary>Returns the file's text.</summary>
+    /// <summary>Returns the new content of <c>attempts.csv</c>, with a byte order mark so that Excel reads it as UTF-8.</summary>
+    /// <param name="maxScore">The lab's maximum points. A doubt about a time matters only if it would change this score.</param>
     public string ToCsv(IEnumerable<GradedSubmission> rows, int maxScore)
     {
         List<CurrentAttempt> attempts =
@@ -29,7 +37,8 @@ internal sealed class AttemptLogWriter(AttemptLog log)
         return [entry.Submission, entry.Login, entry.Label, entry.Hash, $"{entry.At}", late];
     }
 
-    // A time that is in question is not logged, because a later run would take it for certain.
+    // A time is in doubt if the instructor entered it for the whole submission and may have meant another attempt, if an earlier run saw it
+    // together with different sources, or if it raises a question for the instructor.
     private static bool IsTimeSettled(WorkVersion work, GradedSubmission row, int maxScore)
     {
         bool overrideMayBeForOtherAttempt = CandidateAttempts.Find(work, row.HandedIn).Count > 0;
@@ -40,7 +49,8 @@ internal sealed class AttemptLogWriter(AttemptLog log)
         return work.Lateness.Question(maxScore, othersHaveTimes: false) is null;
     }
 
-    // The instructor may reuse the submission's row in decisions.csv for the next attempt. So the log takes over that row's time.
+    // Collects the times that gone attempts get from the instructor's override for a whole submission, by names such as lab.zip~3f2a91c.
+    // The instructor may reuse that row of decisions.csv for the next attempt, so the log must preserve the time.
     private static Dictionary<string, Moment?> OverridesOfGoneAttempts(List<CurrentAttempt> attempts)
     {
         Dictionary<string, Moment?> byLastingName = [];
@@ -63,12 +73,14 @@ internal sealed class AttemptLogWriter(AttemptLog log)
         return all.Select(entry => entry with { At = overrides.GetValueOrDefault(entry.LastingName, entry.At) });
     }
 
+    // The entries that earlier runs wrote for this attempt.
     private IEnumerable<LoggedAttempt> OldEntriesOf(CurrentAttempt attempt) => log.BySubmission[attempt.Row.Submission.Name]
         .Where(entry => entry.Hash == attempt.Version.Hash && entry.MayBeSameAttemptAs(attempt.Version));
 
     private IEnumerable<LoggedAttempt> NewEntriesOf(CurrentAttempt attempt)
     {
         var (row, work, isTimeSettled) = attempt;
+        // While the time is in doubt, keep the time that was logged before, if any.
         var at = isTimeSettled ? work.Lateness.Time : OldEntriesOf(attempt).FirstOrDefault()?.At;
         return
             from login in row.Authors.Select(author => author.Login).DefaultIfEmpty("")
@@ -80,7 +92,7 @@ internal sealed class AttemptLogWriter(AttemptLog log)
     {
         public SubmittedVersion Version => Work.Open();
 
-        // Among the versions that were handed in, only those that the download lacks come from the records.
+        // Recorded is set only on versions that were restored from the results folder. Of those, only gone ones are listed as handed in.
         public bool IsGone => Version.Recorded is not null;
     }
 }

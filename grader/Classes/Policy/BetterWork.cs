@@ -2,17 +2,20 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Graded work of a student that would get more points than the final score.</summary>
-/// <remarks>It is found from the stored results, so no rule and no answer can hide it.</remarks>
-/// <param name="Points">Its points after the penalty, or the most that they could be if its time is unclear.</param>
-/// <param name="Text">Its name and its points, as a clause.</param>
-/// <param name="IsLeftOutOnPurpose">Whether an answer, an 'ignore' or <c>--attempts latest</c> is the reason why it doesn't count.</param>
+/// <summary>An already graded version of a student's work (an upload, a folder or a commit) that would beat the student's score.</summary>
+/// <remarks>This is a safety net for the rules that choose which version counts. For example, Bob's late upload counts with 24 points, but
+/// an earlier run gave 28 to the upload that it replaced. The score stays 24, and its explanation names the better version. The search
+/// starts from the stored results rather than from the versions that may count, so no rule or decision can hide such work.</remarks>
+/// <param name="Points">The version's points after the late penalty, or the most that they could be if its time is unclear.</param>
+/// <param name="Text">A clause for the explanation, which names the version and says what it would get.</param>
+/// <param name="IsLeftOutOnPurpose">Whether the instructor excluded the version, by choosing another one or writing 'ignore' in
+/// <c>decisions.csv</c>, or with <c>--attempts latest</c>.</param>
 internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnPurpose)
 {
-    /// <summary>Lists the work that beats some points, the best first. It grades nothing.</summary>
-    /// <param name="pointsToBeat">The points after the penalty, or the score that the instructor has set.</param>
-    /// <param name="allRecorded">All work of the student that earlier runs have recorded.</param>
-    /// <param name="versions">The current versions, which have the exact times; null if no submission counts.</param>
+    /// <summary>Lists the versions that would get more than the given points, the best first. It runs no trials.</summary>
+    /// <param name="pointsToBeat">The student's points after the late penalty, or the score that the instructor has set.</param>
+    /// <param name="allRecorded">All of the student's work that earlier runs have recorded.</param>
+    /// <param name="versions">This run's versions, whose times are more exact than the recorded ones; null without a submission.</param>
     public static List<BetterWork> Find(
         decimal pointsToBeat, IEnumerable<WorkVersion> allRecorded, VersionList? versions, CourseRules rules)
     {
@@ -23,6 +26,7 @@ internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnP
             int storedScore = rules.Rubric.Apply(result).Score;
             if (storedScore <= pointsToBeat) continue;
 
+            // The penalty depends on the time, so prefer this run's versions with the same sources. If there are none, use the record.
             foreach (var current in CurrentVersionsOf(recorded, result, versions).DefaultIfEmpty(recorded))
             {
                 // If this run has graded the version again, its new score replaces the stored one.
@@ -38,11 +42,12 @@ internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnP
         return [.. found.Distinct().OrderByDescending(better => better.Points).ThenBy(better => better.Text, StringComparer.Ordinal)];
     }
 
-    // The instructor has asked for the latest attempt, or has chosen another version at a time when this one was known.
+    // True if the instructor asked for the latest attempt, or chose another version when this one was already known. An "answer" is such a
+    // choice in decisions.csv.
     private static bool WasPassedOverKnowingly(WorkVersion version, VersionList? versions, AttemptPolicy policy) =>
         versions is not null && (policy == AttemptPolicy.Latest || versions.Answers.Any(answer => !answer.IsNewer(version)));
 
-    // Finds the versions of this run that have the sources of some recorded work: uploads or folders, or else a commit.
+    // Finds this run's versions that have the same sources as the recorded work, even among those that the instructor has left out.
     private static IEnumerable<WorkVersion> CurrentVersionsOf(WorkVersion recorded, LabResult result, VersionList? versions)
     {
         if (versions is null)
@@ -53,7 +58,8 @@ internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnP
         if (recorded.Recorded is { IsGone: false })
             return handedIn.Where(version => version.Open().ResultKey == recorded.Open().ResultKey);
 
-        // Opening a commit runs Git, so the likely ones come first. A commit that the instructor has chosen is among those handed in.
+        // The work is no longer among the download's uploads and folders, but may be in a clone's history. Opening a commit runs Git, so
+        // the likely ones are tried first. A commit that the instructor has chosen is listed in HandedIn.
         var commits = handedIn.Concat(lists.SelectMany(list => list.CompetingCommits)).Concat(lists.SelectMany(list => list.AllCommits));
         return commits.Where(version => version.Open().IsOtherCommit && version.Open().IsSourceOf(result)).Take(1);
     }

@@ -2,30 +2,34 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The course's rules, which turn the results of a student's work into a score.</summary>
+/// <summary>Turns the results of trials into students' final scores, by applying the course's rules: which work counts, the late penalty,
+/// and the instructor's adjustments.</summary>
 /// <remarks>
-/// <para>A student may have handed in several <i>versions</i>: uploads, folders or commits. A score takes four steps:</para>
+/// <para>A student may have handed in several <i>versions</i>: uploads, folders or Git commits. The instructor settles unclear cases in
+/// <c>decisions.csv</c>, by choosing a version or by entering a submission time (an <i>override</i>). A score takes four steps:</para>
 /// <list type="number">
-/// <item>Each version gets its time. An instructor's override comes first, then the roster, the download, a receipt and a commit's date
-/// (<see cref="VersionTimes"/>). A team's copies count from the earliest time (<see cref="TeamTimes"/>).</item>
-/// <item><see cref="GradeAndChoose"/> collects the versions (<see cref="VersionCollector"/>), and finds the one that counts
-/// (<see cref="CountedWork"/>).</item>
-/// <item><see cref="Apply"/> gives each author a <see cref="StudentGrade"/>, with the late penalty and the instructor's adjustments. Late
-/// days that all labs share are spent later, by <c>labs course</c>.</item>
-/// <item><see cref="BetterWork"/> names all graded work that would get more points.</item>
+/// <item><see cref="VersionCollector"/> lists the versions and gives each a submission time. An override takes precedence, followed by the
+/// roster, the download, a receipt and the commit's date (<see cref="VersionTimes"/>). If teammates handed in the same sources, the
+/// earliest time counts (<see cref="TeamTimes"/>).</item>
+/// <item><see cref="GradeAndChoose"/> picks the version that counts, and grades only the versions that could change the score.</item>
+/// <item><see cref="Apply"/> gives each author a <see cref="StudentGrade"/>, with the late penalty and the adjustments. Free late days that
+/// all labs share are spent later, by <c>labs course</c>.</item>
+/// <item><see cref="BetterWork"/> points out any other graded version that would get more points.</item>
 /// </list>
-/// <para>A change must preserve this: if information is missing, the instructor is told, usually by an <see cref="OpenQuestion"/>, which
-/// leaves the score empty. <see cref="StudentGrade.Of"/> calculates every score that is entered in a gradebook, and it keeps the facts
-/// behind it (<see cref="ScoreFacts"/>), so the two can't disagree. <c>TermTruthTests</c> compares the scores with a plain calculation, on
-/// randomly generated semesters.</para>
+/// <para>A change must never guess silently. If information is missing, the instructor is told, usually by an <see cref="OpenQuestion"/>,
+/// which leaves the score empty. Every score in a gradebook must come from <see cref="StudentGrade.Of"/>, which stores the explanation with
+/// the score so that the two can't disagree. <c>TermTruthTests</c> compares the scores with a simple independent calculation on randomly
+/// generated semesters.</para>
 /// </remarks>
 internal sealed class CourseRules
 {
+    // If most submissions have a time, a missing time is suspicious, and may raise a question instead of counting as on time.
     private readonly bool _mostHaveTimes;
+
     private readonly ILookup<string, Recipient> _authorsBySubmission;
     private readonly List<Recipient> _withoutSubmission;
 
-    /// <exception cref="InputException">An adjustment fits no student.</exception>
+    /// <exception cref="InputException">An adjustment matches no student, is ambiguous, or contradicts another.</exception>
     public CourseRules(Authorship authorship, Deadline? deadline, AdjustmentFile? adjustments = null)
     {
         (Authorship, Deadline) = (authorship, deadline);
@@ -42,13 +46,13 @@ internal sealed class CourseRules
     /// <summary>The deadline; null if there is none.</summary>
     public Deadline? Deadline { get; }
 
-    /// <summary>The lab's maximum points, which stand in for a result that is not known.</summary>
+    /// <summary>The lab's maximum points, which are assumed for work that has no result yet.</summary>
     public required int MaxScore { get; init; }
 
-    /// <summary>The sources that the roster's times and the overrides are for.</summary>
+    /// <summary>Remembers which sources each roster time or override belongs to, so that newer work doesn't inherit the time.</summary>
     public TimeBindings TimeBindings { get; init; } = TimeBindings.None;
 
-    /// <summary>The versions that the instructor's answers are about.</summary>
+    /// <summary>Remembers which versions existed when the instructor chose one, so that newer work is noticed.</summary>
     public SeenWork Seen { get; init; } = SeenWork.None;
 
     /// <summary>The work that earlier runs have recorded; null only in tests.</summary>
@@ -60,8 +64,8 @@ internal sealed class CourseRules
     /// <summary>The value of <c>--attempts</c>; <see cref="AttemptPolicy.Ask"/> if it isn't given.</summary>
     public AttemptPolicy Attempts { get; init; }
 
-    /// <summary>Whether anything says when any work was handed in, or that Canvas finds it late. A time that can't be read counts, too,
-    /// because it raises a question.</summary>
+    /// <summary>Whether any input says when some work was handed in, or whether it was late. If not, no penalty can apply.</summary>
+    /// <remarks>An unreadable time counts too, because it raises a question rather than passing as on time.</remarks>
     public bool HasAnyTime =>
         Authorship.Roster.Members.SelectMany(member => member.Rows()).Any(row => row.HandedInAt is not null || row.UnreadTimes.Count > 0)
         || Authorship.Submissions.SelectMany(submission => submission.Versions).Any(version =>
@@ -77,14 +81,14 @@ internal sealed class CourseRules
 
     /// <summary>Returns the rule by which a version of a submission is chosen.</summary>
     /// <remarks>For a clone, the default is the best version. Students go on committing after the deadline, for example to begin the next
-    /// part, and that must not make their punctual work late.</remarks>
+    /// part, and that must not make their on-time work late.</remarks>
     public AttemptPolicy AttemptsOf(ClassSubmission submission) =>
         Attempts == AttemptPolicy.Ask && submission.First is { Git: not null, IsTimedByDownload: false } ? AttemptPolicy.Best : Attempts;
 
-    /// <summary>Chooses the version of a submission that counts.</summary>
-    /// <param name="grade">Returns a version's result, or null if it has none yet. In a batch, this compiles the version and runs its
-    /// trials, which takes minutes. So it is called only if the result can change a score.</param>
-    /// <param name="lastResult">The result that counted in the last run, which has the time that its sources had then; or null.</param>
+    /// <summary>Chooses the version of a submission that counts, grading versions as needed.</summary>
+    /// <param name="grade">Returns a version's result, or null if it has none yet. When a class is graded, this compiles the version and
+    /// runs its trials, which takes minutes. So it is called only if the result can change a score.</param>
+    /// <param name="lastResult">The result that counted in the last run, or null. It records the time that its sources had then.</param>
     public CountedWork GradeAndChoose(ClassSubmission submission, Func<SubmittedVersion, LabResult?> grade, LabResult? lastResult = null)
     {
         var results = new VersionResults(MaxScore, version => WithRubric(grade(version) ?? version.StandInResult));
@@ -92,11 +96,11 @@ internal sealed class CourseRules
         return CountedWork.GradeAndChoose(submission.Name, versions, results, AttemptsOf(submission), _mostHaveTimes);
     }
 
-    /// <summary>Gives the authors of a submission their grades, from the results that exist.</summary>
-    /// <remarks>It repeats the choice of the version, but only looks up stored results, and so runs no trials.</remarks>
-    /// <param name="countedResult">The result that counts; null before the grading, or if the grader failed.</param>
-    /// <param name="storedResultOf">Returns the stored result of one of several versions, or null.</param>
-    /// <param name="absence">Why there is no result; see <see cref="GradedSubmission.Absence"/>.</param>
+    /// <summary>Computes the grades of a submission's authors from the results that already exist.</summary>
+    /// <remarks>This repeats the choice of <see cref="GradeAndChoose"/> with stored results only, so it runs no trials.</remarks>
+    /// <param name="countedResult">The result of the version that counts; null before the grading, or if the grader failed.</param>
+    /// <param name="storedResultOf">Returns the stored result of any other version, or null if it has none.</param>
+    /// <param name="absence">The <see cref="GradeState"/> to report if <paramref name="countedResult"/> is null.</param>
     public GradedSubmission Apply(
         ClassSubmission submission,
         LabResult? countedResult,
@@ -110,6 +114,7 @@ internal sealed class CourseRules
         var result = WithRubric(countedResult);
         int score = result?.Score ?? AssumedScoreOf(work.Counted.Open());
 
+        // Doubt about the authors takes precedence. Doubt about the score is moot if the instructor has set the score of every author.
         var authorQuestion = Authorship.QuestionAbout(submission.Name);
         var scoreQuestion = QuestionAboutScore(submission, work, score);
         var authors = _authorsBySubmission[submission.Name].ToList();
@@ -135,7 +140,8 @@ internal sealed class CourseRules
             StudentGrade.Of(author, points, maxScore, work, ScoreFacts.OfRecipient(row, author, Authorship), stateWithoutScore), work);
     }
 
-    /// <summary>Returns the place from which a version's failures can be replayed, even after the next download.</summary>
+    /// <summary>Returns a path from which a version's failures can be replayed. For an upload, this is the copy in the results folder,
+    /// which survives the next download.</summary>
     public UserPath PathOf(ClassSubmission submission, SubmittedVersion version) => Stored?.CopyOf(submission, version) ?? version.Path;
 
     /// <summary>Lists the grades of the students for whom no submission counts. They get points only by an adjustment.</summary>
@@ -143,7 +149,8 @@ internal sealed class CourseRules
     public IReadOnlyList<StudentGrade> GradesWithoutSubmission(int? maxScore = null) =>
         [.. WithoutSubmission.Grades(maxScore ?? MaxScore).Select(grade => WithBetterWork(grade, work: null))];
 
-    /// <summary>Lists all that the instructor must decide: first the authors, then the scores, and then work that has vanished.</summary>
+    /// <summary>Lists what the instructor must decide: first about authors, then about scores, and last about students without a
+    /// submission, whose work may have vanished from the download.</summary>
     public IReadOnlyList<OpenQuestion> Questions(IEnumerable<GradedSubmission> rows) =>
     [
         .. Authorship.Questions.Where(question => !WithoutSubmission.IsSettledBySetScores(question)),
@@ -152,6 +159,8 @@ internal sealed class CourseRules
         .. WithoutSubmission.Questions.Except(Authorship.Questions),
     ];
 
+    // Represents a whole team, for the report that its members share. A member's own adjustments are private, so only those that apply to
+    // every member are kept.
     private static Recipient AsOneRecipient(List<Recipient> team, GradedSubmission row) =>
         new(new Person(row.Names, []), Member: null, row.Submission)
         {
@@ -164,11 +173,13 @@ internal sealed class CourseRules
 
     private LabResult? WithRubric(LabResult? stored) => stored is null ? null : Rubric.Apply(stored);
 
-    // Until there is a result, the questions are asked as if any work got all points.
+    // Questions must be asked before there is a result, as in a dry run. Assume that any real work earns full points.
     private int AssumedScoreOf(SubmittedVersion version) => version.IsUnchanged || version.IsCloneWithoutLab ? 0 : MaxScore;
 
     private GradedSubmission RowOf(ClassSubmission submission, CountedWork work, LabResult? result)
     {
+        // An answer is the instructor's choice of a version. Its Submission is null if the versions that it leaves out belong to this
+        // submission rather than to a competing one.
         var ownAnswers = work.Versions.Answers.Where(answer => answer.Submission is null);
         var replaced = work.Versions.Recorded.Where(version => version.Recorded is { MayCount: true } or { IsIgnored: true });
         return new GradedSubmission(submission, result)
@@ -190,25 +201,28 @@ internal sealed class CourseRules
         if ((TeamTimes.QuestionAboutNewerUpload(submission) ?? work.Question ?? aboutExcuses.FirstOrDefault()) is { } question)
             return question;
 
-        // No points is a final score only if the student's work can't be anywhere else.
+        // A zero is final only if no other submission may hold the student's real work.
         bool getsNothing = score == 0 || work.Counted.Open().IsUnchanged;
         if (!getsNothing || Authorship.OtherWorkOf(submission) is not { } other)
             return null;
 
         string problem = $"{submission.Name} gets no points, but {other.Name} may be from the same student";
+
+        // If the instructor is already being asked who wrote the other submission, repeat that advice, and add no rows to decisions.csv.
         return Authorship.QuestionAbout(other.Name) is { } aboutOther
             ? new(QuestionKind.Author, problem, aboutOther.Fix, [])
             : new(QuestionKind.Score, problem, AuthorQuestions.HowToChoose, [submission.Name, other.Name]);
     }
 
-    // Every grade passes through here, whatever has decided it. A student without a submission has 0 in the total.
+    // Every grade passes through here, however it was decided. That includes "no submission" (work is null), which counts as 0 in the
+    // course total although an earlier download may have contained work.
     private StudentGrade WithBetterWork(StudentGrade grade, CountedWork? work)
     {
         if (grade.State is not (GradeState.Graded or GradeState.NoSubmission))
             return grade;
 
-        RosterStudent[] alone = grade.Recipient.Member is { } student ? [student] : [];
-        var recorded = work?.Versions.Recorded ?? Versions.RecordedWithoutGrading(grade.Recipient.Question?.Rows ?? [], alone);
+        RosterStudent[] onlyStudent = grade.Recipient.Member is { } student ? [student] : [];
+        var recorded = work?.Versions.Recorded ?? Versions.RecordedWithoutGrading(grade.Recipient.Question?.Rows ?? [], onlyStudent);
         return grade.With(BetterWork.Find(grade.AfterPenalty, recorded, work?.Versions, this));
     }
 }

@@ -3,33 +3,40 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>A lab's deadline, with the penalty for late submissions.</summary>
-/// <param name="Due">The last minute that is on time.</param>
+/// <summary>A lab's deadline and its rules for late work. It computes how late a submission is, and how many points that costs.</summary>
+/// <remarks>
+/// <para>For example, under "10% a day, 3 days", work that earns 30 points and is 25 hours late is two days late and keeps 24. After the
+/// third day it gets nothing. An extension or extra free days produce a modified copy of the class's deadline.</para>
+/// <para>When you add a rule, keep <see cref="LatePeriodOf"/> in step with <see cref="ScoreOf"/>: two times with different penalties must
+/// fall into different periods. The search for a student's best commit starts from the last commit of each period, and could otherwise skip
+/// the one that should count.</para>
+/// </remarks>
+/// <param name="Due">The last minute that is on time, before <see cref="ExtraDays"/> are added.</param>
 internal sealed record Deadline(Moment Due)
 {
-    /// <summary>The penalty for each <see cref="Period"/> that has begun.</summary>
+    /// <summary>The penalty for each late <see cref="Period"/>, which is charged in full as soon as the period begins.</summary>
     public Penalty Cost { get; init; } = new(0, IsPercent: true);
 
-    /// <summary>The time that <see cref="Cost"/> is for.</summary>
+    /// <summary>Whether <see cref="Cost"/> is charged per day, per hour or only once.</summary>
     public PenaltyUnit Period { get; init; }
 
-    /// <summary>The most that is lost; null for no limit.</summary>
+    /// <summary>The limit on the total penalty; null for no limit. Work later than <see cref="DaysMax"/> still gets no points.</summary>
     public Penalty? Cap { get; init; }
 
-    /// <summary>The whole days of an extension.</summary>
+    /// <summary>The length of an extension that is given in whole days. Any other extension moves <see cref="Due"/> instead.</summary>
     public int ExtraDays { get; init; }
 
-    /// <summary>The number of late days without a penalty.</summary>
+    /// <summary>The number of late days without a penalty. Unlike an extension, they still count towards <see cref="DaysMax"/>.</summary>
     public int FreeDays { get; init; }
 
     /// <summary>The number of late days after which a submission gets no points; null for no limit.</summary>
     public int? DaysMax { get; init; }
 
-    /// <summary>The minutes that are taken off the time of each submission.</summary>
+    /// <summary>The grace period: every submission is treated as if it had arrived this many minutes earlier.</summary>
     public int GraceMinutes { get; init; }
 
     /// <summary>The course's time zone, which also applies to all other times that have none.</summary>
-    /// <remarks>A batch accepts a deadline without a zone only if it has no penalty, so the machine's zone never changes a score.</remarks>
+    /// <remarks>A deadline may lack a zone only if it has no penalty, so the machine's zone never changes a score.</remarks>
     public DateTimeZone Zone => Due.Zone ?? Zones.OfMachine;
 
     /// <summary>The last minute that is on time, after any extension.</summary>
@@ -38,34 +45,35 @@ internal sealed record Deadline(Moment Due)
     /// <summary>Whether a late submission can lose points.</summary>
     public bool HasPenalty => Cost.Amount > 0 || DaysMax is not null;
 
-    /// <summary>Parses a deadline.</summary>
-    /// <param name="given">The deadline, or a file that contains it. Lines that begin with <c>#</c> are comments.</param>
+    /// <summary>Parses the value of <c>--deadline</c>.</summary>
+    /// <param name="given">The text of the deadline, or the path of a file that contains it.</param>
     /// <exception cref="InputException">The text is not a deadline.</exception>
     public static Deadline Read(UserPath given) =>
         InputException.OnFormatError($"{(File.Exists(given) ? given.Shown : "--deadline")}: ", () => DeadlineParser.Parse(TextOf(given)));
 
-    /// <summary>Returns the text of a deadline that is given as itself, or as a file.</summary>
+    /// <summary>Returns the content of the file if the argument names one, and otherwise the argument itself.</summary>
     public static string TextOf(UserPath given) => File.Exists(given) ? InputFile.ReadText(given) : given.Shown;
 
-    /// <summary>Returns the deadline of students with extensions, of which the longest counts.</summary>
+    /// <summary>Applies whichever of the extensions ends last. Extensions don't add up, and never make the deadline earlier.</summary>
     public Deadline With(IEnumerable<Extension> extensions) => extensions.Select(ExtendedBy).Prepend(this).MaxBy(deadline => deadline.End)!;
 
-    /// <summary>Returns the deadline of a student who spends some shared late days.</summary>
+    /// <summary>Returns the deadline of a student who spends some of the term's allowance of free late days on this lab.</summary>
     public Deadline WithLateDays(int days) => this with { FreeDays = FreeDays + days };
 
-    /// <summary>Returns the late day of a time, and its hour if the penalty is by the hour.</summary>
+    /// <summary>Returns the span of equal penalty that contains a time. All times that are not late share one period.</summary>
     public LatePeriod LatePeriodOf(DateTimeOffset at) => new(DaysLate(at), Period == PenaltyUnit.Hour ? HoursLate(at) : 0);
 
-    /// <summary>Counts the late days of a submission, including the day that has begun.</summary>
+    /// <summary>Counts the days by which a submission is late after any extension, rounding up; 0 if it is on time.</summary>
     public int DaysLate(DateTimeOffset handedIn)
     {
         var counted = Counted(handedIn);
+        // A late day may last longer than 24 hours (see EndOfDay), so start from an underestimate and count up.
         int days = Math.Max(ExtraDays, (counted - EndOfDay(0)).Days - 1);
         while (counted > EndOfDay(days)) days++;
         return days - ExtraDays;
     }
 
-    /// <summary>Subtracts the penalty from a score. A penalty in percent is rounded down to whole points.</summary>
+    /// <summary>Returns what is left of a score after the late penalty, which is never less than 0.</summary>
     public decimal ScoreOf(int score, DateTimeOffset handedIn)
     {
         int days = DaysLate(handedIn);
@@ -77,8 +85,8 @@ internal sealed record Deadline(Moment Due)
             PenaltyUnit.Day => days - FreeDays,
             _ => 1,
         };
-        decimal lostMax = Math.Min(score, Cap?.Of(score, 1) ?? score);
-        return score - Math.Min(Cost.Of(score, periods), lostMax);
+        decimal penaltyMax = Math.Min(score, Cap?.Of(score, 1) ?? score);
+        return score - Math.Min(Cost.Of(score, periods), penaltyMax);
     }
 
     /// <summary>Describes the deadline to students.</summary>
@@ -105,14 +113,17 @@ internal sealed record Deadline(Moment Due)
         return this with { Due = Moment.Of(Due.In(Zone) + extension.Duration, Zone) };
     }
 
+    // The hours that are charged, rounded up. They begin after the extension and the free days.
     private int HoursLate(DateTimeOffset handedIn) =>
         Math.Max(0, (int)Math.Ceiling((Counted(handedIn) - EndOfDay(ExtraDays + FreeDays)).TotalHours));
 
-    // Reports show no seconds, so 23:59:30 must not be late if the lab was due at 23:59.
+    // The time that counts: without its seconds, and less the grace period. Reports show no seconds, so 23:59:30 must not be late for a
+    // deadline of 23:59.
     private DateTimeOffset Counted(DateTimeOffset handedIn) =>
         new(Math.Max(0, (handedIn.UtcTicks / TimeSpan.TicksPerMinute) - GraceMinutes) * TimeSpan.TicksPerMinute, TimeSpan.Zero);
 
-    // When the clocks change, a late day ends at the deadline's time of day or after 24 hours, whichever is later.
+    // Returns Due plus a number of days. Across a change of daylight saving time, calendar days and 24-hour days end at different times,
+    // and the student gets the later of the two.
     private DateTimeOffset EndOfDay(int day)
     {
         var byClock = (Due with { Clock = Due.Clock.PlusDays(day) }).In(Zone);
@@ -122,14 +133,15 @@ internal sealed record Deadline(Moment Due)
 }
 
 /// <summary>A span of time in which all work gets the same penalty.</summary>
+/// <param name="Day">The number of days late.</param>
+/// <param name="Hour">The total number of hours charged, or 0 unless the penalty is hourly.</param>
 internal readonly record struct LatePeriod(int Day, int Hour);
 
-/// <summary>An amount that a late submission loses.</summary>
-/// <param name="Amount">The points, or the share of the score.</param>
-/// <param name="IsPercent">Whether it is a share.</param>
+/// <summary>An amount that a late submission loses: either points, or a percentage of its own score.</summary>
 internal sealed record Penalty(decimal Amount, bool IsPercent)
 {
-    /// <summary>Returns the points that a score loses if the penalty applies several times.</summary>
+    /// <summary>Returns the points lost if the penalty is charged the given number of times. A percentage is rounded down to whole points,
+    /// once for the total, in the student's favor.</summary>
     public decimal Of(int score, decimal times) => IsPercent ? Math.Floor(score * Amount * times / 100) : Amount * times;
 
     /// <inheritdoc/>
@@ -140,7 +152,7 @@ internal sealed record Penalty(decimal Amount, bool IsPercent)
     }
 }
 
-/// <summary>The times for which a penalty applies.</summary>
+/// <summary>How often the penalty for late work is charged.</summary>
 internal enum PenaltyUnit
 {
     Day,

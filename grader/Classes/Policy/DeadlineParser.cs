@@ -5,22 +5,33 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Parses a deadline such as '2026-10-15 23:59 Europe/Berlin, 10% a day, 3 days'.</summary>
-/// <remarks>The text is split into terms at its commas. A term such as '10% a day' is a rule. All other terms together must be the time,
-/// because a date may contain commas, too. A number that could belong to a rule as well as to the time is refused.</remarks>
+/// <summary>Parses the value of <c>--deadline</c>, such as '2026-10-15 23:59 Europe/Berlin, 10% a day, 3 days'.</summary>
+/// <remarks>
+/// <para>The text is split into <i>terms</i> at commas, semicolons and line breaks. A term that matches a pattern in <see cref="Rules"/>,
+/// such as '10% a day', is a rule for late work. The remaining terms are joined again and parsed as the due time, because a date such as
+/// 'Oct 15, 2026' contains a comma of its own.</para>
+/// <para>A misread deadline changes the scores of a whole class, so ambiguous text is rejected. The main trap is that a comma may also be a
+/// decimal comma, and a negative number may be either a penalty or a UTC offset.</para>
+/// </remarks>
 internal static partial class DeadlineParser
 {
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
     private const string Example = "'2026-10-15 23:59 Europe/Berlin, 10% a day, 3 days'";
+
+    // Matches '10%' or '2.5 points'. AmountOf and PenaltyOf read its named groups.
     private const string Amount = @"(?<amount>[0-9]{1,3}(\.[0-9]{1,2})?) ?((?<percent>%|percent)|points?|pts?)";
     private const string Limit = @"at most|up to|max\.?|maximum|cap|capped at";
 
-    // An offset may have a leading zero, but a penalty has none.
+    // A penalty written with a minus sign, up to -100. It has no leading zero, so '-05' can only be a UTC offset.
     private const string NegativeAmount = "-(0|[1-9][0-9]?|100)";
+
     private const int LengthMax = 10_000;
+
+    // How many leading terms are tried as a date when choosing an error message.
     private const int DateTermsMax = 5;
 
-    private static readonly (Regex Form, Func<Deadline, Match, Deadline> Apply)[] Rules =
+    // Each rule may appear at most once. No term should match two patterns, because both would be applied.
+    private static readonly (Regex Pattern, Func<Deadline, Match, Deadline> Apply)[] Rules =
     [
         (CostRule(), (deadline, rule) => deadline with { Cost = PenaltyOf(rule), Period = UnitOf(rule) }),
         (CapRule(), (deadline, rule) => deadline with { Cap = PenaltyOf(rule) }),
@@ -35,13 +46,14 @@ internal static partial class DeadlineParser
     {
         if (text.Length > LengthMax) throw new FormatException($"this is too long for a deadline; write one such as {Example}");
         string[] terms = TermsOf(text);
-        var due = DueOf([.. terms.Where(term => !Rules.Any(rule => rule.Form.IsMatch(term)))]);
+        var due = DueOf([.. terms.Where(term => !Rules.Any(rule => rule.Pattern.IsMatch(term)))]);
+        // Lateness is measured in whole minutes, so drop the seconds.
         var deadline = new Deadline(due with { Clock = due.Clock.PlusSeconds(-due.Clock.Second) });
-        foreach (var (form, apply) in Rules)
+        foreach (var (pattern, apply) in Rules)
         {
-            string[] same = [.. terms.Where(term => form.IsMatch(term))];
+            string[] same = [.. terms.Where(term => pattern.IsMatch(term))];
             if (same.Length > 1) throw new FormatException($"'{same[0]}' and '{same[1]}' are rules for the same thing; keep one of them");
-            if (same is [var term]) deadline = apply(deadline, form.Match(term));
+            if (same is [var term]) deadline = apply(deadline, pattern.Match(term));
         }
 
         if (deadline is { Cap: not null, Cost.Amount: 0 }) throw new FormatException("'at most' limits a penalty; add one, such as '10% a day'");
@@ -51,7 +63,8 @@ internal static partial class DeadlineParser
             : deadline;
     }
 
-    // A free day removes one day's penalty, but doesn't move the last day. Without a penalty, '2 free days, 2 days' is still clear.
+    // A free day waives one day's penalty, but doesn't move the last day on which work gets points. So free days beyond that day, or
+    // without any penalty, are probably a mistake. The exception is '2 free days, 2 days', whose meaning is clear without a penalty.
     private static void RefuseUnspendableFreeDays(Deadline deadline)
     {
         if (deadline.FreeDays == 0) return;
@@ -63,13 +76,14 @@ internal static partial class DeadlineParser
             throw new FormatException($"'{free}' can never be spent, because no late day has a penalty; add one, such as '10% a day', or, {fix}");
     }
 
-    /// <summary>Writes a valid deadline in one line, with a time zone after its time.</summary>
+    /// <summary>Rewrites a valid deadline on one line, with a time zone added to its due time, for a suggested command.</summary>
     public static string WithZone(string text, string zone)
     {
-        var terms = TermsOf(text).ToLookup(term => Rules.Any(rule => rule.Form.IsMatch(term)));
+        var terms = TermsOf(text).ToLookup(term => Rules.Any(rule => rule.Pattern.IsMatch(term)));
         return string.Join(", ", terms[true].Prepend($"{string.Join(", ", terms[false])} {zone}"));
     }
 
+    // Drops comment lines, turns decimal commas into points, and splits the rest. '、' is the ideographic comma of Chinese and Japanese.
     private static string[] TermsOf(string text)
     {
         string lines = string.Join('\n', Typography.Plain(text).Split('\n').Where(line => !line.TrimStart().StartsWith('#')));
@@ -83,6 +97,7 @@ internal static partial class DeadlineParser
             .Split([',', ';', '\n', '、'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
     }
 
+    // Parses the terms that are not rules as the due time.
     private static Moment DueOf(string[] terms)
     {
         if (Array.Find(terms, PenaltyWithoutUnit().IsMatch) is { } number)
@@ -90,7 +105,8 @@ internal static partial class DeadlineParser
         if (terms.Length == 0) throw new FormatException($"the date is missing; write a deadline such as {Example}");
         if (Moment.TryParse(string.Join(", ", terms)) is { } due) return due;
 
-        // The rest only chooses the message. It blames the first term after those that make up a date.
+        // Parsing has failed, and the rest only picks the most helpful error. If the leading terms form a date, the next term is probably a
+        // misspelled rule. If they don't, or if that term looks like a time or a zone, Moment.Parse throws its own error about the date.
         int termsInDate = Enumerable.Range(1, Math.Min(terms.Length - 1, DateTermsMax))
             .LastOrDefault(count => Moment.TryParse(string.Join(", ", terms[..count])) is not null);
         if (termsInDate == 0 && terms[0].Contains('%', StringComparison.Ordinal))
@@ -113,50 +129,52 @@ internal static partial class DeadlineParser
         return rule.Groups["day"].Success ? PenaltyUnit.Day : PenaltyUnit.Once;
     }
 
-    // The commas of '12,5% a day' and 'at most -7,5 points', but not that of '23:59,10% a day'.
+    // Matches a comma between a number that opens a term (possibly after 'at most' or 'flat') and one or two digits with a unit, where 'p'
+    // stands for 'points', 'pts' or 'percent'. So it matches in '12,5% a day' and 'at most -7,5 points', but not in '23:59,10% a day'.
     [GeneratedRegex(
         $@"(?<=(^|[,;\n、]) *(({Limit}|flat) )?({NegativeAmount}|[0-9]{{1,2}})),(?=[0-9]{{1,2}} ?(%|p))",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DecimalComma();
 
-    // '23:59 -2,5%' and '23:59,-2,5%' may have the offset -2 and a penalty of 5%. In '23:59, ,5%', a zero may be missing.
+    // Matches a comma that may or may not be a decimal comma. The first alternative finds '23:59 -2,5%' and '23:59,-2,5%', which may mean a
+    // penalty of 2.5%, or the offset -2 and a penalty of 5%. The second finds '23:59, ,5%', where a leading zero may be missing.
     [GeneratedRegex(
         $@"(?<=,|[^,;\n、 ] +)(?<!({Limit}|flat) ){NegativeAmount},[0-9]+|(?<=[,;\n、] +-?),[0-9]+",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex UnclearComma();
 
-    // As a part of the time, '-5' would be an offset, and '0.25' a time of day.
+    // A term such as '-5' or '0.25'. It may be a penalty that lacks its unit, but would be parsed as a UTC offset or a time of day.
     [GeneratedRegex($@"^({NegativeAmount}|0\.[0-9]+)\.?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex PenaltyWithoutUnit();
 
-    // '23:59' or 'Europe/Berlin'.
+    // A term that looks like part of the due time, such as '23:59' or 'Europe/Berlin'.
     [GeneratedRegex(@"[0-9]:[0-9]|^\p{L}+/\p{L}", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeOrZone();
 
-    // '10% a day', '1 point per hour' or '20% flat'.
+    // The penalty and how often it is charged: '10% a day', '1 point per hour' or '20% flat'.
     [GeneratedRegex(
         $@"^(flat )?-?{Amount}( off)?( ?((an?|per|each|/) ?)?((?<day>day)|(?<hour>hour|h))| flat| once)?( (if )?late)?\.?$",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex CostRule();
 
-    // 'at most 50%' or '10 points max'.
+    // The limit on the total penalty: 'at most 50%' or '10 points max'.
     [GeneratedRegex(
         $@"^(({Limit}) -?{Amount}( off| in all| in total)?|{Amount} (at most|max))\.?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex CapRule();
 
-    // '2 free days'.
+    // The late days without a penalty: '2 free days'.
     [GeneratedRegex(@"^(?<amount>[0-9]{1,3}) (free( days?)?|days? free)\.?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Free();
 
-    // '3 days' or 'up to 3 days'.
+    // The last late day on which work still gets points: '3 days' or 'up to 3 days'.
     [GeneratedRegex(
         @"^((at most|up to|max\.?) )?(?<amount>[0-9]{1,3}) days?( at most| max)?\.?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LastDay();
 
-    // '15 minutes grace' or 'grace period of 1 h'.
+    // '15 minutes grace' or 'grace period of 1 h'. The lookahead requires the word 'grace', which may come before or after the length.
     [GeneratedRegex(
         @"^(?=.*grace)(grace( period)?( of|:)? )?(?<amount>[0-9]{1,4})[ -]?(m|mins?|minutes?|(?<hour>h|hours?))'?( (of )?grace( period)?)?\.?$",
         Options,

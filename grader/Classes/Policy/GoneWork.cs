@@ -1,22 +1,27 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Turns an earlier run's record of work that the download no longer has into a version.</summary>
-/// <remarks>If the work's time or points are unknown, or if it may have been removed on purpose, only the instructor can say whether it
-/// counts. It is then marked with <see cref="RecordedWork.NeedsAnswer"/>.</remarks>
-/// <param name="downloaded">The download's submission of the same name; none if it was removed.</param>
+/// <summary>Rebuilds a <see cref="SubmittedVersion"/> for work that an earlier run recorded but the current download lacks.</summary>
+/// <remarks>For example, Ana replaces her on-time upload with a late one, and the platform keeps only the latter. Restoring the first
+/// upload from the results folder lets it compete with the second. But if its time or its points are unknown, or if it may have been
+/// removed on purpose, it is marked with <see cref="RecordedWork.NeedsAnswer"/>, and then counts only if the instructor chooses
+/// it.</remarks>
+/// <param name="past">The record of the work: its entry in the log of attempts, and its stored result.</param>
+/// <param name="decisions">The instructor's <c>decisions.csv</c>, which can ignore the work, choose it, or override its time.</param>
+/// <param name="downloaded">The submission of the same name in the current download; empty if the whole submission was removed.</param>
 internal sealed class GoneWork(PastWork past, Decisions decisions, IEnumerable<ClassSubmission> downloaded)
 {
     /// <summary>The work's sources; null if they are lost.</summary>
     public required Inspection? Sources { get; init; }
 
-    /// <summary>Whether the work was an upload of a submission that counts.</summary>
+    /// <summary>Whether the work was an upload of a submission that counts. It is false for a clone's earlier states, for example, which
+    /// compete as commits instead.</summary>
     public required bool MayCount { get; init; }
 
     /// <summary>Whether the instructor may have taken the work away, by replacing a folder's files or removing a submission.</summary>
     public required bool MayBeGoneOnPurpose { get; init; }
 
-    /// <summary>Makes the version.</summary>
-    /// <param name="copy">The folder for the copy of its sources.</param>
+    /// <summary>Builds the version, with a placeholder for its sources if they are lost.</summary>
+    /// <param name="copy">The path at which the results folder keeps its copy of the sources.</param>
     public SubmittedVersion ToVersion(UserPath copy)
     {
         var timeOverride = FindOverride();
@@ -28,6 +33,7 @@ internal sealed class GoneWork(PastWork past, Decisions decisions, IEnumerable<C
             At = past.Attempt.At,
             TimeOverride = timeOverride?.At,
             OverrideKind = timeOverride?.Kind ?? OverrideKind.ForEntry,
+            // If the instructor is asked for this work's time, it belongs in the work's own row, not in the row for the whole submission.
             OverrideNeedsOwnRow = true,
             Recorded = recorded,
         };
@@ -36,6 +42,7 @@ internal sealed class GoneWork(PastWork past, Decisions decisions, IEnumerable<C
     private RecordedWork Describe(bool hasOverride)
     {
         var attempt = past.Attempt;
+        // Canvas gives no times, only a mark that says whether an attempt is late. That mark counts as a time here.
         bool hasTime = attempt.At is not null || attempt.IsLate is not null || hasOverride;
         bool hasUnknownPoints = Sources is null && past.LacksCurrentResult;
         bool isIgnored = past.RowNames.Any(row => decisions.ReasonToIgnore(row) is not null);
@@ -51,7 +58,8 @@ internal sealed class GoneWork(PastWork past, Decisions decisions, IEnumerable<C
         };
     }
 
-    // An override in the attempt's own row comes before the one for the whole submission.
+    // Finds the submission time that the instructor has entered for this work, or null if there is none. The work's own row, such as
+    // lab.zip~3f2a91c, takes precedence over the row for the whole submission, such as ana.
     private OverrideTarget? FindOverride()
     {
         if (decisions.TimeOf(past.Label) is { } at)
@@ -61,7 +69,8 @@ internal sealed class GoneWork(PastWork past, Decisions decisions, IEnumerable<C
         if (past.Attempt.IsLate == false)
             return null;
 
-        // The submission's override applies only if the import has found that it is for this attempt, and for none in the download.
+        // The submission's override applies only if the import has traced it to an attempt that the download lacks (OverrideOfReplaced),
+        // and that attempt is this one.
         var withOverrideForGoneAttempt = downloaded.Where(submission => submission.First.OverrideOfReplaced is not null);
         return withOverrideForGoneAttempt.Select(submission => submission.OverrideTarget)
             .FirstOrDefault(target => target?.Hash == past.Attempt.Hash);

@@ -2,48 +2,54 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>A submission with its result, and the points that its authors get.</summary>
-/// <param name="Result">The result, with the points that its scenarios have now; null before the grading, or if the grader failed.</param>
+/// <summary>The outcome for one submission, from which the gradebook and the reports are written: the work that counts, its result, and
+/// each author's grade.</summary>
+/// <remarks>A submission may contain several <i>versions</i> (uploads, folders or commits), of which one counts.
+/// <see cref="CourseRules.Apply"/> also builds this record before any trials have run, so the result and the scores may be missing. A
+/// <i>decision</i> is a row that the instructor has filled in, in <c>decisions.csv</c>.</remarks>
+/// <param name="Result">The result of the version that counts, rescored with the scenarios' current points. It includes neither the late
+/// penalty nor a student's adjustments. Null before the grading, or if the grader failed.</param>
 internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? Result)
 {
-    /// <summary>The version that the result is for.</summary>
+    /// <summary>The version that counts, to which <see cref="Result"/> belongs.</summary>
     public required SubmittedVersion Counted { get; init; }
 
-    /// <summary>The attempts and folders that may count.</summary>
+    /// <summary>The uploads and folders that may count, the latest first.</summary>
     public IReadOnlyList<WorkVersion> HandedIn { get; init; } = [];
 
-    /// <summary>The attempts and folders that a decision leaves out.</summary>
+    /// <summary>The uploads and folders that can't count because a decision chooses another version.</summary>
     public IReadOnlyList<WorkVersion> SetAside { get; init; } = [];
 
-    /// <summary>The roster's times for its latest upload, and for those of teammates that a decision leaves out.</summary>
+    /// <summary>The submission times that the roster gives for the latest upload, and for the latest upload of each teammate's submission
+    /// that a decision leaves out in favor of this one.</summary>
     public IReadOnlyList<RosterTimes> Uploads { get; init; } = [];
 
-    /// <summary>The names of the uploads that the download no longer has.</summary>
+    /// <summary>The names of the uploads that earlier runs saw, but that the current download no longer contains.</summary>
     public IReadOnlyList<string> Replaced { get; init; } = [];
 
     /// <summary>The students of the roster who get the points.</summary>
     public IReadOnlyList<RosterStudent> Authors { get; init; } = [];
 
-    /// <summary>The time of that version.</summary>
+    /// <summary>When <see cref="Counted"/> was handed in, and the late penalty for that time.</summary>
     public required Lateness Lateness { get; init; }
 
     /// <summary>Whether a version that could change a score has no result yet.</summary>
     public bool IsWaiting { get; init; }
 
-    /// <summary>Why there is no result, as one of <see cref="GradeState"/>; null if there is one, or if no grading has begun.</summary>
+    /// <summary>Why there is no result, as a <see cref="GradeState"/> constant; null if there is one, or before grading.</summary>
     public string? Absence { get; init; }
 
-    /// <summary>The facts that decide the score of all authors: the time, and the choice of the version.</summary>
+    /// <summary>The part of the score's explanation that all authors share: the submission time, and the choice of the version.</summary>
     public IReadOnlyList<Fact> Facts { get; init; } = [];
 
-    /// <summary>The final score of each author; none if it is not settled who they are.</summary>
+    /// <summary>The grade of each author; empty while it is unclear who the authors are.</summary>
     public IReadOnlyList<StudentGrade> Grades { get; init; } = [];
 
-    /// <summary>The grade in the report that several authors share; null unless there are several.</summary>
-    /// <remarks>It leaves out each adjustment or excuse that is not for all of them, because that is private.</remarks>
+    /// <summary>The grade to show in the report that a team shares; null unless there are several authors.</summary>
+    /// <remarks>It leaves out any adjustment or excuse that doesn't apply to every member, because that is private.</remarks>
     public StudentGrade? TeamGrade { get; init; }
 
-    /// <summary>Why the points don't count yet; null if they do.</summary>
+    /// <summary>What the instructor must decide before the points count; null if nothing is open.</summary>
     public OpenQuestion? Question { get; init; }
 
     /// <summary>Whether the result lacks the course's hidden scenarios.</summary>
@@ -55,7 +61,7 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>The names of the authors, for display.</summary>
     public string Names => Authors.Count == 0 ? Submission.Name : string.Join("; ", Authors.Select(author => author.Name));
 
-    /// <summary>Names the students of the submission, each with the submission's name, but leaves some of them out.</summary>
+    /// <summary>Lists the authors other than the given ones for a message, each as in "Ana Rivera (team-7)".</summary>
     public IEnumerable<string> NamesExcept(IEnumerable<Recipient> leftOut) => Grades.Count == 0
         ? [$"the author of {Submission.Name}"]
         : Grades.Select(grade => grade.Recipient).Except(leftOut).Select(student => $"{student.Name} ({Submission.Name})");

@@ -2,9 +2,11 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The words for a grade that lacks the course's hidden scenarios, because a handout or the packed tool made it.</summary>
-/// <remarks>Such a grade goes into no course total, and into no learning platform's grade file. Both scale a score by its maximum, which
-/// here lacks the hidden points. And a platform's file has no way to mark a grade as incomplete.</remarks>
+/// <summary>The wording for a grade that was computed without the course's hidden scenarios.</summary>
+/// <remarks>Hidden scenarios exist only in the instructor's repository, so they can't run in the students' copy (the handout) or in the
+/// installed <c>labs</c> tool. Such a grade is kept out of course totals and out of the file that is uploaded to a learning platform. Both
+/// scale a score by its maximum, which here lacks the hidden points, and a platform's file has no way to mark a grade as
+/// incomplete.</remarks>
 internal static class IncompleteGrade
 {
     /// <summary>The word that marks such a grade in a table.</summary>

@@ -3,15 +3,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Tells a student which points count, and why.</summary>
-/// <remarks>All members of a team read the same report. So it must not show, even by its wording, whether one member has an adjustment or
-/// an excuse.</remarks>
+/// <summary>Writes the part of a student's report that states the final score, and explains how the course's rules led to it.</summary>
+/// <remarks>All members of a team read the same report. So it must not reveal, even by its wording, whether one member has an adjustment or
+/// an excuse. For a team, use only <see cref="GradedSubmission.TeamGrade"/>, never a member's own grade.</remarks>
 internal sealed class ReportTerms(CourseRules rules, GradedSubmission graded, LabResult result)
 {
     // Null if it is not settled who the authors are.
     private readonly StudentGrade? _grade = graded.TeamGrade ?? graded.Grades.SingleOrDefault();
 
-    /// <summary>The points that count, for the report's heading.</summary>
+    /// <summary>The final score for the report's heading, such as "24 of 30 points", or the reason why there is none.</summary>
     public string Heading
     {
         get
@@ -27,10 +27,11 @@ internal sealed class ReportTerms(CourseRules rules, GradedSubmission graded, La
         }
     }
 
-    /// <summary>Explains everything that affects the points except the trials, one sentence each.</summary>
+    /// <summary>Lists the sentences that explain everything that affects the score, apart from the trials themselves.</summary>
     public IEnumerable<string> Sentences()
     {
         if (graded.Authors.Count > 0) yield return $"This result counts for {graded.Names}.";
+        // A question of the kind Content means that the submission can't be opened, which this sentence would not describe.
         if (graded.Question is { Kind: not QuestionKind.Content })
             yield return $"The scenarios give {result.Score} of {result.MaxScore} points. The instructor still has to confirm whose work this is, which version counts, or how late it is.";
         if (_grade is { Score: not null, Facts.Count: > 0 }) yield return $"{_grade.Recipient.Name}: {_grade.Arithmetic}.";

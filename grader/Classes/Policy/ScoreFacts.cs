@@ -2,14 +2,22 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Words the facts behind a score, which the gradebook and the list "Check before you upload" show.</summary>
-/// <remarks>To add a reason to that list, add it to <see cref="Reasons"/> and to <see cref="Reasons.All"/>; a student is listed under the
-/// first reason that matches. Create its fact in this class, in <see cref="Lateness"/> if it is about a time, or in
-/// <see cref="VersionText"/> if it is about other versions. Then add a case to <c>CourseRulesTests</c>, a disturbance to the generator of
-/// <c>TruthTests</c>, and the reason to <c>grader/reference/classes.md</c>.</remarks>
+/// <summary>Collects the clauses that explain a score, so that the instructor can see why it isn't simply the points of a student's own,
+/// on-time work.</summary>
+/// <remarks>
+/// <para>Each clause is a <see cref="Fact"/>, such as "the branch fix has later work". The gradebook and the student's report show the
+/// facts beside the score. A fact that carries one of the <see cref="Reasons"/> also puts the student on the instructor's list "Check
+/// before you upload", under the first matching heading in <see cref="Reasons.All"/>.</para>
+/// <para>To add a reason, add it to <see cref="Reasons"/> and to <see cref="Reasons.All"/>. Create its fact in this class, in
+/// <see cref="Lateness"/> if it is about a time, or in <see cref="VersionText"/> if it is about other versions. Then add a case to
+/// <c>CourseRulesTests</c>, make the generator of <c>TruthTests</c> produce the situation, and document the reason in
+/// <c>grader/reference/classes.md</c>.</para>
+/// </remarks>
 internal static class ScoreFacts
 {
-    /// <summary>Lists the facts that hold for all authors of a submission: its time, and the choice of its version.</summary>
+    /// <summary>Lists the facts that hold for all authors of a submission: its time, and which of its versions (uploads, folders or
+    /// commits) counts.</summary>
+    /// <param name="score">The points before the late penalty. If they are 0, the time doesn't matter and is left out.</param>
     public static IEnumerable<Fact> OfSubmission(ClassSubmission submission, CountedWork work, int score)
     {
         if (score > 0 && work.Counted.Lateness.ToFact(score) is { } time)
@@ -29,7 +37,8 @@ internal static class ScoreFacts
             yield return new($"the branch {branch} has later work", Reasons.Version);
     }
 
-    /// <summary>Lists all facts for one author of a submission.</summary>
+    /// <summary>Lists the facts for one author, including those that all authors share. While a question is open or the result is missing,
+    /// that is the only fact.</summary>
     public static List<Fact> OfRecipient(GradedSubmission row, Recipient recipient, Authorship authorship)
     {
         if (row.Question is not null || row.Absence is not null)
@@ -44,15 +53,20 @@ internal static class ScoreFacts
         if (row.IsIncomplete)
             yield return new(IncompleteGrade.Describe(row.Result!.HiddenPoints));
 
+        // Even before grading, it is certain that an unchanged skeleton, or a clone without this lab's sources, earns nothing.
         bool getsNothing = row.Result is null ? row.Counted.IsUnchanged || row.Counted.IsCloneWithoutLab : row.Result.Score == 0;
         if (getsNothing)
             yield return new(Standing.StateOf(row).Name is { Length: > 0 } state ? state : "fails in every scenario", Reasons.NoPoints);
     }
 
+    // The facts that can differ between teammates: why the submission counts for this student, and what other work the student has.
     private static IEnumerable<Fact> OfStudent(GradedSubmission row, RosterStudent student, Authorship authorship)
     {
         string name = row.Submission.Name;
         var kind = authorship.WinningClaimsOf(row.Submission).First(claim => claim.Member.Login == student.Login).Kind;
+
+        // The student gets a team's points as a co-author (Shared), as an author's teammate, or because the instructor assigned the
+        // submission to several students (Decided). CopiesOf includes the submission itself, hence Skip(1).
         if (kind is ClaimKind.Shared or ClaimKind.Teammate || (kind == ClaimKind.Decided && row.Authors.Count > 1))
             yield return new($"the points of {name}{SourceOfTeam(kind, student)}", Reasons.Team);
         else if (authorship.CopiesOf(row.Submission).Skip(1).Any())

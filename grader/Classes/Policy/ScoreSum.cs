@@ -1,9 +1,9 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>The terms of a final score.</summary>
-/// <param name="Start">The points of the scenarios, or the score that the instructor has set.</param>
-/// <param name="AfterPenalty">What the late penalty leaves of them.</param>
-/// <param name="Added">The points that the instructor adds or takes away.</param>
+/// <summary>Computes a final score and writes out its arithmetic from the same numbers, so that the two always agree.</summary>
+/// <param name="Start">The points that the scenarios earned, or the score that the instructor has set.</param>
+/// <param name="AfterPenalty">What is left of <paramref name="Start"/> after the late penalty.</param>
+/// <param name="Added">The instructor's adjustments, which apply after the penalty. A negative number takes points off.</param>
 internal sealed record ScoreSum(decimal Start, decimal AfterPenalty, IReadOnlyList<decimal> Added)
 {
     /// <summary>The final score, which is never negative.</summary>
@@ -11,7 +11,7 @@ internal sealed record ScoreSum(decimal Start, decimal AfterPenalty, IReadOnlyLi
 
     private decimal Unbounded => AfterPenalty + Added.Sum();
 
-    /// <summary>Writes the score with its terms, as in "24 = 30 - 6".</summary>
+    /// <summary>Writes the calculation, as in "24 = 30 - 6", or only the score if nothing was added or subtracted.</summary>
     public override string ToString()
     {
         string total = PointsText.Write(Total);

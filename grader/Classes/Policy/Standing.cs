@@ -3,16 +3,21 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Describes unusual submissions in a few words, such as one without any changes.</summary>
+/// <summary>Writes the short status notes that tell the instructor what is unusual about a submission, such as "not started" or "hangs in
+/// every scenario".</summary>
+/// <remarks>The notes appear in the terminal, the gradebook and the class's overview page. Some quote the student's compiler errors or
+/// failures, so that text goes through <c>PlainText.Line</c>, which makes it safe to print on one line.</remarks>
 internal static class Standing
 {
-    /// <summary>Describes everything unusual about a submission, including its time; empty for most.</summary>
+    /// <summary>Describes everything unusual about a submission, including lateness; empty if nothing is unusual.</summary>
+    /// <remarks>If the submission can't be opened (<see cref="QuestionKind.Content"/>), the open question already says so, and the state is
+    /// left out. Of the facts behind the score, only those that the instructor should check are included.</remarks>
     public static string Of(GradedSubmission graded) => Of(
         graded,
         graded.Question?.Kind == QuestionKind.Content ? "" : StateOf(graded).Words,
         graded.Facts.Where(fact => fact.Reason is not null).Select(fact => fact.Text));
 
-    /// <summary>Joins a submission's open question, its state, the notes on how it was read, and the facts behind its score.</summary>
+    /// <summary>Joins the given state and facts with the submission's open question and the grader's notes.</summary>
     public static string Of(GradedSubmission graded, string state, IEnumerable<string> facts)
     {
         string notes = PlainText.Line(string.Join(' ', graded.Result?.Notes ?? []));
@@ -23,7 +28,7 @@ internal static class Standing
         return string.Join("; ", texts.Where(text => text.Length > 0));
     }
 
-    /// <summary>Says how many trials were not checked, as a clause.</summary>
+    /// <summary>Says how many trials ended without passing or failing, for example because they reached a size limit.</summary>
     public static string NotChecked(int trials) => trials == 1 ? "1 trial was not checked" : $"{trials:N0} trials were not checked";
 
     /// <summary>Says why a student of the roster has no submission that counts.</summary>
@@ -34,31 +39,37 @@ internal static class Standing
         _ => GradeState.NoSubmission,
     };
 
-    /// <summary>Explains the result as a whole, for example that the student has not started.</summary>
-    /// <returns>A name that all submissions in this state share, and the explanation; both are empty for most.</returns>
+    /// <summary>Recognizes a state that explains the whole result, such as a student who has not started. The first match wins.</summary>
+    /// <returns>A short <c>Name</c> by which submissions in the same state can be grouped, and <c>Words</c> that describe this particular
+    /// submission. Both are empty for an ordinary result.</returns>
     public static (string Name, string Words) StateOf(GradedSubmission graded) => graded.Result switch
     {
         null when graded.Absence == GradeState.Failed => ("the grader failed", "the grader failed"),
         _ when graded.Counted.IsCloneWithoutLab => ("the clone lacks this lab", "not started: the clone has no sources of this lab"),
         null => graded.Counted.IsUnchanged ? ("not started", "not started: the files are unchanged") : ("not graded", "not graded yet"),
-        // If the first line is only a heading, the next one has the reason.
+        // The grader couldn't run the work. The refusal's first line may be only a heading, so include the second line too.
         { Refusal: { } refusal } => (
             graded.Counted.Refusal is null ? "doesn't compile, or breaks a rule" : "can't be opened",
             PlainText.Line(string.Join(' ', refusal.Split('\n').Take(2)).Trim())),
         { Score: 0 } when graded.Counted.IsUnchanged => ("not started", "not started: the files are unchanged"),
         var result when result.Tests.All(IsUnwritten) => ("not started", "not started: no part is written yet"),
-        var result when result.Tests.All(test => test.Failures.Count > 0) && Causes(result) is [var cause]
-            && InWords(cause) is { Length: > 0 } words =>
+        // Every scenario fails from the same cause, which suggests a single bug.
+        var result when result.Tests.All(test => test.Failures.Count > 0) && DistinctCauses(result) is [var cause]
+            && DescribeCommonCause(cause) is { Length: > 0 } words =>
             ("fails in every scenario", words),
         _ => ("", ""),
     };
 
+    // Whether the scenario fails only because code is missing, as when a method still throws NotImplementedException.
     private static bool IsUnwritten(TestResult test) => test.Failures.Count > 0 && test.Failures.All(failure => failure.IsUnwritten);
 
-    private static TrialFailure[] Causes(LabResult result) =>
+    // Takes the first failure of each scenario, and keeps one per underlying bug. Every scenario must have a failure.
+    private static TrialFailure[] DistinctCauses(LabResult result) =>
         [.. result.Tests.Select(test => test.Failures[0]).DistinctBy(FailureCause.Of)];
 
-    private static string InWords(TrialFailure failure) => failure.Kind switch
+    // Returns "" for a "judgement", a failure that a check of the test suite found (such as a safety violation) rather than one at a place
+    // in the student's code. Such a result gets no special state.
+    private static string DescribeCommonCause(TrialFailure failure) => failure.Kind switch
     {
         "busy-loop" => "is stuck in a loop in every scenario",
         "hang" => "hangs in every scenario",
