@@ -1,22 +1,29 @@
 namespace Labs.Simulation;
 
-/// <summary>The deviations that a run may have, compared with a benign world.</summary>
-/// <remarks>In a benign world, every message arrives once and soon, nothing crashes, and events at the same time run first in, first out. A
-/// listed deviation happens as the seed draws it, and all others are left out. Leaving one out doesn't change the others. A run without a
-/// schedule has all deviations, and doesn't list them.</remarks>
-/// <param name="Keys">The keys of the allowed deviations; <see langword="null"/> for all. A kind without further words, such as
-/// <c>crash</c>, allows all of that kind.</param>
-/// <param name="Variation">0 for the seed's original random numbers. Other values give the nodes different ones, which may bring back a
-/// failure that disappeared after a deviation was left out.</param>
+/// <summary>Restricts which of a seed's faults and delays may happen in a run, so that a failure can be shrunk to its causes.</summary>
+/// <remarks>
+/// <para>In an undisturbed run, every message arrives once and soon, nothing crashes, and simultaneous events run first in, first out.
+/// Anything else is a <i>deviation</i>. Each deviation has a key that begins with its kind, such as <c>crash NODE #2</c> for the second
+/// crash of a node.</para>
+/// <para>A schedule is a filter: the deviations that it lists happen as the seed decides, and all others are left out. Leaving out a
+/// deviation doesn't change the others. A run without a schedule allows all deviations, and doesn't record which ones happened.</para>
+/// </remarks>
+/// <param name="Keys">The keys of the allowed deviations; <see langword="null"/> for all. A key that is only a kind, such as <c>crash</c>,
+/// allows every deviation of that kind.</param>
+/// <param name="Variation">0 for the seed's original random numbers. Other values give the nodes different random numbers, which may bring
+/// back a failure that disappeared after a deviation was left out.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Schedule(IReadOnlyList<string>? Keys, int Variation = 0)
 {
-    /// <summary>A schedule that allows all deviations, so that the run lists them.</summary>
+    /// <summary>A schedule that leaves nothing out. Use it to make a run record its deviations.</summary>
     public static Schedule Everything { get; } = new(Keys: null);
 
-    /// <summary>Whether the run of a search lists the steps by which an exhaustive search can continue its plan.</summary>
+    /// <summary>Whether a run that replays a plan (see <see cref="AllowsAll"/>) also reports which steps could come next. An exhaustive
+    /// search uses these steps to extend the plan.</summary>
     public bool ListsChoices { get; init; }
 
-    /// <summary>Whether the schedule allows every deviation of a kind. A search draws its plan if all steps are allowed.</summary>
+    /// <summary>Whether the schedule allows every deviation of a kind.</summary>
+    /// <remarks>A <i>search</i> is a scenario that generates a plan of random steps, and those steps are one kind of deviation. If all
+    /// steps are allowed, the search generates its plan from the seed. Otherwise it replays the steps in <see cref="Keys"/>.</remarks>
     public bool AllowsAll(string kind) => Keys is null || Keys.Contains(kind);
 }

@@ -1,18 +1,25 @@
 namespace Labs.Simulation;
 
-/// <summary>Finds endless loops with costly rounds, long before they have used up their steps.</summary>
+/// <summary>Detects endless loops whose iterations are expensive, such as a loop that sends messages without ever waiting.</summary>
 /// <remarks>
-/// <para>The classes in this folder stop code that runs away: endless loops and recursion, floods of events or log lines, and code that
-/// leaves the simulation's thread. They decide by counting, and not by real time, so that each machine gives the same verdict. The limits
-/// of real time in <see cref="TimeLimits"/> are enforced outside the simulator.</para>
-/// <para><see cref="StepBudget"/> limits the rounds of loops. But a loop that sends a message in each round would take very long to reach
-/// that limit, so this class also counts such costly actions. It also counts the events of a <i>standstill</i>: a part of a run in which
-/// virtual time moves by no more than the shortest delay at once, and no operation or wait ends. Nearly every standstill is a single
-/// instant.</para>
+/// <para>The classes in this folder stop runaway code: endless loops and recursion, floods of events or log lines, and code that leaves the
+/// simulation's thread. They count instead of measuring real time, so that every machine gives the same verdict. The real-time limits in
+/// <see cref="TimeLimits"/> are enforced outside the simulator.</para>
+/// <para><see cref="StepBudget"/> limits a submission's calls and loop iterations (its <i>steps</i>), but an expensive loop would take very
+/// long to use them up. So this class adds limits for three periods:</para>
+/// <list type="bullet">
+/// <item>A <i>turn</i> is the execution of one event. Its effects (such as sends) and its reads (such as of the clock) are limited, which
+/// catches a loop that never yields.</item>
+/// <item>An <i>instant</i> is one value of virtual time. Its events are limited, which catches a loop around <c>Task.Yield</c>.</item>
+/// <item>A <i>standstill</i> is a series of instants that are at most the shortest delay apart, and in which no operation or wait of the
+/// scenario ends. Its events are limited, which catches a loop around a delay of zero. Nearly every standstill is a single instant.</item>
+/// </list>
+/// <para>Tracing an endless loop is slow, so a traced run may divide the limits by <see cref="WorldOptions.LoopLimitDivisor"/>. It must
+/// still fail with the same text as an untraced run, so messages quote the undivided limits.</para>
 /// </remarks>
 internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
 {
-    /// <summary>Loops are watched when only this fraction of a limit is left.</summary>
+    /// <summary>Loop iterations are reported to the <see cref="Finder"/> once only this fraction (1/n) of a limit is left.</summary>
     public const int WatchedFraction = 16;
 
     private const int EffectsPerTurn = 100_000;
@@ -20,25 +27,27 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
     private const int EventsPerStandstill = 500_000;
     private const int EffectsAfterFailure = 5000;
 
-    // The shortest delay is one tick, which a slow clock rounds up.
+    // The shortest delay is one tick, but on a node whose clock runs slow it is rounded up to two.
     private const int ShortestDelayTicks = 2;
 
     private readonly int _instantEventsMax = options.EventLimitPerInstant / options.LoopLimitDivisor;
     private int _standstillEventsMax = EventsPerStandstill / options.LoopLimitDivisor;
     private int _effectsMax = EffectsPerTurn / options.LoopLimitDivisor;
     private int _readsMax = ReadsPerTurn / options.LoopLimitDivisor;
-    private int _factor = 1;
+    private int _largeTrialFactor = 1;
     private int _standstillEvents;
     private int _effects;
     private int _reads;
-    private long _completions;
+    private long _completionsBeforeStandstill;
 
+    /// <summary>Identifies the loop to blame when a limit is exceeded.</summary>
     public LoopFinder Finder { get; } = new();
 
     /// <summary>The number of events since virtual time has last moved.</summary>
     public int EventsThisInstant { get; private set; }
 
     /// <summary>The trace's hash at the start of the current standstill.</summary>
+    /// <remarks>A run that fails in an endless loop goes back to this hash, so that it doesn't matter how long the loop ran.</remarks>
     public ulong HashBeforeStandstill { get; private set; } = kernel.Trace.Hash;
 
     /// <summary>The number that the trace gives to the first event of the current standstill.</summary>
@@ -47,15 +56,17 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
     /// <summary>The number that the trace gives to the first event of the current turn.</summary>
     public int FirstEventOfTurn { get; private set; }
 
+    // The tester is the node that runs the scenario. Its effects and reads are not limited.
     private bool IsNodeRunning => kernel.Current is { IsTester: false };
 
-    /// <summary>Begins an instant, a number of ticks after the previous one.</summary>
+    /// <summary>Begins an instant, and also a new standstill if time has really advanced or an operation or wait has ended.</summary>
+    /// <param name="ticks">The virtual time since the previous instant.</param>
     public void BeginInstant(long ticks)
     {
         EventsThisInstant = 0;
-        if (ticks <= ShortestDelayTicks && kernel.Progress.Completions == _completions)
+        if (ticks <= ShortestDelayTicks && kernel.Progress.Completions == _completionsBeforeStandstill)
             return;
-        _completions = kernel.Progress.Completions;
+        _completionsBeforeStandstill = kernel.Progress.Completions;
         _standstillEvents = 0;
         HashBeforeStandstill = kernel.Trace.Hash;
         FirstEventOfStandstill = kernel.Trace.NextNumber;
@@ -67,20 +78,20 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
         _effects = 0;
         _reads = 0;
         FirstEventOfTurn = kernel.Trace.NextNumber;
-        if (IsNear(EventsThisInstant, _instantEventsMax) || IsNear(_standstillEvents, _standstillEventsMax))
+        if (IsNearLimit(EventsThisInstant, _instantEventsMax) || IsNearLimit(_standstillEvents, _standstillEventsMax))
             StepBudget.WatchLoops();
     }
 
-    /// <summary>Raises the limits for a large trial.</summary>
+    /// <summary>Raises the limits per turn and per standstill for a large trial, which is a stress test.</summary>
     public void Multiply(int factor)
     {
-        _factor *= factor;
+        _largeTrialFactor *= factor;
         _effectsMax *= factor;
         _readsMax *= factor;
         _standstillEventsMax *= factor;
     }
 
-    /// <summary>Lowers the limit of effects, because the run has failed for good.</summary>
+    /// <summary>Allows only a few more effects, because the run has already proved a bug and its verdict can't change.</summary>
     public void LimitAfterFailure() => _effectsMax = _effects + EffectsAfterFailure;
 
     /// <summary>Counts an effect, a delay or the setting of a timer.</summary>
@@ -101,15 +112,15 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
         Check(_reads, _readsMax, ReadsPerTurn, "awaits and reads of the clock or the disk");
     }
 
-    /// <summary>Counts an event, and describes the loop that keeps virtual time from passing; null if there is none.</summary>
-    /// <param name="owner">The incarnation whose event it was; null for the world.</param>
+    /// <summary>Counts an event. Returns a reason to fail the run if too many events have kept time from passing, or else null.</summary>
+    /// <param name="owner">The node for which the event ran; null for an event of the simulator itself.</param>
     public string? CountEvent(Incarnation? owner)
     {
         EventsThisInstant++;
         _standstillEvents++;
         if (EventsThisInstant > _instantEventsMax)
             return $"{NameOf(owner)} ran {options.EventLimitPerInstant + 1:N0} events without any virtual time passing; wait with node.Delay instead of Task.Yield";
-        // Within one instant, only the limit of the options applies.
+        // Leave out the current instant, so that a standstill of a single instant is subject only to the configurable limit above.
         if (_standstillEvents - EventsThisInstant > _standstillEventsMax)
             return $"virtual time hardly advances while {NameOf(owner)} runs event after event; look for messages that multiply, or for a delay or timer of zero or less";
         return null;
@@ -117,18 +128,18 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
 
     private static string NameOf(Incarnation? owner) => owner?.Node.Address ?? "the world";
 
-    private static bool IsNear(int count, int max) => count > max - (max / WatchedFraction);
+    private static bool IsNearLimit(int count, int max) => count > max - (max / WatchedFraction);
 
-    // The thread stops at its next step, in the submission's own code.
-    private void Check(int count, int max, int usualMax, string counted)
+    // Exceeding the limit doesn't throw. It takes away the remaining steps, so the thread stops at the submission's next call or loop
+    // iteration. The first overrun is kept if the limit is exceeded again before then.
+    private void Check(int count, int max, int undividedMax, string counted)
     {
         if (count > max)
-            StepBudget.End(StepBudget.Overrun ?? DescribeOverrun((long)usualMax * _factor, counted));
-        else if (IsNear(count, max))
+            StepBudget.End(StepBudget.Overrun ?? DescribeOverrun((long)undividedMax * _largeTrialFactor, counted));
+        else if (IsNearLimit(count, max))
             StepBudget.WatchLoops();
     }
 
-    // A traced run stops at a fraction of the limit, but must give the same text.
     private Overrun DescribeOverrun(long limit, string counted) => new(
         $"{NameOf(kernel.Current)} exceeded the limit of {limit:N0} {counted} in one turn; "
         + "if it is stuck in a loop, fix its condition, and otherwise await node.Delay in between",
@@ -136,8 +147,10 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
         FirstEventOfTurn);
 }
 
-/// <summary>A turn that has exceeded a limit.</summary>
-/// <remarks>It may end before its next step, and then the code that is stopped is another node's.</remarks>
-/// <param name="Text">The node and the limit.</param>
+/// <summary>Describes a turn that has exceeded a limit, as of the moment when it did so.</summary>
+/// <remarks>The thread stops only at the submission's next step. By then the turn may have ended and another node may be running, so these
+/// details can't be collected later.</remarks>
+/// <param name="Text">The reason for the failure, which names the node and the limit.</param>
+/// <param name="Frames">The formatted stack trace, which begins at the endless loop if that is known.</param>
 /// <param name="FirstEvent">The number that the trace gives to the turn's first event.</param>
 internal sealed record Overrun(string Text, string Frames, int FirstEvent);

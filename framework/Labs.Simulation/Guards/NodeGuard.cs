@@ -2,22 +2,27 @@ namespace Labs.Simulation;
 
 /// <summary>Fails the run if a student's code uses its node in a way that the simulation can't allow.</summary>
 /// <remarks>
-/// <para>There are three such ways. The code runs on another thread, whose timing no seed controls. One server uses the node of another, so
-/// the two share memory. Or the code acts during an <i>inspection</i>, in which the scenario only reads a server's properties.</para>
-/// <para>Failing a run doesn't throw, because the student's code could catch the exception. So that code goes on until its next await, and
-/// its action usually still happens, which is harmless in a failed run. Only another thread's action must always be dropped, because the
-/// simulator isn't thread-safe.</para>
+/// <para>Each <see cref="Incarnation"/> (a node from one start until its crash) has a guard, which detects three kinds of misuse:</para>
+/// <list type="bullet">
+/// <item>The code runs on another thread, whose timing the seed doesn't control.</item>
+/// <item>One server uses the node of another server, which means that the two share memory.</item>
+/// <item>The code has a side effect during an <i>inspection</i>, in which the scenario only reads a server's properties.</item>
+/// </list>
+/// <para>Failing a run doesn't throw, because the student's code could catch the exception. The code therefore continues until its next
+/// await, and the offending action usually still happens, which is harmless in a failed run. But an action from another thread must always
+/// be dropped, because the simulator isn't thread-safe.</para>
 /// </remarks>
 internal sealed class NodeGuard(Incarnation owner)
 {
-    private TurnContext? _contextOfInspections;
+    private TurnContext? _inspectionContext;
 
     /// <summary>Whether <see cref="Inspect"/> is running.</summary>
     public bool IsInspected { get; private set; }
 
     private Kernel Kernel => owner.Kernel;
 
-    /// <summary>Checks the thread, and returns whether the node may act. It may not on another thread, or after its crash.</summary>
+    /// <summary>Returns whether the node may act, which requires that it is on the simulation's thread and has not crashed. A wrong thread
+    /// also fails the run, as in <see cref="CheckThread"/>.</summary>
     public bool Admits() => CheckThread() && owner.IsAlive;
 
     /// <summary>Returns whether the caller is on the simulation's thread. If not, the run will fail, unless the node has crashed.</summary>
@@ -30,7 +35,7 @@ internal sealed class NodeGuard(Incarnation owner)
         return false;
     }
 
-    /// <summary>Fails the run if the running code belongs to another server, or to another life of this one.</summary>
+    /// <summary>Fails the run if the running code belongs to another server, or to another incarnation of this server.</summary>
     public void FailIfOtherNodeCalls()
     {
         // The tester is the node on which the scenario runs. It may use any node.
@@ -44,14 +49,16 @@ internal sealed class NodeGuard(Incarnation owner)
             StudentFrames.Now());
     }
 
-    /// <summary>Reads the student's object at once, without an event. Inspections can't be nested.</summary>
-    /// <remarks>Some inspections only collect facts for a report (<see cref="Checks.IsObserving"/>), and must not change the verdict. Their
-    /// exceptions go to the caller. In any other inspection, an exception fails the run.</remarks>
+    /// <summary>Runs an inspection: calls <paramref name="look"/> on the student's object immediately, as this node's code, without queuing
+    /// an event. Inspections can't be nested.</summary>
+    /// <remarks>Usually, an exception from the student's code fails the run, and the result is the default value. But some inspections only
+    /// collect facts for a report (<see cref="Checks.IsObserving"/>), and must not change the verdict. Their exceptions propagate to the
+    /// caller, as a <see cref="FailureException"/> always does.</remarks>
     public TResult? Inspect<TService, TResult>(TService service, Func<TService, TResult> look)
     {
         IsInspected = true;
-        _contextOfInspections ??= new TurnContext(owner);
-        var outer = Kernel.EventLoop.Enter(owner, _contextOfInspections);
+        _inspectionContext ??= new TurnContext(owner);
+        var outer = Kernel.EventLoop.Enter(owner, _inspectionContext);
         try
         {
             return look(service);
@@ -69,7 +76,7 @@ internal sealed class NodeGuard(Incarnation owner)
         }
     }
 
-    /// <summary>Fails the run if the node acts during an inspection.</summary>
+    /// <summary>Fails the run if the node is being inspected. Call this before each side effect.</summary>
     public void FailIfInspected(string action)
     {
         if (IsInspected)
@@ -79,7 +86,7 @@ internal sealed class NodeGuard(Incarnation owner)
     private void FailInspection(string action)
     {
         string reason = $"{owner.Node.Address}: a read-only property or method had a side effect ({action}).";
-        // An inspection for a report must not change the run, so here an exception prevents the action.
+        // An inspection for a report must neither fail the run nor change it, so in this case throw to prevent the side effect.
         if (Kernel.Checks.IsObserving)
             throw new FailureException(FailureKind.Exception, reason);
         Kernel.Judge.Fail(FailureKind.Exception, reason, StudentFrames.Now());

@@ -3,19 +3,28 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Simulation;
 
-/// <summary>A kernel's thread that has been stopped inside the submission's code.</summary>
-/// <remarks>An exception would run the student's <c>catch</c> and <c>finally</c> blocks. So the thread waits until its run has a result,
-/// and only then unwinds its stack, which frees the run's memory.</remarks>
+/// <summary>Blocks (<i>parks</i>) a simulation's thread that is stuck in a submission's endless loop or recursion, and later tries to end
+/// that thread.</summary>
+/// <remarks>
+/// <para>.NET can't abort a thread, and an exception would run the student's <c>catch</c> and <c>finally</c> blocks, which could change the
+/// run. So the thread first blocks in <see cref="Wait"/>. Once the run's result has been read, another thread calls <see cref="End"/>, and
+/// the parked thread unwinds its stack by throwing, which frees the run's memory.</para>
+/// <para>The submission may catch that exception. But Labs has instrumented its calls and loop iterations (its <i>steps</i>), and each of
+/// them now reaches <see cref="Step"/>, which throws again where that is safe.</para>
+/// <para>Unwinding is best effort. If it is risky or doesn't finish, the thread stays blocked forever, because a leaked thread is better
+/// than a crashed process.</para>
+/// </remarks>
 internal sealed class ParkedThread
 {
-    // If a handler throws, the stack grows. Too many nested handlers could overflow it.
+    // A catch or finally block runs on top of the frames that are being unwound, so the stack grows whenever such a block throws. With more
+    // handlers than this on the stack, unwinding could overflow it.
     private const int HandlersMax = 100;
 
-    // Code that still runs after this many steps or exceptions is parked forever.
+    // A thread that is still unwinding after this many steps or exceptions is blocked forever.
     private const int StepsMax = 100_000;
     private const int ThrowsMax = 100;
 
-    private static readonly TimeSpan TimeToEnd = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(2);
     private static int _count;
 
     private readonly Thread _thread = Thread.CurrentThread;
@@ -25,13 +34,14 @@ internal sealed class ParkedThread
     private int _steps;
     private int _throws;
 
-    /// <summary>Registers the calling thread.</summary>
-    /// <param name="frames">The submission's frames on its stack, innermost first.</param>
+    /// <summary>Registers the calling thread as parked, and decides whether it can be unwound later. This doesn't block yet.</summary>
+    /// <param name="frames">The submission's frames on the thread's stack, innermost first.</param>
     public ParkedThread(StackFrame[] frames)
     {
+        // Add up the exception handlers of all frames. Each method's body is read once, and multiplied by its number of frames.
         int handlers = frames.CountBy(frame => frame.GetMethod()!)
             .Sum(method => method.Value * (method.Key.GetMethodBody()?.ExceptionHandlingClauses.Count ?? 0));
-        // The runtime would throw the exception of a static constructor again in all later runs.
+        // If an exception left a static constructor, the runtime would cache it and throw it again in all later runs.
         _canUnwind = handlers <= HandlersMax && !StaticConstructorGuard.IsRunning;
         _isInStateMachine = frames.FirstOrDefault()?.GetMethod()?.Name == nameof(IAsyncStateMachine.MoveNext);
         Interlocked.Increment(ref _count);
@@ -40,14 +50,14 @@ internal sealed class ParkedThread
     /// <summary>The number of parked threads in this process that have not ended.</summary>
     public static int Count => Volatile.Read(ref _count);
 
-    /// <summary>The calling thread, if it is unwinding its stack; otherwise null.</summary>
+    /// <summary>The calling thread's instance, if that thread has been released and is unwinding its stack; otherwise null.</summary>
     [field: ThreadStatic]
     public static ParkedThread? Unwinding { get; private set; }
 
     /// <summary>Blocks the thread until <see cref="End"/> is called, and then begins to unwind its stack.</summary>
     public void Wait()
     {
-        // The context of a turn refuses to block.
+        // The current context is usually a TurnContext, which rejects blocking waits, so remove it while waiting.
         var context = SynchronizationContext.Current;
         SynchronizationContext.SetSynchronizationContext(null);
         _released.Task.Wait();
@@ -56,9 +66,10 @@ internal sealed class ParkedThread
         Step(canThrow: !_isInStateMachine);
     }
 
-    /// <summary>Handles a step that the thread takes while it unwinds.</summary>
-    /// <param name="canThrow">Whether an exception is safe here. At the start of an async method's state machine, it could end the
-    /// process.</param>
+    /// <summary>Throws to keep the thread unwinding, or blocks it forever if it has run too long or its stack is nearly
+    /// full.</summary>
+    /// <param name="canThrow">Whether an exception is safe here. At the start of an async method's <c>MoveNext</c>, outside the compiler's
+    /// try block, an exception could end the process.</param>
     public void Step(bool canThrow)
     {
         _steps++;
@@ -70,13 +81,14 @@ internal sealed class ParkedThread
         throw new OperationCanceledException("The run is over.");
     }
 
-    /// <summary>Ends the thread if that is possible. Its world must not be read afterwards.</summary>
+    /// <summary>Releases the thread if it can be unwound, and waits briefly for it to end.</summary>
+    /// <remarks>Don't read the run's world afterwards, because the student's <c>catch</c> and <c>finally</c> blocks run.</remarks>
     public void End()
     {
         if (!_canUnwind)
             return;
         _released.SetResult();
-        bool hasEnded = _thread.Join(TimeToEnd);
+        bool hasEnded = _thread.Join(JoinTimeout);
         if (hasEnded)
             Interlocked.Decrement(ref _count);
     }

@@ -2,51 +2,60 @@ using System.Diagnostics.Tracing;
 
 namespace Labs.Simulation;
 
-/// <summary>Detects a node's code that leaves the simulation.</summary>
-/// <remarks>The base library raises events, on the calling thread, for work on the thread pool and for real timers. A simulation's thread
-/// never needs either, so a single event proves that the code left the simulation. The stack trace then contains the student's line, and
-/// the failure can be replayed like any other.</remarks>
+/// <summary>Fails the run when a node's code hands work to the thread pool or sets a real timer, whose timing no seed controls.</summary>
+/// <remarks>.NET writes a diagnostic event, synchronously on the calling thread, whenever work is queued to the pool or a timer is set. A
+/// simulation's thread never needs either, so a single such event proves that the code has left the simulation. The student's line is still
+/// on the stack at that moment, and the failure can be replayed like any other. One listener serves the whole process, and a thread-static
+/// field says which run an event belongs to.</remarks>
 internal sealed class UncontrolledWork : EventListener
 {
     public const string Causes =
         "Likely causes: cancelling a Channel's read or write, Task.Run, Task.Delay, a Timer, ConfigureAwait(false), ContinueWith, " +
         "CancelAfter, SemaphoreSlim, a TaskCompletionSource that runs continuations asynchronously. Use node.Start, node.Delay and plain await.";
 
+    // The keywords ThreadPool (0x02) and ThreadTransfer (0x10) of .NET's FrameworkEventSource. Timers write ThreadTransfer events.
     private const EventKeywords PoolAndTimers = (EventKeywords)0x12;
     private static readonly UncontrolledWork Listener = new();
 
     [ThreadStatic]
     private static Kernel? _kernel;
 
+    // True while this thread is queuing empty work items to test the listener.
     [ThreadStatic]
-    private static bool _isListening;
+    private static bool _isTestingListener;
 
-    private static volatile bool _isHeard;
+    // Whether such a test has produced an event, which shows that the listener works.
+    private static volatile bool _isListenerActive;
 
     /// <summary>Assigns the calling thread to a kernel; null for none.</summary>
     public static void Watch(Kernel? kernel)
     {
-        if (!_isHeard)
-            Listen();
+        if (!_isListenerActive)
+            WaitUntilListenerIsActive();
         _kernel = kernel;
     }
 
-    /// <summary>Waits until the thread pool has noticed this listener.</summary>
-    /// <remarks>The pool checks for listeners only from time to time, and work before that would not be detected.</remarks>
-    private static void Listen()
+    /// <summary>Queues empty work items until the listener receives an event for one of them.</summary>
+    /// <remarks>The pool checks for new listeners only from time to time, and work queued before then would go
+    /// undetected.</remarks>
+    private static void WaitUntilListenerIsActive()
     {
+        // Reading the static field makes sure that the listener has been created.
         GC.KeepAlive(Listener);
-        _isListening = true;
-        while (!_isHeard)
+        _isTestingListener = true;
+        while (!_isListenerActive)
         {
             ThreadPool.UnsafeQueueUserWorkItem(static _ => { }, null);
             Thread.Yield();
         }
 
-        _isListening = false;
+        _isTestingListener = false;
     }
 
     /// <summary>Ends the run because the code on the current stack has left the simulation.</summary>
+    /// <param name="node">The node whose code is running.</param>
+    /// <param name="what">What the code did, as a phrase that follows "it", such as "blocked its thread".</param>
+    /// <param name="fix">Advice for the student, in whole sentences.</param>
     public static void Fail(Incarnation node, string what, string fix)
     {
         var frames = StudentFrames.Now();
@@ -54,6 +63,7 @@ internal sealed class UncontrolledWork : EventListener
             ? "code that waited for a delay or a call continued on the thread pool"
             : $"it {what} ({frames.Split('\n')[0].Trim()})";
         var reason = $"{node.Node.Address} left the simulation: {how}. {fix}";
+        // The tester is the node that runs the scenario, so the mistake is the suite's and must not count against the submission.
         if (node.IsTester)
             node.Kernel.Judge.Stop(new RunEnd.Aborted(new InvalidOperationException(reason)));
         else
@@ -70,7 +80,7 @@ internal sealed class UncontrolledWork : EventListener
     /// <inheritdoc/>
     protected override void OnEventWritten(EventWrittenEventArgs eventData)
     {
-        _isHeard |= _isListening;
+        _isListenerActive |= _isTestingListener;
         if (_kernel is not { IsOver: false, Current: { IsAlive: true } node })
             return;
         var what = string.Equals(eventData.EventName, "ThreadTransferSend", StringComparison.Ordinal)

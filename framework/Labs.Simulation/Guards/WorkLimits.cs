@@ -1,15 +1,18 @@
 namespace Labs.Simulation;
 
-/// <summary>Counts the events and steps of a run, and finds code that never lets it end.</summary>
-/// <remarks>A step is a call or a round of a loop in the submission. <see cref="StepBudget"/> counts them down within one instant, and this
-/// class adds up the instants. The total has two uses. Above <see cref="WorldOptions.StepLimit"/>, the run is stopped. Above
-/// <see cref="SlowSteps"/>, the run goes on, but has reached its <see cref="LoadCutoff"/>.</remarks>
+/// <summary>Limits the total work of a run, in events and steps, to stop code that lets virtual time pass but does too much.</summary>
+/// <remarks>
+/// <para>A <i>step</i> is a method call or a loop iteration in the submission. Each <i>instant</i> (one value of virtual time) gets a fresh
+/// budget of steps, which <see cref="StepBudget"/> counts down. This class adds up what the instants have used.</para>
+/// <para>The total has two thresholds. Above <see cref="WorldOptions.StepLimit"/>, the run is stopped. Above <see cref="SlowSteps"/>, the
+/// run continues, but a large trial (a stress test) stops adding load, so that it stays cheap.</para>
+/// </remarks>
 internal sealed class WorkLimits(WorldOptions options)
 {
-    // The steps are sampled whenever the number of events has grown by this fraction.
+    // The total of steps is sampled each time the number of events has grown by this fraction (1/n), so samples become ever rarer.
     private const int SampleFraction = 8;
 
-    // KernelThread grants the first instant its steps by the same formula.
+    // KernelThread grants the steps of the first instant by the same formula. Keep the two in sync.
     private long _stepsPerInstant = options.StepLimitPerInstant / options.LoopLimitDivisor;
     private long _steps;
     private long _eventsAtNextSample;
@@ -17,16 +20,16 @@ internal sealed class WorkLimits(WorldOptions options)
     /// <summary>The submission's steps before this instant.</summary>
     public long Steps => _steps;
 
-    /// <summary>The submission's steps at the last sample.</summary>
+    /// <summary>The value of <see cref="Steps"/> at the last sample, for decisions that must be the same in a repeated run.</summary>
     /// <remarks>Two runs of a trial can differ by a few steps, for example those of a static initializer. Samples are so far apart that
-    /// both runs still pass a limit at the same event.</remarks>
+    /// both runs still cross a threshold at the same event.</remarks>
     public long SampledSteps { get; private set; }
 
     /// <summary>The number of steps after which the submission counts as slow.</summary>
     public long SlowSteps { get; set; } = long.MaxValue;
 
-    /// <summary>The number of events after which the submission counted as slow; null if it doesn't.</summary>
-    /// <remarks>From then on, a large trial stops growing, so that it stays cheap.</remarks>
+    /// <summary>The number of events that had run when the submission was found to be slow; null if it has not been.</summary>
+    /// <remarks>From then on, a large trial stops adding load.</remarks>
     public long? LoadCutoff { get; private set; }
 
     /// <summary>Begins an instant of virtual time, which has a new budget of steps.</summary>
@@ -43,22 +46,23 @@ internal sealed class WorkLimits(WorldOptions options)
     {
         _eventsAtNextSample = kernel.Events + 1 + (kernel.Events / SampleFraction);
         SampledSteps = _steps;
-        // A repeated run is given the cutoff of the first one, because it may count other steps.
-        bool isSlow = options.LoadCutoff is { } given ? kernel.Events >= given : _steps > SlowSteps;
+        // A repeated run may count more steps, for example because it formats log lines. It must still cut off the load at the same event,
+        // so it is given the cutoff of the first run.
+        bool isSlow = options.LoadCutoff is { } firstRunsCutoff ? kernel.Events >= firstRunsCutoff : _steps > SlowSteps;
         if (isSlow)
             LoadCutoff ??= kernel.Events;
     }
 
-    /// <summary>Gives this instant and all later ones a multiple of their steps.</summary>
+    /// <summary>Multiplies the budget of steps for the current instant and all later ones.</summary>
     public void MultiplySteps(int factor)
     {
         long extraSteps = (factor - 1) * _stepsPerInstant;
-        // A negative charge adds to the steps that are left, and keeps the count of those that were taken.
+        // A negative charge raises the remaining steps by as much as the budget, so BeginInstant still calculates the right number used.
         StepBudget.Charge(-extraSteps);
         _stepsPerInstant *= factor;
     }
 
-    /// <summary>Describes the limit of the whole run that is exceeded; null if there is none.</summary>
+    /// <summary>Returns the reason to fail the run if its total of events or steps is over the limit; otherwise null.</summary>
     public string? ExceededTotal(long events)
     {
         if (events >= options.EventLimit)

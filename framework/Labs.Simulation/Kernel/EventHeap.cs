@@ -1,8 +1,8 @@
 namespace Labs.Simulation;
 
-/// <summary>A binary heap of events.</summary>
-/// <remarks>PriorityQueue compares keys through an interface, and moves the event's data with its key. Both are too slow here, because most
-/// events pass through two heaps.</remarks>
+/// <summary>A binary min-heap of event keys, with which <see cref="EventQueue"/> finds the next event to run.</summary>
+/// <remarks>.NET's <c>PriorityQueue</c> would compare keys through an interface, and move each event's data along with its key. Both are
+/// too slow for this hot path, where most events pass through two heaps.</remarks>
 internal sealed class EventHeap
 {
     private EventKey[] _keys = new EventKey[64];
@@ -18,17 +18,18 @@ internal sealed class EventHeap
         if (Count == _keys.Length)
             Array.Resize(ref _keys, 2 * Count);
         var keys = _keys;
-        var at = Count++;
-        while (at > 0)
+        var hole = Count++;
+        // Sift up: move parents down into the hole until the new key fits there.
+        while (hole > 0)
         {
-            var parent = (at - 1) / 2;
+            var parent = (hole - 1) / 2;
             if (!key.Precedes(keys[parent]))
                 break;
-            keys[at] = keys[parent];
-            at = parent;
+            keys[hole] = keys[parent];
+            hole = parent;
         }
 
-        keys[at] = key;
+        keys[hole] = key;
     }
 
     public void RemoveFirst()
@@ -36,17 +37,18 @@ internal sealed class EventHeap
         var keys = _keys;
         var count = --Count;
         var last = keys[count];
-        var at = 0;
-        for (var child = 1; child < count; child = (2 * at) + 1)
+        var hole = 0;
+        // Sift down: the root is now a hole. Move the earlier child up into the hole until the last key fits there.
+        for (var child = 1; child < count; child = (2 * hole) + 1)
         {
             if (child + 1 < count && keys[child + 1].Precedes(keys[child]))
                 child++;
             if (!keys[child].Precedes(last))
                 break;
-            keys[at] = keys[child];
-            at = child;
+            keys[hole] = keys[child];
+            hole = child;
         }
 
-        keys[at] = last;
+        keys[hole] = last;
     }
 }

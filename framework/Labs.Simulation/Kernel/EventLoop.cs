@@ -3,21 +3,24 @@ namespace Labs.Simulation;
 /// <summary>The event loop of a run: it takes the next event, moves virtual time to it, runs it, and checks the outcome.</summary>
 /// <remarks>
 /// <para>An <i>event</i> (<see cref="Work"/>) is a callback that is due at a virtual time, such as a timer, or the code after an await. Its
-/// <i>owner</i> is the <see cref="Incarnation"/> for which it runs. The execution of an event is a <i>turn</i>. Turns run one at a time and
-/// take no virtual time. Of simultaneous events, the one with the lowest priority number runs first. If the numbers are equal, the event
-/// that was queued first wins.</para>
-/// <para>The loop tells the kernel's limits and recorders about each turn. The recorders behind <c>?.</c> exist only in a traced
-/// run.</para>
-/// <para>A seed must always give the same turns, traced or not. So a change must keep the order of events, and nothing that a recorder
-/// does may affect them.</para>
+/// <i>owner</i> is the <see cref="Incarnation"/> (a node from one start until its crash) for which it runs. The execution of an event is a
+/// <i>turn</i>. Turns run one at a time and take no virtual time. Among simultaneous events, the lowest priority number runs first, and
+/// ties run in the order in which they were queued.</para>
+/// <para>The loop tells the kernel's limits and recorders about each turn. The recorders that are called with <c>?.</c> exist only in a
+/// <i>traced</i> run, which repeats a seed to collect the details for a report.</para>
+/// <para>A seed must always give the same turns, traced or not. So a change must keep the order of events, and nothing that a recorder does
+/// may affect them.</para>
 /// </remarks>
 internal sealed class EventLoop(Kernel kernel)
 {
     private readonly EventQueue _queue = new();
+
+    // Stops a debugger just before a chosen turn; null in an ordinary run.
     private readonly Breakpoint? _breakpoint = kernel.Options.Stop is { } stop ? new Breakpoint(stop) : null;
+
     private int _nestedLoops;
 
-    // The node whose own code has run in this turn. Only its state can have changed, so only that node is checked.
+    // The node whose own code has run in this turn, or null. No other node's state can have changed, so only this node is checked.
     private SimulatedNode? _changedNode;
 
     /// <summary>The virtual time, in ticks of 100 ns.</summary>
@@ -26,8 +29,8 @@ internal sealed class EventLoop(Kernel kernel)
     /// <summary>The number of events that have run.</summary>
     public long Events { get; private set; }
 
-    /// <summary>The incarnation whose code runs now; null while the simulator's code runs.</summary>
-    /// <remarks>It is also null in an invariant, except while the invariant reads a server (<see cref="Enter"/>).</remarks>
+    /// <summary>The incarnation whose code is running; null while the simulator's own code runs.</summary>
+    /// <remarks>It is also null while an invariant is checked, except while the invariant reads a server (<see cref="Enter"/>).</remarks>
     public Incarnation? Current { get; private set; }
 
     /// <summary>Whether a call of <see cref="RunUntil"/> is on the stack.</summary>
@@ -36,7 +39,8 @@ internal sealed class EventLoop(Kernel kernel)
     /// <summary>Runs events until the run is over.</summary>
     public void RunEvents()
     {
-        // If a crashed node's code loops endlessly, its thread is blocked in mid-turn, and a new thread calls this method again.
+        // If a crashed node's code loops endlessly, KernelThread blocks its thread in mid-turn, and calls this method again on a new
+        // thread. Current is then still set from the abandoned turn.
         Current = null;
         while (!kernel.IsOver)
         {
@@ -50,15 +54,17 @@ internal sealed class EventLoop(Kernel kernel)
             if (work.IsObsolete)
                 continue;
             if (time > Now)
-                MoveTime(time);
+                AdvanceTime(time);
             if (!kernel.IsOver)
                 RunTurn(work);
         }
     }
 
+    /// <summary>Queues an event for an absolute virtual time, in ticks.</summary>
     public void Enqueue(long time, ulong priority, Work work)
     {
-        // The segment tells the trace what has caused the event. An event that is queued again after a pause already has one.
+        // A segment identifies the stretch of code that is running, from which the trace learns what caused the new event. An event that is
+        // queued again after its node's pause keeps its original segment.
         if (kernel.IsTraced && work.Segment == CauseTracker.NoSegment)
             work = work with { Segment = kernel.Trace.Causes.Segment };
         _queue.Enqueue(time, priority, work);
@@ -67,13 +73,13 @@ internal sealed class EventLoop(Kernel kernel)
     /// <summary>Whether any event of an incarnation is queued, such as a timer or the end of a call.</summary>
     public bool HasWorkOf(Incarnation owner) => _queue.Any(work => work.Owner == owner && !work.IsObsolete);
 
-    /// <summary>Runs a callback for its owner, within the current turn. An exception that escapes from it is the owner's failure.</summary>
+    /// <summary>Runs a callback as its owner's code, within the current turn. An exception that escapes is the owner's failure.</summary>
     /// <param name="owner">The owner; null for the simulator's own callbacks, such as the arrival of a message.</param>
-    /// <param name="runsNodeCode">Whether it runs the owner's code, instead of only completing a task that this code awaits.</param>
+    /// <param name="runsNodeCode">Whether the callback runs the owner's code, instead of only completing a task that it awaits.</param>
     public void Execute(Incarnation? owner, SendOrPostCallback run, object? state, bool runsNodeCode)
     {
         if (runsNodeCode)
-            BeforeCodeOf(owner!);
+            BeforeNodeCodeRuns(owner!);
         // The values of an AsyncLocal must not leak from one turn into the next.
         ExecutionContext.Restore(kernel.Thread.InitialContext);
         var outer = Current;
@@ -98,8 +104,8 @@ internal sealed class EventLoop(Kernel kernel)
         }
     }
 
-    /// <summary>Lets the code that runs next count as another incarnation's, for example while an invariant reads a server.</summary>
-    /// <returns>The previous owner and context, for <see cref="Leave"/>.</returns>
+    /// <summary>Attributes the code that runs next to the given incarnation, for example while an invariant reads a server.</summary>
+    /// <returns>The previous owner and context, which the caller must restore with <see cref="Leave"/>.</returns>
     public (Incarnation? Owner, SynchronizationContext? Context) Enter(Incarnation owner, TurnContext context)
     {
         var outer = (Current, SynchronizationContext.Current);
@@ -115,9 +121,9 @@ internal sealed class EventLoop(Kernel kernel)
     }
 
     /// <summary>Runs a nested event loop from inside the scenario's turn, and returns at a given virtual time.</summary>
-    /// <remarks>A scenario that generates its actions at random waits in this way, so that its actions are plain methods, and its
-    /// waits add no events. No server's code may be on the stack.</remarks>
-    /// <param name="end">The time. The events that are due exactly then still run.</param>
+    /// <remarks>A scenario that generates its actions at random waits in this way instead of awaiting, so that its actions can be
+    /// synchronous methods and its waits add no events. No server's code may be on the stack.</remarks>
+    /// <param name="end">The virtual time at which to return, in ticks. Events that are due exactly then still run.</param>
     /// <param name="isDone">A condition that ends the wait earlier. It is checked whenever virtual time is about to move.</param>
     /// <exception cref="OperationCanceledException">The run is over.</exception>
     public void RunUntil(long end, Func<bool>? isDone = null)
@@ -132,7 +138,7 @@ internal sealed class EventLoop(Kernel kernel)
             {
                 if (Now >= end || isDone?.Invoke() == true)
                     break;
-                MoveTime(Math.Min(next, end));
+                AdvanceTime(Math.Min(next, end));
                 if (kernel.IsOver || next > end)
                     break;
             }
@@ -147,7 +153,7 @@ internal sealed class EventLoop(Kernel kernel)
             throw new OperationCanceledException("The run is over.");
     }
 
-    private void MoveTime(long time)
+    private void AdvanceTime(long time)
     {
         if (time > kernel.TimeLimit)
         {
@@ -156,7 +162,7 @@ internal sealed class EventLoop(Kernel kernel)
             return;
         }
 
-        // The limits for one instant of virtual time begin anew.
+        // Reset the limits that apply to a single instant of virtual time.
         kernel.LoopLimits.BeginInstant(ticks: time - Now);
         Now = time;
         kernel.WorkLimits.BeginInstant(kernel);
@@ -164,7 +170,7 @@ internal sealed class EventLoop(Kernel kernel)
 
     private void RunTurn(in Work work)
     {
-        // A paused node queues its events again when it resumes.
+        // A paused node sets its events aside, and queues them again when it resumes.
         if (work.Owner is { Node.IsHalted: true } paused)
         {
             paused.Node.Defer(work);
@@ -173,7 +179,7 @@ internal sealed class EventLoop(Kernel kernel)
 
         BeginTurn(work);
         Execute(work.Owner, work.Run, work.State, work.RunsNodeCode);
-        // A thread that was blocked in an endless loop is released after the run, only to empty its stack. It must not run checks.
+        // A thread that was blocked in an endless loop is released after the run, only to unwind its stack. It must not run checks.
         if (kernel.IsOver && ParkedThread.Unwinding is not null)
             return;
         RecordEndOfTurn();
@@ -190,17 +196,18 @@ internal sealed class EventLoop(Kernel kernel)
         kernel.LoopLimits.BeginTurn();
     }
 
-    private void BeforeCodeOf(Incarnation owner)
+    private void BeforeNodeCodeRuns(Incarnation owner)
     {
         kernel.Trace.NoteCodeRuns(owner.Node.Address);
         _breakpoint?.StopIfDue(owner);
-        // The scenario runs as a node, too, but invariants are about the submission's nodes.
+        // The scenario runs as a node too (the tester), but invariants concern only the submission's nodes.
         if (!owner.IsTester)
             _changedNode = owner.Node;
     }
 
     private void RecordEndOfTurn()
     {
+        // Finish any partial line that the submission has written to the console.
         kernel.Printed?.EndLine();
         if (kernel.IsTraced && _changedNode is not null)
             kernel.Checks.RecordState(_changedNode);
@@ -210,7 +217,8 @@ internal sealed class EventLoop(Kernel kernel)
     // a broken invariant, because it makes the invariant meaningless.
     private void CheckAfterTurn(Incarnation? owner, SimulatedNode? changed)
     {
-        // Probes show a server's state, to explain a failure. They run even if the turn has failed, as the cause may be visible only now.
+        // Probes read a server's state to explain a failure. They run even if this turn has failed the run, because the cause may have
+        // become visible only now.
         if (changed is not null)
             kernel.Checks.Probe(changed);
         if (kernel.PendingFailures.ToReport is { } pending)

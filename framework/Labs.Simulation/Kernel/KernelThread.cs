@@ -3,37 +3,38 @@ using System.Globalization;
 
 namespace Labs.Simulation;
 
-/// <summary>The thread on which a run's event loop runs. It also gets the run out of a submission's endless loop or recursion.</summary>
+/// <summary>Runs the event loop on a dedicated thread, so that a run can end even if a submission loops or recurses forever.</summary>
 /// <remarks>
-/// <para>Labs adds a counter to each loop and method of a submission (<see cref="StepBudget"/>), and each count is a <i>step</i>. Code that
-/// uses up its steps or its stack must be stopped. An exception wouldn't do, because the code could catch it. So the counter calls
-/// <see cref="Park"/>, which blocks the thread right there. This is why a run never borrows its caller's thread.</para>
-/// <para>Each thread takes one of three courses:</para>
+/// <para>Labs instruments a submission to count its method calls and loop iterations, which are called <i>steps</i>
+/// (<see cref="StepBudget"/>). Code that uses up its steps or its stack must be stopped. An exception wouldn't do, because the code could
+/// catch it. So the counter calls <see cref="Park"/>, which blocks the thread right there. This is why a run never borrows its caller's
+/// thread.</para>
+/// <para>For each thread, there are three cases:</para>
 /// <list type="number">
 /// <item>Usually, it runs all events, then the checks of the finished run (such as linearizability), and wakes the caller.</item>
 /// <item>If a live node's code must be stopped, the thread fails the run, wakes the caller, and is parked.</item>
-/// <item>The code of a crashed node still runs until its next await, but must not fail the run. If that code must be stopped, the thread
-/// is parked, and a new thread continues with the next event. (<see cref="Park"/> has one exception to this.)</item>
+/// <item>The code of a crashed node still runs until its next await, but must not fail the run. If that code must be stopped, the thread is
+/// parked, and a new thread continues with the next event. Inside a nested event loop that is impossible, and case 2 applies.</item>
 /// </list>
-/// <para>After the run's result has been read, <see cref="EndParkedThreads"/> lets each parked thread <i>unwind</i>, to free its memory.
-/// Now an exception does no harm, so <see cref="Park"/> throws one. If the submission catches it, its next loop throws another, until the
-/// stack is empty. <see cref="ParkedThread"/> decides when to give up, and then the thread stays blocked.</para>
-/// <para>A change must keep two rules. Once a thread has started its replacement or woken the caller, it must touch nothing but its
-/// own <see cref="ParkedThread"/> until it is released; that is why no lock is needed. And an unwinding thread must run none of the
-/// scenario's checks.</para>
+/// <para>After the run's result has been read, <see cref="EndParkedThreads"/> lets each parked thread unwind its stack, to free its memory.
+/// By then an exception does no harm, so <see cref="Park"/> throws one. If the submission catches it, its next loop iteration throws
+/// another, until the stack is empty. <see cref="ParkedThread"/> decides when to give up, and then the thread stays blocked.</para>
+/// <para>A change must keep two rules. Once a thread has started its replacement or woken the caller, it must touch nothing but its own
+/// <see cref="ParkedThread"/> until it is released; that is why no lock is needed. And an unwinding thread must run none of the scenario's
+/// checks.</para>
 /// </remarks>
 #pragma warning disable CA1001 // Disposing of _isRunOver would free nothing, and an unwinding thread may still set it.
 internal sealed class KernelThread(Kernel kernel)
 #pragma warning restore CA1001
 {
-    private const string InEndlessLoop = "is stuck in a loop that never ends, so virtual time doesn't advance; "
+    private const string EndlessLoopMessage = "is stuck in a loop that never ends, so virtual time doesn't advance; "
         + "fix its condition, or await node.Delay in it if it should continue";
 
     private const int StackBytes = 16 * 1024 * 1024;
 
     // A submission gets only a quarter of the stack, because listing the frames of a deep recursion for a report is slow. The rest is for
     // our code and .NET's.
-    private const int StackBytesOfSubmission = 4 * 1024 * 1024;
+    private const int SubmissionStackBytes = 4 * 1024 * 1024;
 
     private readonly ManualResetEventSlim _isRunOver = new();
     private readonly List<ParkedThread> _parked = [];
@@ -53,7 +54,8 @@ internal sealed class KernelThread(Kernel kernel)
     /// <summary>Runs the event loop on a new thread, and blocks the caller until the run is over.</summary>
     public void RunToEnd()
     {
-        // The calls that record the submission's fields are switched on for the whole process, and only while some run needs them.
+        // The instrumentation that records accesses to a submission's fields has one switch for the whole process, which is on only while
+        // some run needs it.
         if (kernel.Fields is not null)
             FieldMarks.BeginRun();
         StartThread();
@@ -64,18 +66,19 @@ internal sealed class KernelThread(Kernel kernel)
     }
 
     /// <summary>Blocks the calling thread, on which a submission has used up its steps or its stack. Usually, the run then fails.</summary>
-    /// <remarks>The call ends only after <see cref="EndParkedThreads"/>.</remarks>
+    /// <remarks>The call returns or throws only after <see cref="EndParkedThreads"/>.</remarks>
     public void Park(bool isStackFull)
     {
-        // Code also loses its steps if it exceeds another limit, such as that of messages without an await. That is an overrun, which
-        // must be read before RemoveHooks clears it.
+        // LoopLimits also takes away the remaining steps when code exceeds another limit, such as too many sends without an await. The
+        // overrun then describes that limit, and is otherwise null. Read it before RemoveHooks clears it.
         var overrun = StepBudget.Overrun;
-        // The counter stays at 0, so that it is triggered again by each step of the later unwinding.
+        // Leave the budget at 0, so that each step during the later unwinding reaches ParkedThread.Step.
         RemoveHooks(stepsLeft: 0);
         var frames = StudentFrames.OnStack(needsLines: !isStackFull);
         var parked = new ParkedThread(frames);
         _parked.Add(parked);
-        // Some scenarios call the event loop themselves. Their own code is then on this stack, so no other thread could continue the run.
+        // Only a crashed node's code can be abandoned. Even then, if the scenario has called the event loop itself, the scenario's code is
+        // on this stack, and no other thread could continue the run.
         bool canContinue = kernel.Current is { IsAlive: false } && !kernel.EventLoop.IsInNestedLoop;
         if (canContinue)
         {
@@ -134,7 +137,7 @@ internal sealed class KernelThread(Kernel kernel)
         }
         catch (Exception error)
         {
-            // The exceptions of a node's code are caught in each event, so this one is from Labs or from an invariant.
+            // Exceptions from a node's code are caught within each event, so this exception comes from Labs or from an invariant.
             kernel.Judge.Stop(new RunEnd.Aborted(error));
         }
 
@@ -142,16 +145,17 @@ internal sealed class KernelThread(Kernel kernel)
             kernel.Judge.RunFinalChecks();
     }
 
-    // The counters in a submission and the callbacks of .NET are static, so they find their run through thread-static fields. Each
+    // The instrumentation in a submission and .NET's callbacks call static methods, which find their run through thread-static fields. Each
     // reference to the kernel that is set here must be cleared in RemoveHooks.
     private void InstallHooks()
     {
         SourceMarks.Kernel = kernel.IsTraced ? kernel : null;
         UncontrolledWork.Watch(kernel);
         FirstChanceExceptions.Watch(kernel);
-        // The steps are for one instant of virtual time. A run that records its events is slow, so it may get only a fraction of them.
+        // This budget covers the first instant of virtual time, and WorkLimits renews it by the same formula. A traced run is slow, so it
+        // may get only a fraction of the steps.
         StepBudget.Grant(kernel, kernel.Options.StepLimitPerInstant / kernel.Options.LoopLimitDivisor);
-        StepBudget.GrantStack(StackBytesOfSubmission);
+        StepBudget.GrantStack(SubmissionStackBytes);
     }
 
     private static void RemoveHooks(long stepsLeft)
@@ -170,7 +174,7 @@ internal sealed class KernelThread(Kernel kernel)
             return;
         }
 
-        string problem = isStackFull ? $"filled its stack: {Recursion.Describe(frames)}; end the recursion" : InEndlessLoop;
+        string problem = isStackFull ? $"filled its stack: {Recursion.Describe(frames)}; end the recursion" : EndlessLoopMessage;
         string details = isStackFull ? StudentFrames.Describe(frames) : kernel.LoopLimits.Finder.DescribeOn(frames);
         kernel.Judge.FailInEndlessLoop($"{kernel.Current?.Node.Address ?? "the submission"} {problem}", details);
     }

@@ -2,10 +2,11 @@ using System.Diagnostics;
 
 namespace Labs.Simulation;
 
-/// <summary>The synchronization context of a single event.</summary>
-/// <remarks>Each event has a new object because the base library runs a continuation directly only if its context is the current object. So
-/// completing a task never runs another activity immediately, code between two awaits is atomic, and each resumption is an event that the
-/// seed can order.</remarks>
+/// <summary>The synchronization context in which a node's code runs during one event (a <i>turn</i>). It sends the code after each await
+/// back through the simulator's event queue, and detects blocking waits.</summary>
+/// <remarks>When a task completes, .NET runs an awaiting continuation inline if the context that it captured is the current context object,
+/// and otherwise calls <see cref="Post"/>. Each event therefore needs a new instance. Completing a task then doesn't run the code that
+/// earlier events left waiting, so code between two awaits is atomic, and each resumption is an event that the seed can order.</remarks>
 internal sealed class TurnContext : SynchronizationContext
 {
     private readonly Incarnation _owner;
@@ -13,7 +14,7 @@ internal sealed class TurnContext : SynchronizationContext
     public TurnContext(Incarnation owner)
     {
         _owner = owner;
-        // Blocking calls then ask this context to wait, which detects them.
+        // This makes .NET route blocking calls, such as Task.Wait, through the Wait method below.
         SetWaitNotificationRequired();
     }
 
@@ -29,6 +30,7 @@ internal sealed class TurnContext : SynchronizationContext
 
     public override SynchronizationContext CreateCopy() => this;
 
+    /// <summary>Fails the run when a node's code blocks, because all nodes share one thread and nothing could run to unblock it.</summary>
     public override int Wait(IntPtr[] waitHandles, bool waitAll, int millisecondsTimeout)
     {
         if (IsLockContention(new StackTrace(1)))
@@ -36,12 +38,12 @@ internal sealed class TurnContext : SynchronizationContext
 
         if (_owner.IsAlive)
             UncontrolledWork.Fail(_owner, "blocked its thread", "Use await instead of .Result, .Wait() and the like.");
-        // The run has already failed, but a wait without end would hang the trial.
+        // Failing the run doesn't stop the code, and really waiting could hang the trial forever.
         throw new InvalidOperationException("A node must not block its thread: use await.");
     }
 
-    /// <summary>Whether the base library waits for an internal lock, which another trial's thread may hold.</summary>
-    /// <remarks>Such a wait is allowed.</remarks>
+    /// <summary>Whether the thread is only waiting to acquire a lock, as opposed to waiting for a signal in <c>Monitor.Wait</c>.</summary>
+    /// <remarks>Such a wait is allowed, because .NET has internal locks that the thread of a parallel trial may briefly hold.</remarks>
     private static bool IsLockContention(StackTrace stack) =>
         stack.GetFrames().Select(f => f.GetMethod()).Any(m =>
             m?.DeclaringType == typeof(Lock) ||
