@@ -4,69 +4,77 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Records what a submission returns to the calls and views of a declaration, to explain an exception of the suite.</summary>
-/// <remarks>The lab's code gets a proxy, which is slow, and can't be cast to another interface. So only the second run of a trial whose
-/// suite has thrown has a spy.</remarks>
+/// <summary>Explains an exception in a lab's test code by recording what the submission returned to that code.</summary>
+/// <remarks>
+/// <para>A lab declares small functions that call the student's object or read its state, such as <c>server => server.Status.Leader</c>. If
+/// <c>Status</c> is null, the lab's function throws, although the submission is at fault. The spy passes the function a proxy that records
+/// each returned value, or <i>answer</i>. If an answer has a null that the lab's interface forbids, the trial fails as the submission's
+/// error. Otherwise, the last answer is noted in the exception, for the report.</para>
+/// <para>The proxy is slow, and can't be cast to another interface. So a spy is used only to rerun a trial in which the test code has
+/// thrown. The spy must add no events, or the rerun would differ from the first run.</para>
+/// </remarks>
 internal sealed class AnswerSpy
 {
     private readonly World _world;
-    private readonly List<Use> _uses = [];
+    private readonly List<Invocation> _examinedAtEnd = [];
 
     public AnswerSpy(World world)
     {
         _world = world;
-        world.AtAnyEnd(() => _uses.ForEach(Examine));
+        world.AtAnyEnd(() => _examinedAtEnd.ForEach(Examine));
     }
 
-    /// <summary>Whether the run has failed for a null that the contract doesn't allow.</summary>
+    /// <summary>Whether the spy has failed the run because the submission returned a forbidden null.</summary>
     public bool HasFoundNull { get; private set; }
 
-    /// <summary>Runs a lab's code on the submission's object.</summary>
-    /// <param name="place">The lab's code, such as <c>the view 'leader'</c>.</param>
-    /// <param name="code">The code. It may return a task.</param>
+    /// <summary>Runs one of the lab's functions on the submission's object, and records what the object returns to it.</summary>
+    /// <param name="place">The function's name in messages, such as <c>the view 'leader'</c>.</param>
+    /// <param name="code">The function. It may return a task.</param>
     public TResult Run<TContract, TResult>(string place, TContract target, Func<TContract, TResult> code)
     {
-        // Views are also read for the picture, and that must not change the run.
+        // These functions also run just to show a node's state in a report's picture. That must not change the run, so it is not examined.
         if (_world.Kernel.Checks.IsObserving)
             return code(target);
 
-        var use = new Use($"{place} of {_world.Kernel.Current?.Node.Address}");
+        var invocation = new Invocation($"{place} of {_world.Kernel.Current?.Node.Address}");
         try
         {
-            var result = code(Recorder.Around(target, use.Answers));
-            use.Task = result as Task;
+            var result = code(RecordingProxy.Around(target, invocation.Answers));
+            invocation.Task = result as Task;
             // Awaiting the task would add events, so it is examined at the end of the run.
-            if (use.Task is null)
-                Examine(use);
+            if (invocation.Task is null)
+                Examine(invocation);
             else
-                _uses.Add(use);
+                _examinedAtEnd.Add(invocation);
             return result;
         }
         catch (Exception error)
         {
-            use.Task = Task.FromException(error);
-            _uses.Add(use);
+            invocation.Task = Task.FromException(error);
+            _examinedAtEnd.Add(invocation);
             throw;
         }
     }
 
-    private void Examine(Use use)
+    // Fails the run if an answer has a forbidden null. If the function threw, notes its name and the last answer in the exception.
+    private void Examine(Invocation invocation)
     {
-        foreach (var answer in use.Answers)
+        foreach (var answer in invocation.Answers)
         {
             if (ContractNulls.In(answer.Method, answer.Value) is not { } found)
                 continue;
             HasFoundNull = true;
-            _world.Fail(FailureKind.Safety, $"in {use.Place}, {answer.Name} returned {found}, which the contract doesn't allow");
+            _world.Fail(FailureKind.Safety, $"in {invocation.Place}, {answer.Name} returned {found}, which the contract doesn't allow");
         }
 
-        if (use.Task?.Exception is not { } error)
+        if (invocation.Task?.Exception is not { } error)
             return;
-        string after = use.Answers is [.., var last] ? $", after {last.Name} returned {last.Show()}" : "";
-        SuiteErrors.NotePlace(error, use.Place + after);
+        string after = invocation.Answers is [.., var last] ? $", after {last.Name} returned {last.Show()}" : "";
+        SuiteErrors.NotePlace(error, invocation.Place + after);
     }
 
-    private sealed record Use(string Place)
+    // One run of a lab's function. Task is the task that the function returned, or a failed task if it threw; otherwise null.
+    private sealed record Invocation(string Place)
     {
         public List<Answer> Answers { get; } = [];
 
@@ -75,6 +83,7 @@ internal sealed class AnswerSpy
 
     private sealed record Answer(MethodInfo Method, object? Value)
     {
+        // A property is named as in the source: "Status", not "get_Status".
         public string Name => Method.IsSpecialName ? Method.Name["get_".Length..] : Method.Name;
 
         public string Show()
@@ -88,14 +97,15 @@ internal sealed class AnswerSpy
             }
             catch (Exception)
             {
-                // A call may convert a value that has no text of its own, such as a stream.
+                // Not every value can be formatted as text. For example, the submission may return a stream that the lab's function
+                // converts.
                 return $"a value of the type {result?.GetType().Name}";
             }
         }
     }
 
 #pragma warning disable CA1852, MA0053 // DispatchProxy derives a class from it.
-    private class Recorder : DispatchProxy
+    private class RecordingProxy : DispatchProxy
 #pragma warning restore CA1852, MA0053
     {
         private object? _target;
@@ -103,10 +113,11 @@ internal sealed class AnswerSpy
 
         public static TContract Around<TContract>(TContract target, List<Answer> answers)
         {
+            // DispatchProxy supports only interfaces, so calls through a class go unrecorded.
             if (!typeof(TContract).IsInterface)
                 return target;
-            object proxy = Create<TContract, Recorder>()!;
-            var recorder = (Recorder)proxy;
+            object proxy = Create<TContract, RecordingProxy>()!;
+            var recorder = (RecordingProxy)proxy;
             recorder._target = target;
             recorder._answers = answers;
             return (TContract)proxy;

@@ -3,22 +3,27 @@ using System.Reflection;
 
 namespace Labs.Testing;
 
-/// <summary>Finds a null in a submission's answer where the contract's types allow none.</summary>
-/// <param name="contract">The assembly of the contract. Only its types are searched, besides collections.</param>
+/// <summary>Finds a null in a value that a submission has returned, at a place that the lab's interface declares as not nullable.</summary>
+/// <remarks>C# doesn't enforce nullable annotations at run time, so such a null makes the test code throw, which looks like a bug in the
+/// tests. This class walks the value together with its annotations, through completed tasks, collections and properties.</remarks>
+/// <param name="contract">The assembly with the lab's interfaces and data types. Only properties declared there are searched.</param>
 internal sealed class ContractNulls(Assembly contract)
 {
     private readonly NullabilityInfoContext _annotations = new();
     private readonly HashSet<object> _visited = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>Describes the first forbidden null in what a method has returned; null if there is none.</summary>
+    /// <summary>Describes the first forbidden null in a method's return value, as in <c>a value whose Leader is null</c>; returns null if
+    /// there is none.</summary>
     public static string? In(MethodInfo method, object? returned)
     {
         var nulls = new ContractNulls(method.Module.Assembly);
         return method.ReturnType == typeof(void) ? null : nulls.Find(returned, nulls._annotations.Create(method.ReturnParameter), "null");
     }
 
+    /// <summary>Returns the result of a task that has succeeded; null if the task's type has no result.</summary>
     public static object? ResultOf(Task task) => task.GetType().GetProperty(nameof(Task<>.Result))?.GetValue(task);
 
+    // "description" is the text to return if this value itself is a forbidden null.
     private string? Find(object? value, NullabilityInfo declared, string description)
     {
         if (value is null)
@@ -27,22 +32,23 @@ internal sealed class ContractNulls(Assembly contract)
         if (!isNew)
             return null;
 
-        var inner = declared.ElementType ?? declared.GenericTypeArguments.LastOrDefault();
-        IEnumerable<string?> found = (value, inner) switch
+        // The declared type of an array's elements, or else the last type argument: T in Task<T> and List<T>, V in Dictionary<K, V>.
+        var contentType = declared.ElementType ?? declared.GenericTypeArguments.LastOrDefault();
+        IEnumerable<string?> found = (value, contentType) switch
         {
-            (Task { IsCompletedSuccessfully: true } task, not null) => [Find(ResultOf(task), inner, description)],
-            (IDictionary map, not null) => InItems(map.Values, inner),
-            (ICollection items, not null) => InItems(items, inner),
-            _ => InProperties(value),
+            (Task { IsCompletedSuccessfully: true } task, not null) => [Find(ResultOf(task), contentType, description)],
+            (IDictionary map, not null) => FindInItems(map.Values, contentType),
+            (ICollection items, not null) => FindInItems(items, contentType),
+            _ => FindInProperties(value),
         };
         return found.FirstOrDefault(text => text is not null);
     }
 
-    private IEnumerable<string?> InItems(ICollection items, NullabilityInfo declared) =>
+    private IEnumerable<string?> FindInItems(ICollection items, NullabilityInfo declared) =>
         items.Cast<object?>().Select(item => Find(item, declared, "a collection with a null in it"));
 
-    // A property without a setter may calculate its value, and throw because of the very null that is looked for.
-    private IEnumerable<string?> InProperties(object value) =>
+    // Skips properties without a setter: they may compute their value, and throw because of the very null that is being looked for.
+    private IEnumerable<string?> FindInProperties(object value) =>
         from property in value.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance)
         where property.Module.Assembly == contract && property is { CanRead: true, CanWrite: true } && property.GetIndexParameters() is []
         select Find(property.GetValue(value), _annotations.Create(property), $"a value whose {property.Name} is null");

@@ -4,19 +4,19 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-// A change must keep this rule: one Subject serves many trials, so no trial may leave state in it that affects another. And the objects
-// that it creates for different nodes must share nothing through which they could communicate outside the simulated network.
+// One Subject serves many trials, so no trial may leave state in it that affects another trial. Also, the objects that it creates for
+// different nodes must share nothing through which they could communicate outside the simulated network.
 
 /// <summary>A submission, which is the student's code under test, loaded so that a scenario can create its objects.</summary>
 /// <remarks>
 /// <para>A lab's tests never reference the student's assembly. They know only the lab's interfaces, the <i>contracts</i>, and
 /// <see cref="Create{TContract}"/> finds the class that implements one. So the same tests run on a student's code, on the reference
 /// solution, and on solutions with planted bugs.</para>
-/// <para>Before it is loaded, the code is <i>woven</i>: rewritten to count its calls and loop iterations, and to check the depth of its
-/// stack. So the simulation can stop an endless loop or recursion.</para>
-/// <para>A lab may build on a <i>lower</i> lab, as a key/value service builds on Raft. Its solution doesn't reference the lower one, but
-/// gets that object from the tests. So either solution can be replaced by its reference solution, and the lower one also by a fake, its
-/// <i>model</i>.</para>
+/// <para>Before it is loaded, the compiled code is instrumented, or <i>woven</i>: rewritten to count its calls and loop iterations, and to
+/// check the depth of its stack. This lets the simulation stop an endless loop or recursion.</para>
+/// <para>A lab may build on a <i>lower</i> lab, as a key/value service builds on Raft. The service doesn't reference the student's Raft,
+/// but gets its Raft object from the tests. So the tests can swap either part for its reference solution, and can swap Raft for a fake,
+/// which is called its <i>model</i>.</para>
 /// </remarks>
 public sealed class Subject
 {
@@ -25,7 +25,7 @@ public sealed class Subject
 
     private Subject(Assembly[] assemblies) => _assemblies = assemblies;
 
-    /// <summary>Creates a submission whose code runs in real processes. The objects that it creates only forward calls.</summary>
+    /// <summary>Creates a submission whose code runs in real processes. <see cref="Create{TContract}"/> then returns proxies.</summary>
     internal Subject(IStandIns standIns) => StandIns = standIns;
 
     /// <summary>A submission without classes, for code that inspects a lab's tests without running them.</summary>
@@ -56,14 +56,14 @@ public sealed class Subject
     }
 
     /// <summary>Weaves a submission in advance, so that the processes that load it don't each have to.</summary>
-    /// <param name="references">The paths of the assemblies that they reference, except those of the runtime.</param>
+    /// <param name="references">The paths of the assemblies that the submission references, except those of the runtime.</param>
     /// <exception cref="SubjectException">An assembly can't be read.</exception>
     public static IReadOnlyList<SubmissionAssembly> Weave(IReadOnlyList<SubmissionAssembly> images, IEnumerable<string> references) =>
         Weave(images, references, []);
 
     /// <summary>Weaves a submission in advance, in a process that can't open all of its references.</summary>
-    /// <param name="references">The paths of some assemblies that they reference.</param>
-    /// <param name="libraries">The bytes of the other assemblies that they reference, except those of the runtime.</param>
+    /// <param name="references">The paths of the referenced assemblies that this process can open.</param>
+    /// <param name="libraries">The bytes of the remaining referenced assemblies, except those of the runtime.</param>
     /// <exception cref="SubjectException">An assembly can't be read.</exception>
     public static IReadOnlyList<SubmissionAssembly> Weave(
         IReadOnlyList<SubmissionAssembly> images, IEnumerable<string> references, IEnumerable<byte[]> libraries)
@@ -83,10 +83,11 @@ public sealed class Subject
         return [.. images.Select(image => image with { Unoptimized = Weaver.Unoptimize(image, resolver) })];
     }
 
-    /// <summary>Returns the same submission, with other <see cref="Models"/>.</summary>
+    /// <summary>Returns a submission with the same loaded assemblies, but with <see cref="Models"/> set to the given labs.</summary>
     public Subject WithModels(IReadOnlyList<string> labs) => new(_assemblies) { Models = labs, OwnAssemblies = OwnAssemblies };
 
-    /// <summary>Whether a class of the submission implements a contract, even a class that is not usable.</summary>
+    /// <summary>Whether any class of the submission implements a contract, even an internal or abstract class. Always true if the
+    /// submission runs as real processes.</summary>
     public bool Implements(Type contract) => StandIns is not null || SubjectClass.Implementing(_assemblies, contract).Count > 0;
 
     /// <summary>Creates an object of the student's class that implements a contract.</summary>
@@ -100,16 +101,16 @@ public sealed class Subject
         if (StandIns is not null)
             return (TContract)StandIns.Create(typeof(TContract), arguments);
         // The class is cached, because finding it takes longer than creating an object.
-        var found = _classes.GetOrAdd(typeof(TContract), static (contract, all) => SubjectClass.Find(all, contract), _assemblies);
-        var constructor = SubjectClass.FindConstructor(found, typeof(TContract), arguments);
-        // Servers or clients that share an array could exchange notes in it.
-        object[] own = [.. arguments.Select(argument => argument is Array array ? array.Clone() : argument)];
-        object created = constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, own, culture: null);
+        var implementation = _classes.GetOrAdd(typeof(TContract), static (contract, all) => SubjectClass.Find(all, contract), _assemblies);
+        var constructor = SubjectClass.FindConstructor(implementation, typeof(TContract), arguments);
+        // Each object gets its own copy of an array. Nodes that shared an array could use it to communicate outside the network.
+        object[] ownArguments = [.. arguments.Select(argument => argument is Array array ? array.Clone() : argument)];
+        object created = constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, ownArguments, culture: null);
         if (SourceMarks.Kernel?.Fields is { } fields)
         {
-            // This run records the fields of the student's objects for a report. An argument may be such an object, too: the tests may
-            // pass on something that they got from the student's code, such as a state machine.
-            foreach (object given in own.Prepend(created))
+            // This run records the fields of the student's objects for a report, so register the new object. Register the arguments too,
+            // because the tests may pass on an object that they got from the student's code, such as a state machine.
+            foreach (object given in ownArguments.Prepend(created))
                 fields.AddObject(given);
         }
 
@@ -117,12 +118,13 @@ public sealed class Subject
     }
 }
 
-/// <summary>A source of objects that replace the student's, and forward the scenario's calls to code outside the simulation.</summary>
+/// <summary>Creates proxies that stand in for the student's objects, and forward a scenario's calls to code outside the
+/// simulation.</summary>
 internal interface IStandIns
 {
-    /// <summary>Starts what the objects need, before the scenario runs.</summary>
+    /// <summary>Starts whatever the proxies need. It is called before the scenario runs.</summary>
     void Begin(World world);
 
-    /// <summary>Creates the object for a contract.</summary>
+    /// <summary>Creates a proxy that implements a contract.</summary>
     object Create(Type contract, object[] arguments);
 }

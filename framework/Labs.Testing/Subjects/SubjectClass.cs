@@ -3,15 +3,21 @@ using Labs.Wire;
 
 namespace Labs.Testing;
 
-/// <summary>Finds the class of a submission that implements a lab's contract, and its constructor.</summary>
+/// <summary>Finds the student's class that implements one of a lab's interfaces (a <i>contract</i>), and the constructor to call.</summary>
+/// <remarks>Tests don't reference the student's assembly, so the compiler can't report a missing class or a wrong constructor. The error
+/// messages here take the place of compiler errors, and tell the student what to write.</remarks>
 internal static class SubjectClass
 {
+    /// <summary>Returns the first public constructor of the class <paramref name="found"/> that accepts the arguments, in this
+    /// order.</summary>
     public static ConstructorInfo FindConstructor(Type found, Type contract, object[] arguments) =>
-        found.GetConstructors().FirstOrDefault(constructor => Takes(constructor, arguments))
+        found.GetConstructors().FirstOrDefault(constructor => Accepts(constructor, arguments))
             ?? throw new SubjectException(
                 $"{SourceName(found)} has no public constructor ({Signature(contract, arguments)}); " +
                 $"write `public {found.Name}({Signature(contract, arguments)})`.");
 
+    /// <summary>Returns the only public, concrete, non-generic class that implements a contract.</summary>
+    /// <exception cref="SubjectException">There is no such class, or more than one.</exception>
     public static Type Find(Assembly[] assemblies, Type contract)
     {
         var implementing = Implementing(assemblies, contract);
@@ -19,7 +25,7 @@ internal static class SubjectClass
         if (usable.Count == 1)
             return usable[0];
 
-        string fix = $"write `public sealed class {BareName(contract)} : {contract.Name}`.";
+        string fix = $"write `public sealed class {SuggestedClassName(contract)} : {contract.Name}`.";
         if (usable.Count > 1)
         {
             throw new SubjectException(
@@ -38,6 +44,7 @@ internal static class SubjectClass
         throw new SubjectException($"No public class implements {contract.Name} ({SourceName(implementing[0])} is {why}); {fix}");
     }
 
+    /// <summary>Lists all classes that implement a contract, usable or not, sorted by name.</summary>
     public static List<Type> Implementing(Assembly[] assemblies, Type contract)
     {
         try
@@ -53,7 +60,7 @@ internal static class SubjectClass
         }
     }
 
-    private static bool Takes(ConstructorInfo constructor, object[] arguments)
+    private static bool Accepts(ConstructorInfo constructor, object[] arguments)
     {
         var parameters = constructor.GetParameters();
         return parameters.Length == arguments.Length
@@ -62,28 +69,34 @@ internal static class SubjectClass
 
     private static string SourceName(Type type) => type.FullName?.Replace('+', '.') ?? type.Name;
 
-    private static string BareName(Type contract) => WithoutI(contract.Name);
+    private static string SuggestedClassName(Type contract) => WithoutIPrefix(contract.Name);
 
-    private static string WithoutI(string name) => name.Length > 1 && name[0] == 'I' && char.IsUpper(name[1]) ? name[1..] : name;
+    private static string WithoutIPrefix(string name) =>
+        name.Length > 1 && name[0] == 'I' && char.IsUpper(name[1]) ? name[1..] : name;
 
     private static string Signature(Type contract, object[] arguments) =>
-        string.Join(", ", arguments.Select((argument, i) => Parameter(contract, argument.GetType(), i + 1)));
+        string.Join(", ", arguments.Select((argument, i) => FormatParameter(contract, argument.GetType(), i + 1)));
 
-    /// <summary>Formats a parameter as a student would declare it, such as <c>IRaftHost host</c>. Its type is the interface in the
-    /// framework or a contract, not the argument's class.</summary>
-    private static string Parameter(Type contract, Type argument, int number)
+    /// <summary>Formats a constructor parameter as a student would declare it, such as <c>IRaftHost host</c>.</summary>
+    /// <remarks>The argument's class usually belongs to the tests, so the student can't name it. The parameter gets the type of one of its
+    /// public interfaces instead: preferably from the contract's assembly, and otherwise from any assembly but .NET's core
+    /// library.</remarks>
+    private static string FormatParameter(Type contract, Type argument, int number)
     {
-        var known = argument.GetInterfaces().FirstOrDefault(i => i.IsPublic && i.Assembly == contract.Assembly)
+        var declared = argument.GetInterfaces().FirstOrDefault(i => i.IsPublic && i.Assembly == contract.Assembly)
             ?? argument.GetInterfaces().FirstOrDefault(i => i.IsPublic && i.Assembly != typeof(object).Assembly)
             ?? argument;
-        if (known.Assembly == typeof(Subject).Assembly)
-            throw new SubjectException($"The suite passes {TypeName.WithArticle(known)} to Subject.Create, but students can't use that type; for an upcall, pass its Record.");
-        // The name of such a type, as in string or Func<int>, can't be the name of a parameter.
-        if (known.IsArray || known.IsGenericType || known.Assembly == typeof(object).Assembly)
-            return $"{TypeName.Of(known)} argument{number}";
-        string name = WithoutI(known.Name);
-        if (name.Length > BareName(contract).Length && name.StartsWith(BareName(contract), StringComparison.Ordinal))
-            name = name[BareName(contract).Length..];
-        return $"{known.Name} {char.ToLowerInvariant(name[0])}{name[1..]}";
+        // Students can't reference this assembly, so the mistake is the lab author's. For example, the author may have passed the event log
+        // of a callback (an upcall) instead of the log's Record delegate.
+        if (declared.Assembly == typeof(Subject).Assembly)
+            throw new SubjectException($"The suite passes {TypeName.WithArticle(declared)} to Subject.Create, but students can't use that type; for an upcall, pass its Record.");
+        // Types such as string or Func<int> suggest no usable parameter name, so the parameter is numbered.
+        if (declared.IsArray || declared.IsGenericType || declared.Assembly == typeof(object).Assembly)
+            return $"{TypeName.Of(declared)} argument{number}";
+        string name = WithoutIPrefix(declared.Name);
+        // Drop the contract's name as a prefix: for IRaft, an IRaftHost is called "host".
+        if (name.Length > SuggestedClassName(contract).Length && name.StartsWith(SuggestedClassName(contract), StringComparison.Ordinal))
+            name = name[SuggestedClassName(contract).Length..];
+        return $"{declared.Name} {char.ToLowerInvariant(name[0])}{name[1..]}";
     }
 }

@@ -6,16 +6,26 @@ using Labs.Checking.Models;
 
 namespace Labs.Testing;
 
-/// <summary>The load context for the assemblies of one submission. All other assemblies are shared with the host, so that the contract's
-/// types are the same on both sides.</summary>
-/// <remarks>The context is not collectible, because System.Text.Json keeps load contexts alive anyway.</remarks>
+/// <summary>Loads the assemblies of one submission in isolation, so that a process can hold several submissions with the same assembly
+/// names.</summary>
+/// <remarks>
+/// <para>Only the submission's own assemblies are loaded here. All others come from the <i>host</i>, the context that loaded this class.
+/// The lab's interfaces must be among those, or the tests and the submission would see two different types for each interface.</para>
+/// <para>The context is not collectible, because System.Text.Json would keep it alive anyway.</para>
+/// </remarks>
 internal sealed class SubjectLoadContext : AssemblyLoadContext
 {
     private readonly AssemblyLoadContext _host = GetLoadContext(typeof(SubjectLoadContext).Assembly) ?? Default;
+
+    // These three are parallel lists. An entry of _loaded is null until that assembly is first needed.
     private readonly IReadOnlyList<SubmissionAssembly> _images;
     private readonly string[] _names;
     private readonly Assembly?[] _loaded;
 
+    /// <summary>Prepares the assemblies for loading. If all of them are already instrumented (<i>woven</i>), they are used as they
+    /// are.</summary>
+    /// <param name="weave">Whether to instrument them otherwise. If false, only their line endings are made independent of the
+    /// system.</param>
     public SubjectLoadContext(IReadOnlyList<SubmissionAssembly> images, bool weave)
         : base(TypeOrigin.SubmissionContext)
     {
@@ -34,20 +44,22 @@ internal sealed class SubjectLoadContext : AssemblyLoadContext
 
     protected override Assembly? Load(AssemblyName assemblyName)
     {
-        int own = Array.IndexOf(_names, assemblyName.Name);
-        return own < 0 ? FindInHost(assemblyName) : LoadOwn(own);
+        int ownIndex = Array.IndexOf(_names, assemblyName.Name);
+        return ownIndex < 0 ? FindInHost(assemblyName) : LoadOwn(ownIndex);
     }
 
+    // The files in which the weaver looks for the assemblies that the submission references.
     private IEnumerable<string> References()
     {
         foreach (var assembly in _host.Assemblies.Concat(Default.Assemblies))
             yield return assembly.Location;
-        // A test host may not have loaded the suite's contracts yet.
+        // The lab's interfaces are in an assembly named *.Api, which a test runner may not have loaded yet.
         foreach (string contract in Directory.EnumerateFiles(AppContext.BaseDirectory, "*.Api.dll", new EnumerationOptions()))
             yield return contract;
     }
 
-    // Under a debugger and in real processes, a submission must write the same text as in a grade.
+    // Code runs without instrumentation under a debugger and in real processes. It must still produce the same text as when it is graded,
+    // so on Windows its uses of Environment.NewLine and the like are rewritten to give "\n".
     private static IReadOnlyList<SubmissionAssembly> WithUnixLineEnds(
         IReadOnlyList<SubmissionAssembly> images, IEnumerable<string> references)
     {
@@ -92,7 +104,8 @@ internal sealed class SubjectLoadContext : AssemblyLoadContext
     }
 
     private Assembly? FindInHost(AssemblyName name) =>
-        // A test host may use a separate load context, and may have loaded a suite and its contract by path, so look there first.
+        // A test runner may use its own load context, and may have loaded the tests and the lab's interfaces by path, so look among the
+        // loaded assemblies first. Returning null makes the runtime fall back to the default context.
         _host.Assemblies.FirstOrDefault(loaded => loaded.GetName().Name == name.Name)
         ?? (_host == Default ? null : _host.LoadFromAssemblyName(name));
 }

@@ -1,16 +1,18 @@
 namespace Labs.Testing;
 
-/// <summary>One compiled assembly of a submission.</summary>
-/// <param name="Symbols">The portable debug symbols, without which stack traces have no files and lines; null if there are none.</param>
+/// <summary>One compiled assembly of a submission, held in memory.</summary>
+/// <param name="Symbols">The portable PDB, without which stack traces have no file names and line numbers; null if there is none.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SubmissionAssembly(byte[] Assembly, byte[]? Symbols = null)
 {
-    /// <summary>Whether the step budget and the stack probe were already added.</summary>
+    /// <summary>Whether the code has already been instrumented, for example with the checks that stop endless loops and
+    /// recursion.</summary>
     public bool IsWoven { get; init; }
 
-    /// <summary>Whether it is the reference solution of a lower lab, whose fields no run shows.</summary>
+    /// <summary>Whether this is not the student's code, but the reference solution of a lab on which the student's lab builds. Reports
+    /// never show the fields of such an assembly.</summary>
     public bool IsReference { get; init; }
 
-    /// <summary>A copy that runs more slowly, but has exact stack traces; null if none was made.</summary>
+    /// <summary>A copy that the JIT compiler doesn't optimize, which is slower but has exact stack traces; null if none was made.</summary>
     public SubmissionAssembly? Unoptimized { get; init; }
 }

@@ -6,23 +6,27 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Describes an exception of a suite. Its cause may be a bug in the suite, or a wrong value of the submission.</summary>
-/// <remarks>Such an exception costs the scenario's points. If a check has never thrown on a correct solution, the submission is the likely
-/// cause.</remarks>
+/// <summary>Describes an exception thrown by a lab's test code (its <i>suite</i>), with enough context to tell who is at fault.</summary>
+/// <remarks>The cause may be a bug in the suite, or an unexpected value from the submission. Either way, the exception costs the scenario's
+/// points. If the code that threw has never done so with a correct solution, the submission is the likely cause.</remarks>
 internal static class SuiteErrors
 {
     private const string PlaceKey = "Labs.Place";
     private const int FramesMax = 3;
 
-    /// <summary>Adds what the suite was doing to an exception, such as <c>the view 'leader'</c>. The innermost note stays.</summary>
+    /// <summary>Attaches to an exception what the suite was doing, such as <c>the view 'leader'</c>, for <see cref="Describe"/> to
+    /// print.</summary>
+    /// <remarks>The note is stored in the base exception. The first note wins, because it comes from the handler nearest to the
+    /// throw.</remarks>
     public static void NotePlace(Exception error, string place) => error.GetBaseException().Data[PlaceKey] ??= place;
 
-    /// <summary>Describes an exception in one line, with the suite's lines that threw it.</summary>
+    /// <summary>Describes an exception in one line, with its note and the source lines of its innermost stack frames.</summary>
     public static string Describe(Exception error)
     {
         string place = error.Data[PlaceKey] is string noted ? $" in {noted}" : "";
         string message = error.Message.ReplaceLineEndings(" ").TrimEnd('.');
         var lines = new StackTrace(error, fNeedFileInfo: true).GetFrames()
+            // Despite its name, this keeps the suite's frames too. It drops those of .NET and of the framework.
             .Where(StudentFrames.Has)
             .Select(LineOf)
             .OfType<string>()
@@ -32,10 +36,11 @@ internal static class SuiteErrors
         return $"the suite threw an exception{place}; {error.GetType().Name}: {message}{at}";
     }
 
-    // In optimized code, a frame may have no line. A declared call is short, so its first line serves as well.
+    // In optimized code, a frame may have no line number. The functions that a lab declares are short, so the method's first line will do.
     private static string? LineOf(StackFrame frame) =>
         frame.GetFileName() is { } file ? Place(file, frame.GetFileLineNumber()) : FirstLineOf(frame.GetMethod()!);
 
+    // Reads a method's first line from the PDB file next to its assembly; null if that is not possible.
     private static string? FirstLineOf(MethodBase method)
     {
         var assembly = method.Module.Assembly;

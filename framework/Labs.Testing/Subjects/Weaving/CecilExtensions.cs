@@ -3,12 +3,15 @@ using Mono.Cecil.Cil;
 
 namespace Labs.Testing;
 
-/// <summary>The operations that all weavers need.</summary>
+/// <summary>Helpers for editing IL with Mono.Cecil, shared by the passes that instrument a submission.</summary>
+/// <remarks>Inserted code can push the target of a short branch out of range, so call <c>SimplifyMacros</c> on a body before
+/// inserting.</remarks>
 internal static class CecilExtensions
 {
     public static IEnumerable<MethodDefinition> MethodsWithBody(this ModuleDefinition module) =>
         module.GetTypes().SelectMany(type => type.Methods).Where(method => method.HasBody);
 
+    /// <summary>Returns a reference through which the module can call a public method. The method must have no overloads.</summary>
     public static MethodReference ImportMethod(this ModuleDefinition module, Type type, string name) =>
         module.ImportReference(type.GetMethod(name));
 
@@ -32,11 +35,14 @@ internal static class CecilExtensions
         }
     }
 
-    /// <summary>Adds instructions before another one.</summary>
-    /// <remarks>The instruction becomes the first added one, so that jumps to it, and protected blocks that begin at it, include them. A
-    /// prefix must stay with its call.</remarks>
+    /// <summary>Inserts code before an instruction, so that the code also runs when a branch jumps to that instruction.</summary>
+    /// <remarks>Branches, exception handlers and line information all point to <see cref="Instruction"/> objects. Instead of updating them,
+    /// this method swaps the contents of the existing object and <c>added[0]</c>, and moves the latter to the end. So afterwards,
+    /// <paramref name="instruction"/> usually holds the first added opcode, and no longer its original one. The array must not be empty,
+    /// and its instructions must not be reused.</remarks>
     public static void InsertBefore(this MethodBody body, Instruction instruction, Instruction[] added)
     {
+        // A prefix, such as "constrained.", must stay directly before its instruction, so insert before the prefix.
         while (instruction.Previous is { OpCode.OpCodeType: OpCodeType.Prefix } prefix)
             instruction = prefix;
         var first = added[0];

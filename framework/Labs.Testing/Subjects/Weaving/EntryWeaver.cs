@@ -5,10 +5,12 @@ using Mono.Cecil.Rocks;
 
 namespace Labs.Testing;
 
-/// <summary>Marks the methods of a submission that implement a lab's contract, so that each call by the suite becomes an event.</summary>
+/// <summary>Instruments the methods through which the tests call a submission, so that a trace shows each call with its
+/// arguments.</summary>
 /// <remarks>
-/// <para>Such a method is an <i>entry</i>, and a <i>mark</i> is a call of <see cref="SourceMarks"/>. In the assembly <c>Kv</c>, the entry
-/// <c>Task Put(string key)</c> begins like this:</para>
+/// <para>A lab's <i>contract</i> is the set of types in its <c>*.Api</c> assembly. A method that implements a method of a contract is an
+/// <i>entry</i>, and an inserted call to <see cref="SourceMarks"/> is a <i>mark</i>. In the assembly <c>Kv</c>, the entry
+/// <c>Task Put(string key)</c> is rewritten to begin like this:</para>
 /// <code>
 /// if (SourceMarks.BeginsStep(this, "Put"))             // MarkFieldStep
 ///     SourceMarks.StepArgument(key);
@@ -19,37 +21,40 @@ namespace Labs.Testing;
 ///     SourceMarks.EndsEntry();
 /// }
 /// </code>
-/// <para>Where the submission itself calls <c>Put</c>, <c>SourceMarks.CallsContract("Put")</c> comes first, and makes <c>isEvent</c>
-/// false.</para>
+/// <para>The submission's own calls of <c>Put</c> should stay out of the trace, but a method can't see who calls it. So each such call is
+/// preceded by <c>SourceMarks.CallsContract("Put")</c>, which makes <c>isEvent</c> false.</para>
 /// </remarks>
 internal sealed class EntryWeaver(ModuleDefinition module)
 {
-    // The types of the namespace System that can't be boxed, or whose content may be the student's own code.
+    // Types in the System namespace whose values are never shown: they can't be boxed, or they may hold the student's own code.
     private static readonly string[] OpaqueTypes = ["Object", "Func", "Action", "Predicate", "Lazy", "Span", "ReadOnlySpan"];
 
     private readonly HashSet<string> _contractSignatures =
         [.. module.GetTypes().SelectMany(ContractsOf).SelectMany(contract => contract.Methods).Select(SignatureOf)];
 
+    /// <summary>Whether a type is declared in the contract assembly of any lab.</summary>
     public static bool IsOfContract(TypeReference type) => type.Scope.Name.EndsWith(".Api", StringComparison.Ordinal);
 
     public void Weave()
     {
         var methods = module.MethodsWithBody().ToList();
-        // The entries come first, because the marks of their returns need the offsets of the compiler's instructions.
+        // MarkEntry must come first, because it also marks the returns, which relies on the original IL offsets.
         foreach (var method in methods.Where(IsEntry))
             MarkEntry(method);
-        // Each mark is inserted at the start, so this one runs first. Then the changes before a call don't count as those of its event.
+        // Both kinds of mark go at the very start of the method, so the one inserted last runs first. BeginsStep must run before
+        // BeginsEntry, or field changes from before the call would be attributed to the call's event.
         foreach (var method in methods.Where(method => IsEntry(method) && !method.DeclaringType.IsValueType))
             MarkFieldStep(method);
         foreach (var method in methods)
             MarkCallsBySubmission(method.Body);
     }
 
+    // The contract types that a type directly implements or extends. Records are skipped, because they are only data.
     private static IEnumerable<TypeDefinition> ContractsOf(TypeDefinition type) =>
         type.Interfaces.Select(implemented => implemented.InterfaceType).Append(type.BaseType).OfType<TypeReference>()
             .Where(IsOfContract).Select(contract => contract.Resolve()).Where(contract => contract is not null && !IsRecord(contract));
 
-    // The name of an explicit implementation begins with that of its interface.
+    // Strips the interface from the name of an explicit implementation: "Labs.IStore.Put" becomes "Put".
     private static string NameOf(MethodReference method) => method.Name.Split('.')[^1];
 
     private static string SignatureOf(MethodReference method) => $"{NameOf(method)}/{method.Parameters.Count}";
@@ -57,7 +62,8 @@ internal sealed class EntryWeaver(ModuleDefinition module)
     // The compiler generates the method PrintMembers for each record.
     private static bool IsRecord(TypeDefinition type) => type.Methods.Any(method => method.Name == "PrintMembers");
 
-    // Only plain data is shown, because reading anything else might change the run.
+    // Whether a value of this type may be boxed and shown in a trace. Formatting anything but plain data might change the run. For example,
+    // enumerating a lazy IEnumerable would run the student's code.
     private static bool IsPlainData(TypeReference type)
     {
         if (type.IsByReference || type.IsRequiredModifier || type.ContainsGenericParameter)
@@ -68,15 +74,16 @@ internal sealed class EntryWeaver(ModuleDefinition module)
             return type.Resolve() is { } definition && (definition.IsEnum || IsRecord(definition));
         string name = type.GetElementType().Name.Split('`')[0];
         if (type.Namespace.StartsWith("System.Collections.", StringComparison.Ordinal))
+            // "Enumera" matches both IEnumerable and IEnumerator.
             return !name.Contains("Enumera", StringComparison.Ordinal);
         return type.Namespace == "System" && !OpaqueTypes.Contains(name);
     }
 
-    // Only the name and the number of parameters are compared, as in "Put/1".
+    // Matches only by name and number of parameters, as in "Put/1". In IL, a method that implements an interface is always virtual.
     private bool IsEntry(MethodDefinition? method) =>
         method is { IsVirtual: true, IsGetter: false } && _contractSignatures.Contains(SignatureOf(method));
 
-    // Whether an instruction calls an entry of this assembly, or calls a method through a type of a contract.
+    // Whether an instruction calls an entry of this assembly directly, or calls a method (not a getter) through a contract type.
     private bool CallsContract(Instruction call)
     {
         if (call is not { OpCode.Code: Code.Call or Code.Callvirt, Operand: MethodReference { HasThis: true } callee })
@@ -93,15 +100,16 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         {
             body.SimplifyMacros();
             var callee = (MethodReference)call.Operand;
-            // Between two labs, only the calls that deliver or execute something are worth an event. "Kv:Put" leaves the call out
-            // only if the entry is in the assembly Kv, whereas "Put" leaves it out in any assembly.
-            bool isEventInOtherLab = callee.ReturnType.MetadataType == MetadataType.Void || ReturnWeaver.IsBytes(callee.ReturnType);
-            var name = isEventInOtherLab ? LoadNameWithAssembly(callee) : Instruction.Create(OpCodes.Ldstr, NameOf(callee));
+            // The callee may be in another lab's solution, as when Raft calls a state machine. Such a call is worth an event only if it
+            // delivers something (returns void) or executes a command (returns bytes). "Kv:Put" hides the call only if the callee is in the
+            // assembly Kv, whereas "Put" hides it in any assembly.
+            bool isShownAcrossLabs = callee.ReturnType.MetadataType == MetadataType.Void || ReturnWeaver.IsBytes(callee.ReturnType);
+            var name = isShownAcrossLabs ? LoadNameWithAssembly(callee) : Instruction.Create(OpCodes.Ldstr, NameOf(callee));
             body.InsertBefore(call, [name, Call(nameof(SourceMarks.CallsContract))]);
         }
     }
 
-    // A step is a stretch of code for which a traced run records the changes of the student's fields.
+    // A traced run records the changes to the student's fields in stretches of execution called steps. Each call of an entry starts a step.
     private void MarkFieldStep(MethodDefinition method)
     {
         var originalStart = method.Body.Instructions[0];
@@ -150,7 +158,8 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         InsertAtStart(method, marks);
     }
 
-    // Unlike InsertBefore, this leaves jumps to the first instruction as they are, so a loop doesn't repeat the marks.
+    // Unlike InsertBefore, this leaves branches pointing at the original first instruction, so a loop that starts there doesn't repeat the
+    // marks.
     private static void InsertAtStart(MethodDefinition method, List<Instruction> marks)
     {
         for (int i = 0; i < marks.Count; i++)

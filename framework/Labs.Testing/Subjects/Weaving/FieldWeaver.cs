@@ -6,21 +6,29 @@ using Mono.Cecil.Rocks;
 
 namespace Labs.Testing;
 
-/// <summary>Adds calls of <see cref="FieldMarks"/> to a submission, so that a replay knows which fields each step has used.</summary>
+/// <summary>Instruments a submission's accesses to fields and collections, so that a failure report can say which values the code read, and
+/// which line changed them.</summary>
 /// <remarks>
-/// <para>It runs after the weavers that count steps, and adds no branch. So a trial takes the same steps with and without it.</para>
-/// <para>A grade needs no fields, but runs the same woven code. A second copy of the assembly without these calls would have other types
-/// than those to which the student's <c>my-tests</c> refer.</para>
+/// <para>Each access gets a <i>mark</i>, which is a call to <see cref="FieldMarks"/>, just before it. For example, <c>_term = 5</c> is
+/// preceded by <c>FieldMarks.Writes(this, "_term", file, line)</c>, and <c>_log[i]</c> by <c>FieldMarks.ReadsItem(_log, i)</c>.</para>
+/// <para>Earlier passes make the code count its calls and loop iterations, to stop endless loops. This pass must not change that count, so
+/// it runs after them and adds no branches.</para>
+/// <para>Grading doesn't need the marks, but runs the same instrumented code. A second copy of the assembly without the marks would define
+/// different types from those that the student's own tests (<c>my-tests</c>) reference.</para>
 /// </remarks>
 internal sealed class FieldWeaver(ModuleDefinition module)
 {
-    // Each insertion takes time in proportion to the method's length, and only a table of values is this long.
+    // Longer methods are skipped. Each insertion takes time proportional to the method's length, and in practice only a table of values is
+    // this long.
     private const int InstructionsMax = 10_000;
 
-    private static readonly string[] Lookups = ["get_Item", "TryGetValue", "GetValueOrDefault", "ContainsKey"];
-    private static readonly string[] LookupsUnlessInList = ["Contains", "TryAdd", "Remove"];
+    // Collection methods whose first argument is a key or an index.
+    private static readonly string[] LookupMethods = ["get_Item", "TryGetValue", "GetValueOrDefault", "ContainsKey"];
 
-    // The beginnings of the names of the methods that change a collection.
+    // These methods take a key only in a dictionary or a set. In a list, their argument is a value to search for.
+    private static readonly string[] KeyedLookupMethods = ["Contains", "TryAdd", "Remove"];
+
+    // A method whose name starts with one of these changes its collection. For example, "Remove" also covers RemoveAt and RemoveRange.
     private static readonly string[] Changes =
         ["set_Item", "Add", "TryAdd", "Insert", "Remove", "Clear", "Enqueue", "Dequeue", "TryDequeue", "Push", "Pop", "TryPop", "Sort"];
 
@@ -30,10 +38,10 @@ internal sealed class FieldWeaver(ModuleDefinition module)
     private readonly MethodReference _writes = module.ImportMethod(typeof(FieldMarks), nameof(FieldMarks.Writes));
     private readonly MethodReference _writesItems = module.ImportMethod(typeof(FieldMarks), nameof(FieldMarks.WritesItems));
 
-    /// <summary>Adds the marks to all methods that have lines.</summary>
+    /// <summary>Adds the marks. Code without line information gets none.</summary>
     public void Weave()
     {
-        // A constructor fills an object that no step has seen yet.
+        // Constructors are skipped, because they only fill a new object, which has no recorded state yet.
         foreach (var method in module.MethodsWithBody().Where(method => !method.IsConstructor && !IsGenerated(method)))
         {
             if (method.Body.Instructions.Count <= InstructionsMax)
@@ -59,9 +67,11 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         body.OptimizeMacros();
     }
 
+    // Pairs each instruction with the last visible sequence point (source position) at or before it.
     private static IEnumerable<(Instruction Instruction, SequencePoint Line)> WithLines(MethodDefinition method)
     {
-        // Earlier weavers have added instructions without offsets. Only their order matters here, and the lines follow their instructions.
+        // Cecil matches sequence points to instructions by offset, but the instructions that earlier passes added have none. So renumber
+        // them all. Only the order matters, and a sequence point takes its offset from its instruction.
         foreach (var (index, instruction) in method.Body.Instructions.Index())
             instruction.Offset = index;
         var points = method.DebugInformation.GetSequencePointMapping();
@@ -75,6 +85,7 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         }
     }
 
+    // Returns the access that an instruction makes; null if the instruction needs no mark.
     private Site? SiteAt(Instruction instruction)
     {
         // A constrained call has an address on the stack instead of an object.
@@ -82,35 +93,37 @@ internal sealed class FieldWeaver(ModuleDefinition module)
             return null;
         return (instruction.OpCode.Code, instruction.Operand) switch
         {
-            (Code.Ldfld or Code.Ldflda, FieldReference field) when IsState(field) =>
+            (Code.Ldfld or Code.Ldflda, FieldReference field) when IsTracked(field) =>
                 new Site([], UseKind.ReadsField) { Field = field.Name },
-            (Code.Stfld, FieldReference field) when IsState(field) =>
+            (Code.Stfld, FieldReference field) when IsTracked(field) =>
                 new Site([Filled(field.FieldType, field)], UseKind.WritesField) { Field = field.Name },
-            (Code.Call or Code.Callvirt, MethodReference called) => OfProperty(called) ?? OfCollection(called, instruction.OpCode),
-            _ => OfArray(instruction),
+            (Code.Call or Code.Callvirt, MethodReference called) => PropertySite(called) ?? CollectionSite(called, instruction.OpCode),
+            _ => ArraySite(instruction),
         };
     }
 
-    // An automatic property is marked where it is used. Its accessors have no useful line, and the serializer calls them, too.
-    private static Site? OfProperty(MethodReference called)
+    // An auto-property is marked at its call sites, as an access to its backing field. Marks inside the accessors would have no useful
+    // line, and would also fire when the serializer calls them.
+    private static Site? PropertySite(MethodReference called)
     {
         if (OwnClassOf(called) is not { } owner || called.Resolve() is not { HasThis: true } accessor || !IsGenerated(accessor))
             return null;
         string backing = $"<{accessor.Name.Split('_', 2)[^1]}>k__BackingField";
-        if (owner.Fields.FirstOrDefault(field => field.Name == backing) is not { } field || !IsState(field))
+        if (owner.Fields.FirstOrDefault(field => field.Name == backing) is not { } field || !IsTracked(field))
             return null;
         return new Site(ArgumentsOf(called), accessor.IsGetter ? UseKind.ReadsField : UseKind.WritesField) { Field = backing };
     }
 
-    private static Site? OfCollection(MethodReference called, OpCode opCode)
+    private static Site? CollectionSite(MethodReference called, OpCode opCode)
     {
         var type = called.DeclaringType.GetElementType();
         bool isOfBaseLibrary = type.Scope is AssemblyNameReference { Name: "System.Collections" or "System.Runtime" };
         if (!isOfBaseLibrary || type.Namespace != "System.Collections.Generic")
             return null;
+        // GetValueOrDefault is an extension method, so its first parameter is the collection itself.
         if (!called.HasThis && called.Name == nameof(CollectionExtensions.GetValueOrDefault))
             return new Site(ArgumentsOf(called)[1..], UseKind.ReadsItem);
-        // The methods of a struct, such as an enumerator, are not called virtually.
+        // This skips the methods of structs, such as enumerators, which are not called virtually.
         if (opCode != OpCodes.Callvirt)
             return null;
 
@@ -118,14 +131,14 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         List<UseKind> uses = [];
         if (called.Name == "get_Count")
             uses.Add(UseKind.ReadsCount);
-        if (Lookups.Contains(called.Name) || (hasKeys && LookupsUnlessInList.Contains(called.Name)))
+        if (LookupMethods.Contains(called.Name) || (hasKeys && KeyedLookupMethods.Contains(called.Name)))
             uses.Add(UseKind.ReadsItem);
-        if (Changes.Any(change => called.Name.StartsWith(change, StringComparison.Ordinal)))
+        if (Changes.Any(prefix => called.Name.StartsWith(prefix, StringComparison.Ordinal)))
             uses.Add(UseKind.WritesItems);
         return uses.Count == 0 ? null : new Site(ArgumentsOf(called), [.. uses]);
     }
 
-    private Site? OfArray(Instruction instruction)
+    private Site? ArraySite(Instruction instruction)
     {
         var types = module.TypeSystem;
         var index = types.IntPtr;
@@ -133,6 +146,7 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         {
             Code.Ldelem_U1 or Code.Ldelem_I4 or Code.Ldelem_I8 or Code.Ldelem_Ref or Code.Ldelem_Any =>
                 new Site([index], UseKind.ReadsItem),
+            // The address of an element may be used to read it or to write it, as in counts[i]++.
             Code.Ldelema => new Site([index], UseKind.ReadsItem, UseKind.WritesItems),
             Code.Stelem_I1 or Code.Stelem_I4 => new Site([index, types.Int32], UseKind.WritesItems),
             Code.Stelem_I8 => new Site([index, types.Int64], UseKind.WritesItems),
@@ -142,7 +156,8 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         };
     }
 
-    // The operands lie above the object on the stack, so they wait in variables while the marks get the object.
+    // A mark needs the accessed object, but the instruction's other operands are above it on the stack. So spill the operands into locals,
+    // duplicate the object for each mark, and reload the operands.
     private Instruction[] Marks(MethodBody body, Site site, SequencePoint line)
     {
         var operands = Array.ConvertAll(site.Operands, body.AddVariable);
@@ -154,6 +169,7 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         ];
     }
 
+    // Returns the rest of one mark, whose first argument, the object, is already on the stack. The default case is ReadsItem.
     private Instruction[] Mark(UseKind use, Site site, VariableDefinition[] operands, SequencePoint line)
     {
         var name = Instruction.Create(OpCodes.Ldstr, InstanceField.NameInSource(site.Field));
@@ -174,8 +190,9 @@ internal sealed class FieldWeaver(ModuleDefinition module)
 
     private static Instruction Call(MethodReference mark) => Instruction.Create(OpCodes.Call, mark);
 
-    // A struct, and the fixed part of a record, count as one value of the field or the item that holds them.
-    private static bool IsState(FieldReference field)
+    // Only fields of the submission's own classes are tracked. A struct, or the read-only part of a record, counts as a single value of the
+    // field or item that holds it. The fields of a compiler-generated state machine are really local variables.
+    private static bool IsTracked(FieldReference field)
     {
         if (OwnClassOf(field) is not { } owner || field.FieldType.FullName == typeof(INode).FullName)
             return false;
@@ -184,17 +201,20 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         return !isStateMachine && !(isRecord && field.Resolve() is { IsInitOnly: true });
     }
 
+    // Returns the class that declares a member; null if it is a struct or is not defined in this module.
     private static TypeDefinition? OwnClassOf(MemberReference member) =>
         !member.DeclaringType.IsArray && member.DeclaringType.GetElementType() is TypeDefinition { IsValueType: false } own ? own : null;
 
-    // Lambdas and local functions have the attribute, too, but the student has written them.
+    // Lambdas and local functions may be marked [CompilerGenerated] too, but the student wrote them. Their names start with "<".
     private static bool IsGenerated(MethodDefinition method) => !method.Name.StartsWith('<')
         && method.CustomAttributes.Any(attribute => attribute.AttributeType.Name == "CompilerGeneratedAttribute");
 
     private static TypeReference[] ArgumentsOf(MethodReference called) =>
         [.. called.Parameters.Select(parameter => Filled(parameter.ParameterType, called))];
 
-    /// <summary>Replaces the type parameters in a member's signature with the arguments that this use of the member has.</summary>
+    /// <summary>Replaces the type parameters in a member's signature with the type arguments at this use of the member.</summary>
+    /// <remarks>Cecil gives the parameter of <c>List&lt;int&gt;.Add</c> the type <c>T</c>, but a local that holds it must be an
+    /// <c>int</c>.</remarks>
     private static TypeReference Filled(TypeReference type, MemberReference member) => type switch
     {
         GenericParameter { Type: GenericParameterType.Type } parameter when member.DeclaringType is GenericInstanceType owner =>
@@ -209,11 +229,12 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         _ => type,
     };
 
-    /// <summary>An instruction that uses an object or a collection.</summary>
-    /// <param name="Operands">The types of the values that lie above that object on the stack. The first one is the key of an item.</param>
+    /// <summary>Describes how an instruction accesses an object's field, or a collection.</summary>
+    /// <param name="Operands">The types of the values above that object on the stack, from bottom to top. For a lookup, the first is the
+    /// key or index.</param>
     private sealed record Site(TypeReference[] Operands, params UseKind[] Uses)
     {
-        /// <summary>The name that the compiler has given to the field; empty for a collection.</summary>
+        /// <summary>The field's name in metadata, such as <c>&lt;Term&gt;k__BackingField</c>; empty for a collection.</summary>
         public string Field { get; init; } = "";
     }
 }

@@ -5,11 +5,17 @@ using Mono.Cecil.Rocks;
 
 namespace Labs.Testing;
 
-/// <summary>Makes a submission call <see cref="UnixLineEnds"/> instead of the members whose line ends depend on the system.</summary>
+/// <summary>Rewrites a submission so that it ends lines with LF on every system, and a seed gives the same run on Windows as
+/// elsewhere.</summary>
+/// <remarks>The content of a message helps to decide whether the simulator drops or delays it, so a CR LF would change the run. This pass
+/// redirects members such as <c>Environment.NewLine</c> to their replacements in <see cref="UnixLineEnds"/>. A replacement must have the
+/// same effect on the stack as the instruction that it replaces.</remarks>
 internal sealed class LineEndWeaver(ModuleDefinition module)
 {
     private const string JsonNodes = "System.Text.Json.Nodes";
 
+    // JsonNode.ToString writes several lines, but compiles to a call of Object.ToString. Those calls are replaced only in a module that
+    // uses JSON nodes.
     private readonly bool _usesJsonNodes = module.GetTypeReferences().Any(type => type.Namespace == JsonNodes);
 
     /// <summary>Rewrites all methods of a module.</summary>
@@ -19,29 +25,31 @@ internal sealed class LineEndWeaver(ModuleDefinition module)
         bool hasChanged = false;
         foreach (var method in module.MethodsWithBody())
         {
-            foreach (var use in method.Body.Instructions.ToArray())
-                hasChanged |= TryReplace(use) || TryConvertInserted(method.Body, use);
+            foreach (var instruction in method.Body.Instructions.ToArray())
+                hasChanged |= TryReplace(instruction) || TryConvertInterpolatedJson(method.Body, instruction);
         }
 
         return hasChanged;
     }
 
-    private bool TryReplace(Instruction use)
+    private bool TryReplace(Instruction instruction)
     {
-        // A prefix belongs to the virtual call that follows it.
-        if (use.Previous?.OpCode.Code == Code.Constrained || Replacement(use) is not { } replacement)
+        // The prefix "constrained." is valid only before a virtual call, so such a call can't be replaced.
+        if (instruction.Previous?.OpCode.Code == Code.Constrained || Replacement(instruction) is not { } replacement)
             return false;
-        (use.OpCode, use.Operand) = (use.OpCode.Code == Code.Ldftn ? OpCodes.Ldftn : OpCodes.Call, replacement);
+        // The replacements are static, so callvirt, newobj and initobj become plain calls. ldftn, which makes a delegate, stays.
+        (instruction.OpCode, instruction.Operand) = (instruction.OpCode.Code == Code.Ldftn ? OpCodes.Ldftn : OpCodes.Call, replacement);
         return true;
     }
 
-    private MethodReference? Replacement(Instruction use)
+    private MethodReference? Replacement(Instruction instruction)
     {
-        if (use is { OpCode.Code: Code.Initobj, Operand: TypeReference { FullName: "System.Text.Json.JsonWriterOptions" } })
+        // "new JsonWriterOptions()" compiles to initobj, because the type is a struct.
+        if (instruction is { OpCode.Code: Code.Initobj, Operand: TypeReference { FullName: "System.Text.Json.JsonWriterOptions" } })
             return Find(nameof(UnixLineEnds.Initialize));
-        if (use.Operand is not MethodReference method)
+        if (instruction.Operand is not MethodReference method)
             return null;
-        string? name = (method.DeclaringType.FullName, method.Name, use.OpCode.Code) switch
+        string? name = (method.DeclaringType.FullName, method.Name, instruction.OpCode.Code) switch
         {
             ("System.Environment", "get_NewLine", _) => nameof(UnixLineEnds.NewLine),
             ("System.String", "ReplaceLineEndings", _) when !method.HasParameters => nameof(UnixLineEnds.ReplaceLineEndings),
@@ -54,25 +62,27 @@ internal sealed class LineEndWeaver(ModuleDefinition module)
         return name is null ? null : Find(name, method);
     }
 
-    // In $"{json}", the base library calls ToString.
-    private bool TryConvertInserted(MethodBody body, Instruction use)
+    // In $"{json}", it is .NET that calls ToString, so there is no call to replace. Instead, convert the node to a string first, and turn
+    // AppendFormatted<JsonNode> into AppendFormatted<string>.
+    private bool TryConvertInterpolatedJson(MethodBody body, Instruction instruction)
     {
-        if (use.Operand is not GenericInstanceMethod { Name: "AppendFormatted", Parameters.Count: 1 } append
+        if (instruction.Operand is not GenericInstanceMethod { Name: "AppendFormatted", Parameters.Count: 1 } append
             || append.GenericArguments[0] is not { Namespace: JsonNodes, Name: "JsonNode" or "JsonObject" or "JsonArray" })
             return false;
-        use.Operand = new GenericInstanceMethod(append.ElementMethod) { GenericArguments = { module.TypeSystem.String } };
+        instruction.Operand = new GenericInstanceMethod(append.ElementMethod) { GenericArguments = { module.TypeSystem.String } };
         body.SimplifyMacros();
-        body.CallBefore(use, Find(nameof(UnixLineEnds.InsertedTextOf)));
+        body.CallBefore(instruction, Find(nameof(UnixLineEnds.InsertedTextOf)));
         body.OptimizeMacros();
         return true;
     }
 
-    /// <summary>Finds a method of <see cref="UnixLineEnds"/>; among overloads, the one with the replaced method's parameters.</summary>
+    /// <summary>Imports a method of <see cref="UnixLineEnds"/>, choosing the overload whose parameters match the replaced method.</summary>
     private MethodReference Find(string name, MethodReference? replaced = null)
     {
-        int instances = replaced is { HasThis: true, Name: not ".ctor" } ? 1 : 0;
+        // The replacement of an instance method takes the instance as an extra first parameter.
+        int instanceParameters = replaced is { HasThis: true, Name: not ".ctor" } ? 1 : 0;
         return module.ImportReference(typeof(UnixLineEnds).GetMethods().Single(method => method.Name == name
-            && (replaced is null || method.GetParameters().Skip(instances).Select(parameter => parameter.ParameterType.Name)
+            && (replaced is null || method.GetParameters().Skip(instanceParameters).Select(parameter => parameter.ParameterType.Name)
                 .SequenceEqual(replaced.Parameters.Select(parameter => parameter.ParameterType.Name), StringComparer.Ordinal))));
     }
 }

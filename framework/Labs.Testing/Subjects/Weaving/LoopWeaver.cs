@@ -4,36 +4,41 @@ using Mono.Cecil.Cil;
 
 namespace Labs.Testing;
 
-/// <summary>Makes each loop of a submission count its rounds, with its first line.</summary>
-/// <remarks>Only a backward branch that is taken counts. A loop has one of these in each round, however the compiler has arranged its
-/// condition. So optimized code takes as many steps as a debug build.</remarks>
+/// <summary>Makes every loop of a submission count its iterations, so that the simulator can stop an endless loop and report its
+/// line.</summary>
+/// <remarks>Each backward branch gets a call to <see cref="StepBudget"/>, a <i>tick</i>, that runs only if the branch is taken. A loop
+/// takes one backward branch per iteration, however the compiler has arranged its condition. So a release build counts the same number of
+/// ticks as a debug build.</remarks>
 internal sealed class LoopWeaver(ModuleDefinition module)
 {
     private readonly MethodReference _tick = module.ImportMethod(typeof(StepBudget), nameof(StepBudget.Tick));
     private readonly MethodReference _tickAt = module.ImportMethod(typeof(StepBudget), nameof(StepBudget.TickAt));
 
-    /// <summary>Rewrites a method whose branches have their long forms.</summary>
+    /// <summary>Adds the ticks to a method. The caller must have expanded its short branches with <c>SimplifyMacros</c>.</summary>
     public void Weave(MethodBody body)
     {
         var original = body.Instructions.ToArray();
-        // Earlier weavers have added instructions without offsets. Only their order matters here, and the lines follow their instructions.
+        // The instructions that earlier passes added have no offsets, so renumber them all. Only the order matters, and a sequence point
+        // (source position) takes its offset from its instruction.
         for (int i = 0; i < original.Length; i++)
             original[i].Offset = i;
 
-        // Optimized code may have several branches back to the start of one loop.
-        var loops = original.SelectMany(BackwardTargets, (branch, start) => (Start: start, End: branch.Offset))
+        // Maps the start of each loop to its first source line. Optimized code may have several branches back to the same start, and the
+        // loop then extends to the last of them.
+        var firstLines = original.SelectMany(BackwardTargets, (branch, start) => (Start: start, End: branch.Offset))
             .GroupBy(jump => jump.Start, jump => jump.End)
             .ToDictionary(ends => ends.Key, ends => FirstLine(body, ends.Key.Offset, ends.Max()));
         foreach (var branch in original)
         {
             foreach (var start in BackwardTargets(branch))
-                CountJump(body, branch, start, Tick(loops[start]));
+                CountJump(body, branch, start, Tick(firstLines[start]));
         }
 
-        // The stack must show which of two loops has called the other.
-        body.Method.NoInlining |= loops.Count > 0;
+        // If one loop calls a method with another loop, the stack must show which is the outer loop. Inlining would hide that.
+        body.Method.NoInlining |= firstLines.Count > 0;
     }
 
+    // The operand of a switch is an array of targets. An instruction that is not a branch has no targets.
     private static Instruction[] BackwardTargets(Instruction branch) => branch.Operand switch
     {
         Instruction target when target.Offset <= branch.Offset => [target],
@@ -53,7 +58,8 @@ internal sealed class LoopWeaver(ModuleDefinition module)
             return;
         }
 
-        // A conditional branch takes a detour, which the code after it skips.
+        // A conditional branch must tick only when taken, so it is redirected through a trampoline that the fall-through path skips:
+        //     brtrue tick;  br next;  tick: call Tick;  br start;  next: ...
         var skip = Instruction.Create(OpCodes.Br, branch.Next);
         body.InsertAfter(branch, [skip, .. tick, Instruction.Create(OpCodes.Br, start)]);
         if (branch.Operand is Instruction[] cases)
@@ -62,6 +68,7 @@ internal sealed class LoopWeaver(ModuleDefinition module)
             branch.Operand = tick[0];
     }
 
+    // "first" is the first line of the loop; null if the loop has no line information.
     private Instruction[] Tick(SequencePoint? first)
     {
         if (first is null)

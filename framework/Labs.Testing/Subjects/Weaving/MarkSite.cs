@@ -4,14 +4,19 @@ using Mono.Cecil.Cil;
 
 namespace Labs.Testing;
 
-/// <summary>An instruction that may get calls of <see cref="SourceMarks"/>: a call, a <c>new</c>, or a read of a static field.</summary>
-/// <param name="Owner">The name of its method in the source, also if the compiler has made a state machine of that.</param>
+/// <summary>A place in a submission's IL that may be instrumented: a call, a <c>new</c>, or a read of a static field.</summary>
+/// <remarks>The instrumentation consists of <i>marks</i>: calls to <see cref="SourceMarks"/> that tell the simulator which source line is
+/// running. This record knows the site's line, and builds and inserts the IL for its marks.</remarks>
+/// <param name="Point">The source position of the statement that contains the instruction.</param>
+/// <param name="Owner">The method that contains the site, as in <c>Labs.Raft.Persist/0</c>, where 0 is the number of parameters. In an
+/// async method or an iterator, this is the method that the student wrote, not the state machine's <c>MoveNext</c>.</param>
 internal sealed record MarkSite(MethodBody Body, Instruction Instruction, SequencePoint Point, string Owner)
 {
-    /// <summary>The name of the method that it calls, in the form of <see cref="Owner"/>; empty for a field.</summary>
+    /// <summary>The called method, in the same format as <see cref="Owner"/>; empty if the site reads a field.</summary>
     public string Callee => Instruction.Operand is MethodReference method ? NameOf(method) : "";
 
-    // A static constructor runs once in a process, so only the first trial would know its lines.
+    /// <summary>Lists a method's sites in order. The method must be unmodified, because lines are matched by IL offset.</summary>
+    /// <remarks>A static constructor has no sites. It runs once per process, so its marks would affect only the first trial.</remarks>
     public static IEnumerable<MarkSite> AllIn(MethodDefinition method)
     {
         if (!method.HasBody || !method.DebugInformation.HasSequencePoints || method is { IsConstructor: true, IsStatic: true })
@@ -22,6 +27,8 @@ internal sealed record MarkSite(MethodBody Body, Instruction Instruction, Sequen
         int next = 0;
         foreach (var instruction in method.Body.Instructions)
         {
+            // Advance to the last sequence point at or before this instruction. Hidden points, which cover generated code, keep the
+            // previous line.
             for (; next < points.Count && points[next].Offset <= instruction.Offset; next++)
                 point = points[next].IsHidden ? point : points[next];
             if (point is not null && instruction.OpCode.Code is Code.Call or Code.Callvirt or Code.Newobj or Code.Ldsfld)
@@ -29,7 +36,9 @@ internal sealed record MarkSite(MethodBody Body, Instruction Instruction, Sequen
         }
     }
 
-    /// <summary>Inserts code around the instruction. Afterwards, <see cref="Instruction"/> may be the first one that was added.</summary>
+    /// <summary>Inserts code before and after the site.</summary>
+    /// <remarks>Inserting before an instruction overwrites it with the first inserted instruction. So "after" must go in first, and
+    /// <see cref="Instruction"/> and <see cref="Callee"/> no longer describe the site once this method returns.</remarks>
     public void Surround(Instruction[] before, Instruction[] after)
     {
         Body.InsertAfter(Instruction, after);
@@ -37,8 +46,9 @@ internal sealed record MarkSite(MethodBody Body, Instruction Instruction, Sequen
             Body.InsertBefore(Instruction, before);
     }
 
-    /// <summary>Returns the code of <c>SourceMarks.mark(..., file, line, method)</c>. Earlier arguments must be on the stack.</summary>
-    /// <param name="method">The last argument; null for a mark that ends with the line.</param>
+    /// <summary>Returns the IL for <c>SourceMarks.mark(..., file, line, method)</c>. Any earlier arguments must already be on the
+    /// stack.</summary>
+    /// <param name="method">The last argument; null for a mark whose parameters end with the line.</param>
     public Instruction[] CallWithLine(string mark, string? method = null) =>
     [
         Instruction.Create(OpCodes.Ldstr, Point.Document.Url),

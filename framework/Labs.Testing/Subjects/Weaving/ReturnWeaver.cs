@@ -5,15 +5,17 @@ using Mono.Cecil.Rocks;
 
 namespace Labs.Testing;
 
-/// <summary>Marks the ends of a submission's methods, so that a result knows the line that returned it.</summary>
-/// <remarks>The compiler often joins all returns of a method in one place. So each statement stores its line in a new local variable, and
-/// the mark reads that. The JIT removes nearly all of these stores.</remarks>
+/// <summary>Instruments the ends of a submission's methods, so that a report can name the line that returned a result.</summary>
+/// <remarks>The instrumentation consists of <i>marks</i>, which are calls to <see cref="SourceMarks"/>. The compiler often merges all
+/// returns of a method into one exit, so the position of the mark doesn't tell which return statement ran. Instead, every statement stores
+/// its line number in a new local variable, and the mark reads that variable. The JIT compiler removes nearly all of these
+/// stores.</remarks>
 internal sealed class ReturnWeaver(ModuleDefinition module)
 {
     /// <summary>Whether a type is <see cref="Task"/> or <see cref="Task{TResult}"/>.</summary>
     public static bool IsTask(TypeReference type) => type is { Namespace: "System.Threading.Tasks", Name: "Task" or "Task`1" };
 
-    /// <summary>Whether a type is that of the bytes in a contract.</summary>
+    /// <summary>Whether a type is <c>ReadOnlyMemory&lt;byte&gt;</c>, which the labs' interfaces use for serialized data.</summary>
     public static bool IsBytes(TypeReference type) => type.FullName == "System.ReadOnlyMemory`1<System.Byte>";
 
     /// <summary>Marks the place at which each async method completes its task.</summary>
@@ -26,6 +28,7 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
             if (!body.Instructions.Any(CompletesTask))
                 continue;
             var line = TrackLine(method);
+            // Look for the call only now, because TrackLine's insertions can move an opcode to another Instruction object.
             var end = body.Instructions.Last(CompletesTask);
             body.InsertAfter(end, [Call(nameof(SourceMarks.Completed))]);
             var noMethodName = Instruction.Create(OpCodes.Ldstr, "");
@@ -33,22 +36,23 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
         }
     }
 
-    /// <summary>Marks each return of a method of a lab's contract.</summary>
-    /// <remarks>In C#, <c>return result;</c> becomes <c>if (isEvent) SourceMarks.Exits(result, hasResult, file, line, name); return
-    /// result;</c>. For a task, there is no <c>if</c>. The result is on top of the stack, and each mark takes a copy of it.</remarks>
-    /// <param name="method">The method, which returns a value or a task.</param>
-    /// <param name="name">Its name in events.</param>
-    /// <param name="isEvent">The variable that says whether this call of the method is an event.</param>
+    /// <summary>Marks each return of a method that implements one of a lab's interfaces.</summary>
+    /// <remarks>In C#, <c>return result;</c> is preceded by <c>if (isEvent) SourceMarks.Exits(result, hasResult, file, line, name);</c>.
+    /// For a task, there is no <c>if</c>. The result is on top of the stack, so each mark duplicates it.</remarks>
+    /// <param name="method">The method, which must return a value or a task.</param>
+    /// <param name="name">The method's name in trace events.</param>
+    /// <param name="isEvent">The local variable that says whether the current call is shown in the trace. That is usually false if the
+    /// submission itself is the caller.</param>
     public void MarkExits(MethodDefinition method, string name, VariableDefinition isEvent)
     {
         var line = TrackLine(method);
         var type = method.ReturnType;
         foreach (var end in method.Body.Instructions.Where(instruction => instruction.OpCode.Code == Code.Ret).ToList())
         {
-            var after = Instruction.Create(OpCodes.Nop);
-            // A task's result is an event even if the submission has called itself, because no other event shows why that call has ended.
+            var skipTarget = Instruction.Create(OpCodes.Nop);
+            // A task's result is traced even if the submission itself made the call, because no other event shows why that call ended.
             Instruction[] guard =
-                IsTask(type) ? [] : [Instruction.Create(OpCodes.Ldloc, isEvent), Instruction.Create(OpCodes.Brfalse, after)];
+                IsTask(type) ? [] : [Instruction.Create(OpCodes.Ldloc, isEvent), Instruction.Create(OpCodes.Brfalse, skipTarget)];
             bool hasResult = !IsTask(type) || type.IsGenericInstance;
             method.Body.InsertBefore(end,
             [
@@ -60,7 +64,7 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
                 .. LoadFileAndLine(method, line),
                 Instruction.Create(OpCodes.Ldstr, name),
                 Call(nameof(SourceMarks.Exits)),
-                after,
+                skipTarget,
             ]);
         }
     }
@@ -74,15 +78,18 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
         return [Instruction.Create(OpCodes.Ldstr, file), Instruction.Create(OpCodes.Ldloc, line)];
     }
 
+    // A debug build has sequence points for "{" and "}", recognized here by their width of one character. The closing brace must not
+    // replace the line of the return statement.
     private static bool IsBrace(SequencePoint point) => point.StartLine == point.EndLine && point.EndColumn == point.StartColumn + 1;
 
-    // A finally block runs after the return, and must not hide its line. The offsets are those of the compiler's output; an
-    // instruction that a weaver has added has the offset 0.
+    // A finally block runs after the return statement, and must not overwrite its line. The offsets are those of the compiler's output. An
+    // instruction that an earlier pass added has offset 0.
     private static bool IsInFinally(MethodBody body, Instruction instruction) => body.ExceptionHandlers.Any(handler =>
         handler.HandlerType == ExceptionHandlerType.Finally
         && instruction.Offset >= handler.HandlerStart.Offset && instruction.Offset < (handler.HandlerEnd?.Offset ?? int.MaxValue));
 
-    // Returns the instructions at which a statement begins, or continues after an await.
+    // Lists the instructions at which the line variable must be set: the start of each statement, and each GetResult, where a statement
+    // resumes after an await. A resumed method is a new call of MoveNext, so its local variables have been reset.
     private static IEnumerable<(Instruction Start, int Line)> StatementsOf(MethodDefinition method)
     {
         var points = method.DebugInformation.GetSequencePointMapping();
@@ -98,7 +105,7 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
         }
     }
 
-    // Returns a variable that has the line of the last statement that ran; 0 if there is none.
+    // Adds and returns a local variable that holds the line of the last statement that ran, or 0 if none has. Also expands short branches.
     private VariableDefinition TrackLine(MethodDefinition method)
     {
         var body = method.Body;
@@ -110,7 +117,8 @@ internal sealed class ReturnWeaver(ModuleDefinition module)
         return variable;
     }
 
-    // In C#: SourceMarks.ReturnsBytes(result, file, line, name). It runs even if the call is no event.
+    // In C#: SourceMarks.ReturnsBytes(result, file, line, name). It runs even if the call is not shown in the trace, so that a method that
+    // later forwards these bytes can be traced back to the line that produced them.
     private Instruction[] ReturnsBytes(MethodDefinition method, string name, VariableDefinition line) =>
     [
         Instruction.Create(OpCodes.Dup),

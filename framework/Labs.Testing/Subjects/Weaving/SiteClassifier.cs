@@ -4,15 +4,21 @@ using Mono.Cecil.Cil;
 
 namespace Labs.Testing;
 
-/// <summary>Tells what an instruction of a submission does, so that <see cref="SourceMarkWeaver"/> can choose its marks.</summary>
+/// <summary>Recognizes the instructions of a submission that cause something visible in a trace, such as a message, a save or a reply, so
+/// that <see cref="SourceMarkWeaver"/> can make them report their source lines.</summary>
+/// <remarks>A <i>site</i> is a call, a <c>new</c>, or a read of a static field. A <i>contract</i> is a type from a lab's API assembly,
+/// through which the submission talks to the tests or to another lab's solution. The rules are heuristics over names and types. They only
+/// decide which lines a report can show.</remarks>
+/// <param name="sites">All sites of the module, before any instrumentation. They reveal which types are used as replies.</param>
 internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
 {
-    private static readonly string[] ActingInterfaces =
+    private static readonly string[] InterfacesWithEffects =
         [typeof(IPeer).FullName!, typeof(IFifoLinks).FullName!, typeof(IPersister).FullName!, typeof(ISharedFolder).FullName!];
 
     private readonly HashSet<string> _replyTypes = ReplyTypesIn(module, sites);
 
-    /// <summary>Returns the first effect that fits. So a contract's method that returns nothing acts, and doesn't ask.</summary>
+    /// <summary>Returns the first effect that matches. The order matters: a call of a contract's void method matches both
+    /// <see cref="SiteEffect.Acts"/> and <see cref="SiteEffect.AsksContract"/>, and counts as the former.</summary>
     public SiteEffect EffectOf(MarkSite site)
     {
         if (MakesReply(site))
@@ -30,11 +36,12 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
         if (site.Instruction.Operand is not MethodReference method || !ReturnWeaver.IsTask(method.ReturnType))
             return false;
         bool isOwn = method.DeclaringType.Scope == module;
-        return isOwn ? ClassOf(method.DeclaringType) != ClassOf(site.Body.Method.DeclaringType) : AsksContract(site);
+        return isOwn ? OutermostClassOf(method.DeclaringType) != OutermostClassOf(site.Body.Method.DeclaringType) : AsksContract(site);
     }
 
-    // The compiler puts async methods and lambdas into nested types.
-    private static string ClassOf(TypeReference type) => type.GetElementType().FullName.Split('/')[0];
+    // The compiler moves async methods and lambdas into nested types, which Cecil names like "Raft/<Start>d__7". They count as the outer
+    // class.
+    private static string OutermostClassOf(TypeReference type) => type.GetElementType().FullName.Split('/')[0];
 
     private bool Acts(MarkSite site) => site.Instruction.Operand is MethodReference method && method.DeclaringType.FullName switch
     {
@@ -43,14 +50,15 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
         "System.Threading.ITimer" => method.Name is nameof(ITimer.Change),
         "System.IDisposable" => IsAfterTimerField(site.Instruction),
         var type when type == typeof(INode).FullName => method.Name is nameof(INode.Log) or nameof(INode.Handle),
-        var type when ActingInterfaces.Contains(type) =>
+        var type when InterfacesWithEffects.Contains(type) =>
             !method.Name.StartsWith("get_", StringComparison.Ordinal) && method.Name != nameof(IPersister.Load),
-        // A protocol's upcall is a delegate.
+        // In some labs, a server reports to its application, for example a delivery, by invoking an Action.
         var type when type.StartsWith("System.Action", StringComparison.Ordinal) => method.Name == nameof(Action.Invoke),
         _ => IsCallback(site, method),
     };
 
-    // A call of Dispose doesn't say what it is for. With '?.', a few instructions lie between the field and the call.
+    // Only disposing of a timer is an effect, but the call names just IDisposable. So check whether the receiver was loaded from a timer
+    // field, skipping the instructions that '?.' puts between the load and the call.
     private static bool IsAfterTimerField(Instruction call)
     {
         var earlier = call.Previous;
@@ -59,12 +67,14 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
         return earlier?.Operand is FieldReference { FieldType.FullName: "System.Threading.ITimer" };
     }
 
-    // Calls of a lab's contract that return nothing may be effects.
+    // A call of a contract's void method can only be made for its effect, so it is treated as having one.
     private bool IsCallback(MarkSite site, MethodReference method) =>
         site.Instruction.OpCode.Code == Code.Callvirt && method.ReturnType.MetadataType == MetadataType.Void
         && method.DeclaringType.Scope != module && EntryWeaver.IsOfContract(method.DeclaringType);
 
-    // The suite may act on behalf of such a call, and its answer may be an event.
+    /// <summary>Whether the site calls a method, other than a getter, through one of a contract's interfaces.</summary>
+    /// <remarks>The tests may implement that method. They may then act on the caller's behalf, and their result may appear in the
+    /// trace.</remarks>
     public bool AsksContract(MarkSite site) => site.Instruction is { OpCode.Code: Code.Callvirt, Operand: MethodReference method }
         && method.DeclaringType.Scope != module && EntryWeaver.IsOfContract(method.DeclaringType)
         && !method.Name.StartsWith("get_", StringComparison.Ordinal) && method.DeclaringType.Resolve() is { IsInterface: true };
@@ -83,19 +93,20 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
 
     private bool IsReply(TypeReference type) => _replyTypes.Contains(type.GetElementType().FullName);
 
-    // A state machine's answer travels as bytes, but is made like a reply.
+    // A state machine returns its result as bytes, so an object that it serializes is treated as a reply too.
     private static bool Serializes(MethodReference method) => ReturnWeaver.IsBytes(method.ReturnType)
         || method.ReturnType.FullName == "System.Byte[]" || method.Name.StartsWith("Serialize", StringComparison.Ordinal);
 
     private static bool IsHandle(MethodReference method) =>
         method.Name == nameof(INode.Handle) && method.DeclaringType.FullName == typeof(INode).FullName;
 
-    // A reply is a T in Handle<TRequest, T>, in IRequest<T>, or in a call such as Serialize<T>.
+    // A reply type is the T in Handle<TRequest, T>, in IRequest<T>, or in a call such as Serialize<T>. Structs are left out, because the
+    // line that creates a reply is remembered by the object's identity.
     private static HashSet<string> ReplyTypesIn(ModuleDefinition module, MarkSite[] sites)
     {
-        var generics = sites.Select(site => site.Instruction.Operand).OfType<GenericInstanceMethod>().ToList();
-        var handled = generics.Where(IsHandle).Select(handle => handle.GenericArguments[1]);
-        var serialized = generics.Where(Serializes).Select(call => call.GenericArguments[0]).Where(type => type is TypeDefinition);
+        var genericCalls = sites.Select(site => site.Instruction.Operand).OfType<GenericInstanceMethod>().ToList();
+        var handled = genericCalls.Where(IsHandle).Select(handle => handle.GenericArguments[1]);
+        var serialized = genericCalls.Where(Serializes).Select(call => call.GenericArguments[0]).Where(type => type is TypeDefinition);
         var requested = module.GetTypes().SelectMany(type => type.Interfaces).Select(implemented => implemented.InterfaceType)
             .OfType<GenericInstanceType>().Where(type => type.ElementType.FullName == typeof(IRequest<>).FullName)
             .Select(request => request.GenericArguments[0]);
@@ -104,7 +115,7 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
     }
 }
 
-/// <summary>What a site does that a trace shows.</summary>
+/// <summary>The kinds of effect for which a trace shows the responsible source line.</summary>
 internal enum SiteEffect
 {
     None,
@@ -115,7 +126,7 @@ internal enum SiteEffect
     /// <summary>It sends, saves, prints, sets a timer or calls back, as in <c>node.Log(text)</c>.</summary>
     Acts,
 
-    /// <summary>It calls an interface of a lab's contract for a result, which the suite or a lower lab gives.</summary>
+    /// <summary>It calls one of a lab's interfaces for a result, which comes from the tests or from another lab's solution.</summary>
     AsksContract,
 
     /// <summary>It completes a task, as in <c>source.SetResult(value)</c>.</summary>

@@ -5,11 +5,13 @@ using Mono.Cecil.Rocks;
 
 namespace Labs.Testing;
 
-/// <summary>Adds calls of <see cref="SourceMarks"/>, called <i>marks</i>, to a submission, so that its events know their lines.</summary>
+/// <summary>Instruments a submission so that each trace event, such as a sent message, can name the source line that caused it.</summary>
 /// <remarks>
-/// <para>For example, <c>node.Log(text)</c> in line 40 gets <c>SourceMarks.Acts(file, 40, method)</c> just before the call.</para>
-/// <para>A site at which code waits gets only the marks of <see cref="WaitMarks"/>. Any other site gets marks if it has a
-/// <see cref="SiteEffect"/>, calls a method that has one, or gets a task from another class.</para>
+/// <para>A stack trace would lack inlined methods, so the code reports its own lines through inserted calls to <see cref="SourceMarks"/>,
+/// called <i>marks</i>. For example, <c>node.Log(text)</c> in line 40 is preceded by <c>SourceMarks.Acts(file, 40, method)</c>.</para>
+/// <para>The candidates are the <i>sites</i>: calls, <c>new</c>s and reads of static fields. A site that has to do with waiting gets only
+/// the marks of <see cref="WaitMarks"/>. Any other site is marked if it has a <see cref="SiteEffect"/>, calls a method that contains such a
+/// site, or gets a task from another class. Marks must leave the stack as the original code expects it.</para>
 /// </remarks>
 internal sealed class SourceMarkWeaver
 {
@@ -19,7 +21,8 @@ internal sealed class SourceMarkWeaver
     // The methods that contain a site with an effect, named as in MarkSite.Owner. A method that only calls one of them is not listed.
     private readonly HashSet<string> _methodsWithEffects;
 
-    // A mark changes its instruction, so all analysis that looks at several sites is done here, before the first mark is added.
+    // Inserting a mark overwrites the site's Instruction object. So all analysis that spans several sites is done here, before the first
+    // mark is added.
     private SourceMarkWeaver(ModuleDefinition module, MarkSite[] sites)
     {
         _classifier = new SiteClassifier(module, sites);
@@ -27,8 +30,8 @@ internal sealed class SourceMarkWeaver
         _waitMarks = WaitMarks.FindAll(sites);
     }
 
-    /// <summary>Marks the lines of a module that has symbols. No instruction may have been added yet, because lines are found by
-    /// offset.</summary>
+    /// <summary>Adds the marks to all methods that have debug symbols.</summary>
+    /// <remarks>This must be the first pass that adds instructions, because it finds lines by their original IL offsets.</remarks>
     public static void Weave(ModuleDefinition module)
     {
         MarkSite[] sites = [.. module.GetTypes().SelectMany(type => type.Methods).SelectMany(MarkSite.AllIn)];
@@ -44,7 +47,7 @@ internal sealed class SourceMarkWeaver
         }
     }
 
-    // This filter skips the methods that need no marks. Mark may still add nothing to a site that passes it.
+    // A rough filter that avoids rewriting methods that need no marks. Mark may still add nothing to a site that passes it.
     private bool MayNeedMarks(MarkSite site) =>
         _methodsWithEffects.Contains(site.Owner) || _methodsWithEffects.Contains(site.Callee)
         || _waitMarks.ContainsKey(site) || _classifier.GetsTaskFromOtherClass(site);
@@ -60,20 +63,24 @@ internal sealed class SourceMarkWeaver
         var (beginCall, endCall) = _classifier.GetsTaskFromOtherClass(site) ? ClassCallMarks(site) : ([], []);
         return _classifier.EffectOf(site) switch
         {
-            // In C#: the site; SourceMarks.Makes(reply, file, line, owner).
+            // A reply is sent only after its handler has returned, so the line is attached to the object. In C#: SourceMarks.Makes(reply,
+            // file, line, owner), after the site.
             SiteEffect.MakesReply => ([], [Dup(), .. site.CallWithLine(nameof(SourceMarks.Makes), site.Owner)]),
             SiteEffect.Acts => (site.CallWithLine(nameof(SourceMarks.Acts), site.Owner), []),
+            // The callee may be test code, which has no marks. Acts attributes any effect of that code to this line.
             SiteEffect.AsksContract =>
                 ([.. site.CallWithLine(nameof(SourceMarks.Acts), site.Owner), .. beginCall], [.. endCall, .. AskedMark(site)]),
             SiteEffect.CompletesTask =>
                 (site.CallWithLine(nameof(SourceMarks.Completes), site.Owner), [site.Call(nameof(SourceMarks.Completed))]),
+            // The callee is a helper with an effect, such as Persist. Calls lets the event name this line as the helper's caller.
             _ when _methodsWithEffects.Contains(site.Callee) =>
                 ([.. site.CallWithLine(nameof(SourceMarks.Calls), site.Callee), .. beginCall], endCall),
             _ => (beginCall, endCall),
         };
     }
 
-    // In C#: SourceMarks.BeginsCall(arguments or null, file, line, name); the call; SourceMarks.EndsCall().
+    // Brackets a call that returns a task, so that the callee's events can name the calling line even after an await. In C#:
+    // SourceMarks.BeginsCall(arguments or null, file, line, name); the call; SourceMarks.EndsCall().
     private (Instruction[] Before, Instruction[] After) ClassCallMarks(MarkSite site)
     {
         var method = (MethodReference)site.Instruction.Operand;
@@ -82,7 +89,8 @@ internal sealed class SourceMarkWeaver
         return ([.. arguments, .. begin], [site.Call(nameof(SourceMarks.EndsCall))]);
     }
 
-    // In C#: SourceMarks.Asked(the returned task or null, file, line, name).
+    // Follows a call through one of a lab's interfaces, so that the task's result can be traced when it arrives. In C#:
+    // SourceMarks.Asked(the returned task or null, file, line, name).
     private static Instruction[] AskedMark(MarkSite site)
     {
         var method = (MethodReference)site.Instruction.Operand;

@@ -5,7 +5,11 @@ using Mono.Cecil.Rocks;
 
 namespace Labs.Testing;
 
-/// <summary>Adds the calls of <see cref="StaticConstructorGuard"/> to a submission.</summary>
+/// <summary>Instruments a submission's static constructors with calls to <see cref="StaticConstructorGuard"/>, so that they can't carry
+/// data from one trial to the next.</summary>
+/// <remarks>A static constructor runs once per process, but a process runs many trials. That opens two leaks. If two types read each
+/// other's static fields during initialization, the values depend on which type was used first. And if a static constructor throws, the
+/// runtime rethrows the same exception object in every later trial.</remarks>
 internal sealed class StaticConstructorWeaver(ModuleDefinition module)
 {
     private readonly MethodReference _begin = module.ImportMethod(typeof(StaticConstructorGuard), nameof(StaticConstructorGuard.Begin));
@@ -14,32 +18,35 @@ internal sealed class StaticConstructorWeaver(ModuleDefinition module)
     private readonly MethodReference _replace = module.ImportMethod(typeof(StaticConstructorGuard), nameof(StaticConstructorGuard.Replace));
     private readonly TypeReference _exception = module.ImportReference(typeof(Exception));
 
-    /// <summary>Adds a check before each use of the submission's static fields.</summary>
-    /// <remarks>These fields can't change, and those of the base library are always ready. So are the compiler's own ones.</remarks>
+    /// <summary>Precedes each read of the submission's static readonly fields with a check that detects cyclic initialization.</summary>
+    /// <remarks>Students may not declare mutable static fields. The fields of .NET and of compiler-generated types need no check, because
+    /// they are always initialized in time.</remarks>
     public void CheckReads(MethodBody body)
     {
-        foreach (var use in body.Instructions.ToArray())
+        foreach (var instruction in body.Instructions.ToArray())
         {
-            if (use is { OpCode.Code: Code.Ldsfld or Code.Ldsflda, Operand: FieldReference field }
+            if (instruction is { OpCode.Code: Code.Ldsfld or Code.Ldsflda, Operand: FieldReference field }
                 && field.DeclaringType.GetElementType() is TypeDefinition owner && !IsGenerated(owner)
                 && field.Resolve() is { IsInitOnly: true })
             {
                 var read = new GenericInstanceMethod(_read) { GenericArguments = { field.DeclaringType } };
-                body.CallBefore(use, read);
+                body.CallBefore(instruction, read);
             }
         }
     }
 
-    /// <summary>Records the beginning and the end of a static constructor, and replaces its exception.</summary>
-    /// <remarks>The runtime keeps the exception for the whole process, and throws it again. The new one has no mutable state.</remarks>
+    /// <summary>Wraps the body of a static constructor, so that the guard knows when it runs, and can replace its exception with a new one
+    /// that holds none of the student's objects.</summary>
+    /// <remarks>In C#: <c>Begin&lt;T&gt;(); try { body } catch (Exception e) { throw Replace(e); } End();</c></remarks>
     public void Guard(MethodBody body)
     {
         var processor = body.GetILProcessor();
         var end = Instruction.Create(OpCodes.Call, _end);
+        // IL doesn't allow ret inside a try block, so each return becomes a leave to the common end.
         foreach (var instruction in body.Instructions.Where(instruction => instruction.OpCode == OpCodes.Ret))
             (instruction.OpCode, instruction.Operand) = (OpCodes.Leave, end);
-        var caught = Instruction.Create(OpCodes.Call, _replace);
-        processor.Append(caught);
+        var handlerStart = Instruction.Create(OpCodes.Call, _replace);
+        processor.Append(handlerStart);
         processor.Append(Instruction.Create(OpCodes.Throw));
         processor.Append(end);
         processor.Append(Instruction.Create(OpCodes.Ret));
@@ -47,8 +54,8 @@ internal sealed class StaticConstructorWeaver(ModuleDefinition module)
         {
             CatchType = _exception,
             TryStart = body.Instructions[0],
-            TryEnd = caught,
-            HandlerStart = caught,
+            TryEnd = handlerStart,
+            HandlerStart = handlerStart,
             HandlerEnd = end,
         });
         var type = body.Method.DeclaringType;
@@ -57,7 +64,8 @@ internal sealed class StaticConstructorWeaver(ModuleDefinition module)
         body.Instructions.Insert(0, Instruction.Create(OpCodes.Call, begin));
     }
 
-    /// <summary>Whether the compiler generated a type for lambdas or constants.</summary>
-    /// <remarks>The name of a student's type with the modifier <c>file</c> also begins with an angle bracket.</remarks>
+    /// <summary>Whether the compiler generated a type to hold constant data or lambdas (<c>&lt;&gt;c...</c>).</summary>
+    /// <remarks>A leading angle bracket is not enough to tell, because the name of a student's <c>file</c> type starts with one
+    /// too.</remarks>
     private static bool IsGenerated(TypeDefinition type) => type.Name is "<PrivateImplementationDetails>" or ['<', '>', 'c', ..];
 }

@@ -5,8 +5,10 @@ using Mono.Cecil.Rocks;
 
 namespace Labs.Testing;
 
-/// <summary>Makes the runtime run an assembly without optimization, so that its stack traces have all frames and exact lines.</summary>
-/// <remarks>The instructions stay the same. So the assembly needs no second check, and counts the same steps.</remarks>
+/// <summary>Turns off JIT optimization for an assembly, so that a rerun of a failed trial gives stack traces with all frames and exact
+/// lines.</summary>
+/// <remarks>This replaces the assembly's <see cref="DebuggableAttribute"/>, and adds only <c>nop</c> instructions. Unlike a separate debug
+/// build, the result therefore needs no second check, and counts the same calls and loop iterations as the original.</remarks>
 internal static class UnoptimizedWeaver
 {
     private const DebuggableAttribute.DebuggingModes Modes = DebuggableAttribute.DebuggingModes.Default
@@ -17,17 +19,19 @@ internal static class UnoptimizedWeaver
     public static void Weave(ModuleDefinition module)
     {
         var attributes = module.Assembly.CustomAttributes;
-        foreach (var old in attributes.Where(one => one.AttributeType.FullName == typeof(DebuggableAttribute).FullName).ToList())
+        foreach (var old in attributes.Where(a => a.AttributeType.FullName == typeof(DebuggableAttribute).FullName).ToList())
             attributes.Remove(old);
         var constructor = module.ImportReference(typeof(DebuggableAttribute).GetConstructor([Modes.GetType()]));
-        // With the argument as bytes, the writer need not read the base library to find the size of the enum.
+        // The argument is given as a raw blob (ECMA-335, II.23.3): the prolog 1, 0, then the value, then 0, 0 for no named arguments. That
+        // way, Cecil need not read the base library to find the size of the enum.
         attributes.Add(new CustomAttribute(constructor, [1, 0, .. BitConverter.GetBytes((int)Modes), 0, 0]));
 
         foreach (var method in module.MethodsWithBody())
             SeparateStatements(method);
     }
 
-    // The runtime sees a new statement where the stack is empty, or after a nop. A release build leaves values on the stack.
+    // The runtime recognizes the start of a statement only where the stack is empty, or after a nop. A release build leaves values on the
+    // stack between statements, so each statement gets a nop.
     private static void SeparateStatements(MethodDefinition method)
     {
         var starts = method.DebugInformation.GetSequencePointMapping().Keys;

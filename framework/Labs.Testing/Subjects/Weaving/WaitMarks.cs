@@ -5,39 +5,48 @@ using Mono.Cecil.Cil;
 
 namespace Labs.Testing;
 
-/// <summary>Chooses the calls of <see cref="SourceMarks"/> that tell a report what a submission's code waits for.</summary>
-/// <remarks>For example, <c>await task</c> gets <c>SourceMarks.Awaits(task, file, line)</c> before its <c>GetAwaiter</c>, and
-/// <c>SourceMarks.Resumes(file, line)</c> before its <c>GetResult</c>. <see cref="Dup"/> gives a mark a copy of the stack's top.</remarks>
+/// <summary>Chooses the instrumentation that lets a report say where a submission's code is waiting, and for what.</summary>
+/// <remarks>
+/// <para>The instrumentation consists of <i>marks</i>, which are calls to <see cref="SourceMarks"/>. For example, <c>await task</c> gets
+/// <c>SourceMarks.Awaits(task, file, line)</c> before its <c>GetAwaiter</c>, and <c>SourceMarks.Resumes(file, line)</c> before its
+/// <c>GetResult</c>. A task doesn't reveal what it stands for, so calls that create tasks, such as <c>Task.Delay</c>, are marked
+/// too.</para>
+/// <para>Marks must leave the stack as the original code expects it. So a mark that needs the value on top of the stack takes a copy, made
+/// by <see cref="Dup"/>.</para>
+/// </remarks>
 internal static class WaitMarks
 {
     private const string Tasks = "System.Threading.Tasks";
     private const string Channels = "System.Threading.Channels";
 
-    /// <summary>Returns the marks of each site at which code waits or continues, or that makes a thing for which it waits.</summary>
+    /// <summary>Returns the IL to insert before and after each site that waits, resumes, or creates something to wait for.</summary>
+    /// <param name="sites">The candidate instructions, in the order of the code.</param>
     public static Dictionary<MarkSite, (Instruction[] Before, Instruction[] After)> FindAll(MarkSite[] sites) => sites
-        .Select((site, i) => (site, Marks: Around(site, previous: i > 0 ? sites[i - 1] : null)))
+        .Select((site, i) => (site, Marks: MarksFor(site, previous: i > 0 ? sites[i - 1] : null)))
         .Where(wait => wait.Marks is not ([], []))
         .ToDictionary();
 
-    // The previous site tells what a ValueTask comes from.
-    private static (Instruction[] Before, Instruction[] After) Around(MarkSite site, MarkSite? previous)
+    // In "await reader.ReadAsync()", the call just before GetAwaiter is the one that made the ValueTask. So the previous site tells what a
+    // ValueTask waits for.
+    private static (Instruction[] Before, Instruction[] After) MarksFor(MarkSite site, MarkSite? previous)
     {
         if (site.Instruction.Operand is not MethodReference method)
             return ([], []);
-        // A constrained call has an address on the stack instead of the task.
-        bool isPlain = site.Instruction.Previous?.OpCode.OpCodeType != OpCodeType.Prefix;
+        // A call with the prefix "constrained." has an address on the stack instead of the object, so a mark can't copy the object.
+        bool hasNoPrefix = site.Instruction.Previous?.OpCode.OpCodeType != OpCodeType.Prefix;
         var type = method.DeclaringType.GetElementType();
         return (type.Namespace, type.Name.Split('`')[0], method.Name) switch
         {
-            (Tasks, nameof(Task), nameof(Task.GetAwaiter)) when isPlain => ([Dup(), .. site.CallWithLine(nameof(SourceMarks.Awaits))], []),
-            (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when Uses(previous, "ChannelReader`1") =>
+            (Tasks, nameof(Task), nameof(Task.GetAwaiter)) when hasNoPrefix =>
+                ([Dup(), .. site.CallWithLine(nameof(SourceMarks.Awaits))], []),
+            (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when CallsChannel(previous, "ChannelReader`1") =>
                 (site.CallWithLine(nameof(SourceMarks.AwaitsChannel)), []),
-            (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when Uses(previous, "ChannelWriter`1") =>
+            (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when CallsChannel(previous, "ChannelWriter`1") =>
                 (site.CallWithLine(nameof(SourceMarks.AwaitsRoom)), []),
             (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when UsesPeriodicTimer(previous) =>
                 (site.CallWithLine(nameof(SourceMarks.AwaitsTick)), []),
             (Tasks, nameof(Task), nameof(Task.Delay)) => ([], [Dup(), site.Call(nameof(SourceMarks.Delays))]),
-            (Channels, "ChannelReader", "ReadAsync") when isPlain => (Reads(site, method), []),
+            (Channels, "ChannelReader", "ReadAsync") when hasNoPrefix => (Reads(site, method), []),
             (Channels, "ChannelWriter", "TryWrite") when !IsSignal(method) =>
                 ([], [Dup(), .. site.CallWithLine(nameof(SourceMarks.Wrote))]),
             ("System.Runtime.CompilerServices", "TaskAwaiter" or "ValueTaskAwaiter", "GetResult") =>
@@ -45,7 +54,8 @@ internal static class WaitMarks
             (Tasks, nameof(Task), nameof(Task.WhenAll) or nameof(Task.WhenAny)) =>
                 ([], Combines(site, method.Name == nameof(Task.WhenAll))),
             (Tasks, nameof(TaskCompletionSource), "get_Task") => ([], [Dup(), .. site.CallWithLine(nameof(SourceMarks.Promises))]),
-            (_, _, nameof(AsyncLock.EnterAsync)) when isPlain && type.FullName == typeof(AsyncLock).FullName =>
+            // The copy of the lock stays below the returned task. Enters takes both, and returns the task.
+            (_, _, nameof(AsyncLock.EnterAsync)) when hasNoPrefix && type.FullName == typeof(AsyncLock).FullName =>
                 ([Dup()], site.CallWithLine(nameof(SourceMarks.Enters))),
             _ => ([], []),
         };
@@ -53,17 +63,18 @@ internal static class WaitMarks
 
     private static Instruction Dup() => Instruction.Create(OpCodes.Dup);
 
-    private static bool Uses(MarkSite? site, string channelEnd) =>
+    private static bool CallsChannel(MarkSite? site, string channelEnd) =>
         site?.Instruction.Operand is MethodReference { DeclaringType: { Namespace: Channels } type } && type.Name == channelEnd;
 
     private static bool UsesPeriodicTimer(MarkSite? site) =>
         site?.Instruction.Operand is MethodReference { DeclaringType.FullName: "System.Threading.PeriodicTimer" };
 
-    // A channel of Booleans or numbers usually only wakes a loop, and is meant to refuse a second signal.
+    // A failed TryWrite is normally shown in the trace. But a channel of Booleans or numbers usually just wakes a loop, and is meant to
+    // reject a second signal.
     private static bool IsSignal(MethodReference write) =>
         write.DeclaringType is GenericInstanceType { GenericArguments: [{ IsPrimitive: true }] };
 
-    // The reader lies below the cancellation token on the stack.
+    // The mark needs the reader, which is below the cancellation token on the stack. So the token is moved to a local for a moment.
     private static Instruction[] Reads(MarkSite site, MethodReference read)
     {
         var token = site.Body.AddVariable(read.Parameters[0].ParameterType);

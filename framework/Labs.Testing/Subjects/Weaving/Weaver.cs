@@ -7,14 +7,15 @@ namespace Labs.Testing;
 
 /// <summary>Rewrites a submission's compiled assembly, so that the simulation can stop its endless loops and observe its code.</summary>
 /// <remarks>
-/// <para>This instrumentation is called <i>weaving</i>. An endless computation repeats backward branches or calls, so this class makes the
-/// code count them, and check the depth of its stack. It also redirects the console to the trial, and adds a check before some calls of the
-/// base library, because the compiler's rules don't see the types behind type parameters.</para>
-/// <para><see cref="Rewrite"/> lists the other passes. Most add calls that tell a report which line ran, or which field was used.
-/// <see cref="LineEndWeaver"/> makes line endings the same on all systems: a message's content decides whether it is lost or delayed, so
-/// <c>Environment.NewLine</c> would give another run on Windows. A ban would reject solutions that pass today.</para>
-/// <para>A change must keep this rule: code that stays within the limits gives the same run with and without weaving, because a debugger
-/// replays a trial on code that has only its line endings rewritten.</para>
+/// <para>This instrumentation is called <i>weaving</i>, and uses Mono.Cecil. An endless computation must repeat backward branches or calls,
+/// so the woven code counts each of those as a <i>step</i> against <see cref="StepBudget"/>, and checks the depth of its stack. This class
+/// also redirects console output to the trial. And it adds run-time checks before some generic calls into .NET, because the analyzers that
+/// ban nondeterministic APIs can't see which type is behind a type parameter.</para>
+/// <para><see cref="Rewrite"/> runs the other passes. Most of them add calls that tell a report which line ran, or which field was used.
+/// <see cref="LineEndWeaver"/> makes line endings the same on all systems: a message's content helps to decide whether it is lost or
+/// delayed, so <c>Environment.NewLine</c> would give a different run on Windows. Banning it instead would reject existing solutions.</para>
+/// <para>Code that stays within the limits must give the same run with and without weaving, because a debugger replays a trial on code that
+/// has only its line endings rewritten.</para>
 /// </remarks>
 internal sealed class Weaver(ModuleDefinition target)
 {
@@ -31,7 +32,7 @@ internal sealed class Weaver(ModuleDefinition target)
     public static SubmissionAssembly Weave(SubmissionAssembly image, IAssemblyResolver references) =>
         Change(image, references, module => Rewrite(module, image.IsReference) with { IsWoven = true });
 
-    /// <summary>Rewrites only the code whose line ends depend on the system, and leaves an assembly without such code as it is.</summary>
+    /// <summary>Rewrites only the code whose line endings depend on the system. Returns the same image if there is no such code.</summary>
     /// <exception cref="SubjectException">The assembly can't be read.</exception>
     public static SubmissionAssembly WeaveLineEnds(SubmissionAssembly image, IAssemblyResolver references) =>
         Change(image, references, module => new LineEndWeaver(module).Weave() ? Write(module) : image);
@@ -59,8 +60,9 @@ internal sealed class Weaver(ModuleDefinition target)
         }
     }
 
-    // The passes edit one module, so their order matters. Lines are found by the offsets of the compiler's instructions, which added
-    // ones lack. And InsertBefore turns an instruction into the first added one, so a pass finds its places before it changes them.
+    // All passes edit the same module, so their order matters. Source lines are found by the IL offsets of the compiler's instructions, and
+    // added instructions have no offsets. Also, InsertBefore overwrites an Instruction object with the first added instruction, so each
+    // pass must find the places that it wants to change before it changes them.
     private static SubmissionAssembly Rewrite(ModuleDefinition module, bool isReference)
     {
         // The passes that find lines by offset come first.
@@ -70,7 +72,8 @@ internal sealed class Weaver(ModuleDefinition target)
         var weaver = new Weaver(module);
         foreach (var method in module.MethodsWithBody())
             weaver.AddGuards(method);
-        // Fields come after the guards, so that they don't change the count of steps. No run shows those of a reference solution.
+        // FieldWeaver comes after the guards, so that it can't change the count of steps. Reports never show the fields of a reference
+        // solution.
         if (!isReference)
             new FieldWeaver(module).Weave();
         new LineEndWeaver(module).Weave();
@@ -127,7 +130,8 @@ internal sealed class Weaver(ModuleDefinition target)
         if (IsTrivialAccessor(method) || IsEmptyConstructor(method))
             return;
 
-        // A suite calls these methods. Their frames must show in stack traces, which decide whose exception it is.
+        // The tests call the submission through virtual methods. These must appear in stack traces, which decide whether an exception is
+        // blamed on the submission or on the tests.
         method.NoInlining |= method.IsVirtual;
         // The report of an endless recursion names its methods, and must be the same whatever the JIT compiler has optimized.
         method.NoInlining |= body.Instructions.Any(MayRecurse);
@@ -135,8 +139,8 @@ internal sealed class Weaver(ModuleDefinition target)
         _loops.Weave(body);
         CheckBeforeJson(body);
         CheckBeforeCreating(body);
-        // The call of Enter comes before any protected block that starts here, and outside any loop that returns here. Static constructors
-        // are not counted, because they run once per process, and the first trial would have more steps than the others.
+        // Enter is inserted last, so that it lies outside any try block or loop that starts at the first instruction. Static constructors
+        // don't call it: they run once per process, so the first trial would count more steps than the others.
         if (method is { IsConstructor: true, IsStatic: true })
             _statics.Guard(body);
         else
@@ -144,7 +148,8 @@ internal sealed class Weaver(ModuleDefinition target)
         body.OptimizeMacros();
     }
 
-    // In optimized code, the runtime reports the first statement at offset 0. Without a line there, its exceptions would have none.
+    // Inserts StepBudget.Enter() at the start of a method, and gives that call the line of the first statement. In optimized code, the
+    // runtime reports the first statement at offset 0, so exceptions from that statement would otherwise have no line.
     private void CallEnter(MethodDefinition method)
     {
         var call = Instruction.Create(OpCodes.Call, _enter);
@@ -160,71 +165,76 @@ internal sealed class Weaver(ModuleDefinition target)
         });
     }
 
-    // For example, JsonSerializer.Serialize<T>(value) gets JsonContent.Check<T>() before it. An overload that takes a Type gets
-    // JsonContent.Refuse(), because its type isn't known here.
+    // System.Text.Json writes all public members of any object, and some of these differ between runs, such as a task's Id. So
+    // JsonSerializer.Serialize<T>(value) and the like are preceded by JsonContent.Check<T>(), which accepts only plain data. An overload
+    // that takes a Type is preceded by JsonContent.Refuse(), because that type isn't known here.
     private void CheckBeforeJson(MethodBody body)
     {
-        foreach (var use in body.Instructions.ToArray())
+        foreach (var instruction in body.Instructions.ToArray())
         {
-            if (use.Operand is not MethodReference method
+            if (instruction.Operand is not MethodReference method
                 || method.DeclaringType.GetElementType().Namespace is not ("System.Text.Json" or "System.Text.Json.Nodes"))
                 continue;
             if (method.Parameters.Any(parameter => parameter.ParameterType.FullName == "System.Type"))
-                body.CallBefore(use, _refuseJson);
+                body.CallBefore(instruction, _refuseJson);
             else if (method is GenericInstanceMethod { GenericArguments: [var argument] })
-                body.CallBefore(use, new GenericInstanceMethod(_checkJson) { GenericArguments = { argument } });
+                body.CallBefore(instruction, new GenericInstanceMethod(_checkJson) { GenericArguments = { argument } });
         }
     }
 
-    // For example, 'new T()' gets RandomGuard.Check<T>() before it, because T might be Random, whose own seed differs in each run.
+    // For example, 'new T()' compiles to Activator.CreateInstance<T>(), and is preceded by RandomGuard.Check<T>(). T might be Random, which
+    // would pick a different seed in each run.
     private void CheckBeforeCreating(MethodBody body)
     {
-        foreach (var use in body.Instructions.ToArray())
+        foreach (var instruction in body.Instructions.ToArray())
         {
-            if (use.Operand is MethodReference method && CreatedBy(method) is { } type)
-                body.CallBefore(use, new GenericInstanceMethod(_checkCreated) { GenericArguments = { type } });
+            if (instruction.Operand is MethodReference method && TypeCreatedBy(method) is { } type)
+                body.CallBefore(instruction, new GenericInstanceMethod(_checkCreated) { GenericArguments = { type } });
         }
     }
 
-    /// <summary>Returns the type argument of which a method creates an object; null if there is none, or if the method gets the object or
-    /// a function that returns it.</summary>
-    private static TypeReference? CreatedBy(MethodReference method)
+    /// <summary>Returns the type argument whose parameterless constructor a method calls, as in <c>new Lazy&lt;T&gt;()</c>; null for any
+    /// other method, including the overloads that are given a <c>T</c> or a factory function.</summary>
+    private static TypeReference? TypeCreatedBy(MethodReference method)
     {
         if (method.Parameters.Any(parameter => parameter.ParameterType is GenericParameter { Position: 0 } or { Name: "Func`1" }))
             return null;
         return method switch
         {
-            GenericInstanceMethod { DeclaringType.FullName: "System.Activator" or "System.Threading.LazyInitializer" } made =>
-                made.GenericArguments[0],
+            GenericInstanceMethod { DeclaringType.FullName: "System.Activator" or "System.Threading.LazyInitializer" } factory =>
+                factory.GenericArguments[0],
             { Name: ".ctor", DeclaringType: GenericInstanceType { Namespace: "System", Name: "Lazy`1" or "Lazy`2" } lazy } =>
                 lazy.GenericArguments[0],
             _ => null,
         };
     }
 
-    /// <summary>Whether an instruction calls a delegate, or a method of the submission that can call others.</summary>
-    private static bool MayRecurse(Instruction use) => use.Operand switch
+    /// <summary>Whether an instruction invokes a delegate, or refers to a method of the submission that may make further calls.</summary>
+    /// <remarks>In Cecil, a method of this module is a <see cref="MethodDefinition"/>, unless it or its class is generic.</remarks>
+    private static bool MayRecurse(Instruction instruction) => instruction.Operand switch
     {
         MethodDefinition own => !own.HasBody || !(IsTrivialAccessor(own) || IsEmptyConstructor(own)),
         MethodReference other => other.Name == nameof(Action.Invoke) || other.DeclaringType.GetElementType() is TypeDefinition,
         _ => false,
     };
 
-    /// <summary>Whether a method is an accessor of an automatic property. These contain no calls or loops, and the JIT can inline them only
-    /// if no call is added.</summary>
+    /// <summary>Whether a method is an accessor of an auto-property. These are not counted as steps: they contain no calls or loops, and an
+    /// added call would keep the JIT compiler from inlining them.</summary>
     private static bool IsTrivialAccessor(MethodDefinition method) =>
         (method.IsGetter || method.IsSetter)
         && method.CustomAttributes.Any(a => a.AttributeType.FullName == "System.Runtime.CompilerServices.CompilerGeneratedAttribute")
         && method.Body.Instructions.All(i => i.OpCode.FlowControl is FlowControl.Next or FlowControl.Return);
 
-    /// <summary>Whether a constructor is empty. The compiler's static constructors for lambdas call such constructors, which would count
-    /// only once per process.</summary>
+    /// <summary>Whether a constructor has no branches, and calls nothing but <c>object</c>'s constructor.</summary>
+    /// <remarks>These are not counted as steps. The static constructors that the compiler generates for lambdas call such constructors once
+    /// per process, so the first trial would count more steps than the others.</remarks>
     private static bool IsEmptyConstructor(MethodDefinition method) =>
         method is { IsConstructor: true, IsStatic: false }
         && method.Body.Instructions.All(i =>
             i.OpCode.FlowControl is FlowControl.Next or FlowControl.Return
             || i is { OpCode.Code: Code.Call, Operand: MethodReference { Name: ".ctor", DeclaringType.FullName: "System.Object" } });
 
+    // StudentConsole has members with the same signatures as Console, so it is enough to change the declaring type.
     private void RedirectConsole(MethodBody body)
     {
         foreach (var instruction in body.Instructions)
