@@ -1,17 +1,22 @@
 namespace Labs.Simulation;
 
-/// <summary>An entry of the event queue.</summary>
-/// <param name="Owner">The incarnation whose event it is; null for the simulator's own events.</param>
-/// <param name="RunsNodeCode">Whether the callback runs the owner's code, instead of only completing a task that it awaits.</param>
-/// <param name="Segment">The <see cref="CauseTracker.Segment"/> that queued it, from which a traced run learns its cause.</param>
+/// <summary>One event in the simulator's queue: a callback to run at a virtual time, such as a timer or the code after an await.</summary>
+/// <param name="Owner">The incarnation (one life of a node) that the event belongs to. The event waits while that node is paused, and is
+/// discarded if it crashes. Null for the simulator's own events, such as the arrival of a message.</param>
+/// <param name="RunsNodeCode">Whether the callback runs the owner's code, which may change the node's state, so that invariants must be
+/// checked afterwards. False if it only completes a task that the owner awaits.</param>
+/// <param name="Segment">The stretch of execution (<see cref="CauseTracker.Segment"/>) that queued the event. It lets a failure report
+/// trace the event back to its cause, and never affects the run.</param>
 internal readonly record struct Work(
     Incarnation? Owner, SendOrPostCallback Run, object? State, bool RunsNodeCode, int Segment = CauseTracker.NoSegment)
 {
-    /// <summary>Whether the event was canceled, or its owner has crashed. It then doesn't run, or count as an event.</summary>
+    /// <summary>Whether the event was canceled or its owner has crashed. The event loop then skips it without counting it.</summary>
     public bool IsObsolete => State is CancelableEvent { IsCancelled: true } || Owner is { IsAlive: false };
 }
 
-/// <summary>A scheduled event that can be canceled.</summary>
+/// <summary>A callback that can be canceled after it has been queued, such as the timeout of a call.</summary>
+/// <remarks>Queue it as the <see cref="Work.State"/> of an event whose <see cref="Work.Run"/> is <see cref="Fire"/>. That is where
+/// <see cref="Work.IsObsolete"/> looks for it.</remarks>
 internal sealed class CancelableEvent(SendOrPostCallback callback, object? state)
 {
     public static readonly SendOrPostCallback Fire = static alarm => ((CancelableEvent)alarm!).FireNow();
@@ -21,8 +26,7 @@ internal sealed class CancelableEvent(SendOrPostCallback callback, object? state
 
     public bool IsCancelled => _callback is null;
 
-    /// <summary>Cancels the event.</summary>
-    /// <remarks>It stays in the queue until its time, but releases its references now.</remarks>
+    /// <summary>Cancels the event. Its entry stays in the queue until it is due, but releases the callback and state at once.</summary>
     public void Cancel() => (_callback, _state) = (null, null);
 
     private void FireNow() => _callback?.Invoke(_state);

@@ -1,20 +1,27 @@
 namespace Labs.Simulation;
 
-/// <summary>One direction of the network between two nodes, with its faults. It also gives each of its messages a key.</summary>
-/// <remarks>A link holds no messages: those in flight are events in the kernel's queue. A message's <i>key</i> is the input of all random
-/// decisions about it. The key must depend only on this link's equal messages, and never on other traffic. Otherwise, removing one fault
-/// from a failed run would change the fate of all later messages.</remarks>
+/// <summary>The state of the network in one direction between two nodes, such as whether it is cut or slowed down.</summary>
+/// <remarks>
+/// <para>A link holds no messages, because messages in flight are events in the kernel's queue. But it gives each message its <i>key</i>, a
+/// number that is hashed with the seed to make every random decision about the message, such as its delay or loss.</para>
+/// <para>To shrink a failure, Labs repeats the run with some faults suppressed. The remaining messages should then fare as before. So a key
+/// must depend only on the link, the content, and earlier messages with the same content on this link. A counter of all traffic, for
+/// example, would shift every later key as soon as one retry is missing.</para>
+/// </remarks>
 internal sealed class Link
 {
-    // For each hash of a message's content, the number of such messages so far.
-    private readonly Dictionary<ulong, ulong> _equalMessages = [];
+    // How many messages have been sent so far with each content hash.
+    private readonly Dictionary<ulong, ulong> _messageCountsByContent = [];
+
+    // A Fault remembers whether it is in force or was suppressed by shrinking. The run's judge keeps a list of all faults.
     private readonly Fault _cut;
     private readonly Fault _latency;
 
-    // The life of the source that has sent the newest request. A node begins a new life at each restart.
-    private int _senderLife;
+    // For LastArrivalAfterCrash: the incarnation number of the source when it sent its newest request (each restart increments it), the
+    // latest arrival time of any request, and the latest among the requests of earlier incarnations. Times are in ticks.
+    private int _lastSenderIncarnation;
     private long? _lastArrival;
-    private long? _lastArrivalOfEarlierLives;
+    private long? _lastArrivalOfEarlierIncarnations;
 
     public Link(SimulatedNode source, SimulatedNode target)
     {
@@ -30,37 +37,43 @@ internal sealed class Link
 
     public SimulatedNode Target { get; }
 
+    /// <summary>Identifies the link in random decisions, so changing its formula would change every seed's run.</summary>
     public ulong Id { get; }
 
     public bool IsCut => _cut.IsInForce;
 
-    /// <summary>The link's delay, if it differs from the network profile.</summary>
+    /// <summary>The range of delays that a scenario has set for this link; null if the network's profile applies.</summary>
     public NetworkProfile.Range? Latency { get; private set; }
 
-    /// <summary>Whether the link's usual delays vary, which shrinking can switch off; null until that is first needed.</summary>
+    /// <summary>Whether ordinary delays on this link vary from message to message, which shrinking can switch off.</summary>
+    /// <remarks>This is a cache for <see cref="MessageDraws"/>, and is null until that class first needs the value.</remarks>
     public bool? HasJitter { get; set; }
 
-    /// <summary>For requests and for replies, the newest call whose message has arrived, by the number of the event that sent it.</summary>
-    /// <remarks>Only a traced run keeps this, so that its report can mark a message that another one has overtaken.</remarks>
+    /// <summary>Lets a report mark a message that was overtaken by the message of a later call. Only a traced run fills it.</summary>
+    /// <remarks>Among the calls from <see cref="Source"/> to <see cref="Target"/>, it holds the newest whose request has arrived, and the
+    /// newest whose reply has arrived. The key is the kind of arrival, and the value is the number of the call's send event.</remarks>
     public Dictionary<EventKind, int> NewestArrived => field ??= [];
 
-    /// <summary>The time at which the last request arrives whose sender has crashed since; null if there was none.</summary>
-    public long? LastArrivalAfterCrash => Source.IsUp && Source.Incarnation == _senderLife ? _lastArrivalOfEarlierLives : _lastArrival;
+    /// <summary>The latest arrival, in ticks, of any request sent before the source's last crash; null if there was none.</summary>
+    /// <remarks>If the source is down, or has sent no request here since its restart, all requests predate the crash.</remarks>
+    public long? LastArrivalAfterCrash =>
+        Source.IsUp && Source.Incarnation == _lastSenderIncarnation ? _lastArrivalOfEarlierIncarnations : _lastArrival;
 
-    /// <summary>Notes until when a request that the source sends now is in flight, for <see cref="LastArrivalAfterCrash"/>.</summary>
+    /// <summary>Notes when a request that is being sent will have arrived, for <see cref="LastArrivalAfterCrash"/>.</summary>
     public void NoteRequestInFlight(long until)
     {
-        if (_senderLife != Source.Incarnation)
-            (_senderLife, _lastArrivalOfEarlierLives) = (Source.Incarnation, _lastArrival);
+        if (_lastSenderIncarnation != Source.Incarnation)
+            (_lastSenderIncarnation, _lastArrivalOfEarlierIncarnations) = (Source.Incarnation, _lastArrival);
         _lastArrival = Math.Max(_lastArrival ?? until, until);
     }
 
-    /// <summary>Cuts the link, unless shrinking has left this fault out.</summary>
+    /// <summary>Cuts the link. If <paramref name="happens"/> is false, shrinking has suppressed the cut, and it is only noted.</summary>
     public void Cut(bool happens) => _cut.Inject(happens);
 
+    /// <summary>Ends a cut.</summary>
     public void Join() => _cut.End();
 
-    /// <summary>Sets the link's delay, unless shrinking has left this fault out.</summary>
+    /// <summary>Replaces the link's delay. If <paramref name="happens"/> is false, the profile's delay applies instead.</summary>
     public void SetLatency(NetworkProfile.Range latency, bool happens)
     {
         ResetLatency();
@@ -74,11 +87,12 @@ internal sealed class Link
         Latency = null;
     }
 
-    /// <summary>Counts a new message, and returns its key: a hash of the link, the content, and the number of earlier equal ones.</summary>
+    /// <summary>Returns the key of a new message: a hash of the link, the content hash, and the number of earlier equal messages.</summary>
+    /// <remarks>This also counts the message, so call it exactly once per message.</remarks>
     public ulong KeyOf(ulong content)
     {
-        var ordinal = _equalMessages.GetValueOrDefault(content);
-        _equalMessages[content] = ordinal + 1;
+        var ordinal = _messageCountsByContent.GetValueOrDefault(content);
+        _messageCountsByContent[content] = ordinal + 1;
         return KeyedRandom.Combine(KeyedRandom.Combine(Id, content), ordinal);
     }
 }

@@ -1,15 +1,15 @@
 namespace Labs.Simulation;
 
-/// <summary>Decides how long each message takes, and whether it is lost or duplicated.</summary>
+/// <summary>Makes the network's random decisions: how long each message takes, and whether it is lost, late or duplicated.</summary>
 /// <remarks>
-/// <para>Each decision is a hash of the seed, of its purpose (<see cref="RandomStream"/>), and of the message's <i>key</i>, which
-/// identifies the message. The chances and the ranges are those of the network's current profile.</para>
-/// <para>To simplify a failure, Labs repeats its run with a list of the faults and unusual delays that may still happen
-/// (<see cref="Deviations"/>). A drawn fault that isn't listed is left out. An ordinary run has no list, and all that is drawn
-/// happens.</para>
-/// <para>Old seeds must still give their runs, and students keep such lists in files. So a change must keep each draw, and each name by
-/// which a list refers to a fault. A new kind of fault needs a new purpose, and a chance of 0 in the existing profiles. All times are
-/// ticks.</para>
+/// <para>There is no shared random sequence. Each random number (a <i>draw</i>) is a hash of the seed, the decision's purpose
+/// (<see cref="RandomStream"/>), and the <i>key</i> that identifies the message. So the decisions about one message don't disturb those
+/// about another. The probabilities and ranges come from the network's current <see cref="NetworkProfile"/>. All times are in ticks.</para>
+/// <para>In an ordinary run, whatever is drawn happens. To shrink a failure, Labs repeats the run with an allowlist of faults and unusual
+/// delays (<see cref="Deviations"/>). A drawn fault then happens only if its name is on the list, such as <c>lost request
+/// raft/0&gt;raft/1</c> followed by the key.</para>
+/// <para>Old seeds must keep producing the same runs, and students keep allowlists in files. So don't change an existing draw or the format
+/// of a name. A new kind of fault needs a new purpose, and a probability of 0 in the existing profiles.</para>
 /// </remarks>
 internal sealed class MessageDraws(Network network, Kernel kernel)
 {
@@ -17,7 +17,7 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     private static readonly MessageFault Duplicated = new("twice", "arrives twice");
     private static readonly MessageFault Late = new("late", "arrives late");
 
-    // The delays of a healthy network. A delay that the list doesn't allow is replaced by the middle of this range.
+    // The delays of a healthy network. A delay that the allowlist rejects is replaced by the midpoint of this range.
     private static readonly NetworkProfile.Range UsualDelay = NetworkProfile.Labrpc.RequestDelay;
 
     private NetworkProfile Profile => network.Profile;
@@ -26,10 +26,10 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     public (long Time, bool IsLost) ArrivalOfRequest(in Transmission message)
     {
         long arrival = kernel.Now + TravelTime(message, Profile.RequestDelay, RandomStream.RequestDelay);
-        bool isLate = Occurs(Late, Profile.LateRequestPerMille, RandomStream.RequestLate, message);
+        bool isLate = FaultOccurs(Late, Profile.LateRequestPerMille, RandomStream.RequestLate, message);
         if (isLate)
             arrival += Delay(message, Profile.LateRequestDelay, RandomStream.RequestLateDelay);
-        bool isLost = Occurs(Lost, Profile.RequestLossPerMille, RandomStream.RequestLoss, message);
+        bool isLost = FaultOccurs(Lost, Profile.RequestLossPerMille, RandomStream.RequestLoss, message);
         return (arrival, isLost);
     }
 
@@ -37,54 +37,56 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     public (long Time, bool IsLost) ArrivalOfReply(in Transmission message)
     {
         long arrival = kernel.Now + TravelTime(message, Profile.ReplyDelay, RandomStream.ReplyDelay);
-        bool isLate = Occurs(Late, Profile.LateReplyPerMille, RandomStream.ReplyLate, message);
+        bool isLate = FaultOccurs(Late, Profile.LateReplyPerMille, RandomStream.ReplyLate, message);
         if (isLate)
             arrival += DelayOfLateReply(message);
-        bool isLost = Occurs(Lost, Profile.ReplyLossPerMille, RandomStream.ReplyLoss, message);
+        bool isLost = FaultOccurs(Lost, Profile.ReplyLossPerMille, RandomStream.ReplyLoss, message);
         return (arrival, isLost);
     }
 
     /// <summary>Returns how much later a second copy of a request arrives; null if there is none.</summary>
     public long? DelayOfDuplicateRequest(in Transmission message)
     {
-        bool isDuplicated = Occurs(Duplicated, Profile.DuplicateRequestPerMille, RandomStream.RequestDuplicate, message);
+        bool isDuplicated = FaultOccurs(Duplicated, Profile.DuplicateRequestPerMille, RandomStream.RequestDuplicate, message);
         return isDuplicated ? Delay(message, Profile.DuplicateDelay, RandomStream.RequestDuplicateDelay) : null;
     }
 
     /// <summary>Returns how much later a second copy of a reply arrives; null if there is none.</summary>
     public long? DelayOfDuplicateReply(in Transmission message)
     {
-        bool isDuplicated = Occurs(Duplicated, Profile.DuplicateReplyPerMille, RandomStream.ReplyDuplicate, message);
+        bool isDuplicated = FaultOccurs(Duplicated, Profile.DuplicateReplyPerMille, RandomStream.ReplyDuplicate, message);
         return isDuplicated ? Delay(message, Profile.DuplicateDelay, RandomStream.ReplyDuplicateDelay) : null;
     }
 
     /// <summary>Returns the time at which a caller gets a connection error, because a link is cut or the target is down.</summary>
+    /// <param name="link">The link whose jitter setting decides whether the wait for the error is random or fixed.</param>
     public long TimeOfError(Link link, RandomStream purpose, ulong key)
     {
         var range = Profile.NoRouteDelay;
         bool mayVary = AllowsJitter(link);
-        return kernel.Now + (mayVary ? KeyedRandom.Between(Draw(purpose, key), range.Least.Ticks, range.Most.Ticks) : Middle(range));
+        return kernel.Now + (mayVary ? KeyedRandom.Between(Draw(purpose, key), range.Least.Ticks, range.Most.Ticks) : Midpoint(range));
     }
 
-    /// <summary>Returns the priority of a message's arrival among the events that are due at the same time.</summary>
+    /// <summary>Returns the priority that orders a message's arrival among the events that are due at the same time.</summary>
     public ulong PriorityOfArrival(SimulatedNode target, ulong key)
     {
-        // The priority also depends on the target, because some runs give all events of a node one priority.
+        // Some runs give all events of a node the same priority, so a running target may replace the random number.
         ulong draw = Draw(RandomStream.Arrival, key);
         return target.Live?.Scheduler.Priorities.OfArrival(draw) ?? draw;
     }
 
-    private static long Middle(NetworkProfile.Range range) => (range.Least.Ticks + range.Most.Ticks) / 2;
+    private static long Midpoint(NetworkProfile.Range range) => (range.Least.Ticks + range.Most.Ticks) / 2;
 
-    private bool Occurs(MessageFault fault, int perMille, RandomStream purpose, in Transmission message)
+    private bool FaultOccurs(MessageFault fault, int perMille, RandomStream purpose, in Transmission message)
     {
-        bool isDrawn = perMille > 0 && KeyedRandom.Chance(Draw(purpose, message.Key), perMille);
-        return isDrawn && Allows(fault, message);
+        bool isChosenBySeed = perMille > 0 && KeyedRandom.Chance(Draw(purpose, message.Key), perMille);
+        return isChosenBySeed && Allows(fault, message);
     }
 
+    // Returns the basic delay of a message, before any extra delay for being late.
     private long TravelTime(in Transmission message, NetworkProfile.Range range, RandomStream purpose)
     {
-        // If the scenario has slowed the link down, that is one fault for all its messages, and the list has already allowed it.
+        // A latency that the scenario has set is a single fault for the whole link, and has already passed the allowlist.
         if (message.Link.Latency is { } latency)
             return Delay(message, latency, purpose);
         long delay = Delay(message, range, purpose);
@@ -92,10 +94,11 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
             return delay;
         bool isUsual = delay >= UsualDelay.Least.Ticks && delay <= UsualDelay.Most.Ticks;
         bool isAllowed = isUsual ? AllowsJitter(message.Link) : AllowsDelay(message, delay);
-        return isAllowed ? delay : Middle(UsualDelay);
+        return isAllowed ? delay : Midpoint(UsualDelay);
     }
 
-    // Like the network of MIT's course, this draws a bound first, and then a delay below it. So most late replies are only a little late.
+    // Returns the extra delay of a late reply. Like labrpc, the network of MIT's course, this first draws an upper bound, and then a delay
+    // up to that bound, which favors short delays. Exploration.Delay excludes its max, hence the added 1.
     private long DelayOfLateReply(in Transmission message)
     {
         long bound = KeyedRandom.Between(Draw(RandomStream.ReplyLateRange, message.Key), 0, Profile.LateReplySpread.Ticks);
@@ -103,25 +106,29 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
         return Profile.LateReplyMin.Ticks + extra;
     }
 
-    // The seed also chooses the distribution of a run's delays. With one of them, the delay depends only on its link and purpose.
+    // Exploration picks one distribution of delays for the whole run. It needs the link because with Timing.Steady, a delay depends on the
+    // link and the purpose instead of the message.
     private long Delay(in Transmission message, NetworkProfile.Range range, RandomStream purpose) =>
         kernel.Exploration.Delay(purpose, message.Key, message.Link.Id, range.Least.Ticks, range.Most.Ticks);
 
     private ulong Draw(RandomStream purpose, ulong key) => KeyedRandom.Next(kernel.Seed, purpose, key);
 
-    // The next three methods ask the list. If it allows the fault, asking also records that the fault has happened.
+    // The Allows methods consult the allowlist, and return true if there is none. Asking also records an allowed deviation as having
+    // happened, so ask only about one that would otherwise take effect.
     private bool Allows(MessageFault fault, Transmission message)
     {
-        if (kernel.Deviations is not { } list)
+        if (kernel.Deviations is not { } deviations)
             return true;
-        string name = $"{fault.Name} {message.What} {message.Link.Source.Address}>{message.Link.Target.Address} {message.Key:x16}";
-        return list.Happens(name, () => $"{message} {fault.Outcome}");
+        string deviationName =
+            $"{fault.Name} {message.What} {message.Link.Source.Address}>{message.Link.Target.Address} {message.Key:x16}";
+        return deviations.Happens(deviationName, () => $"{message} {fault.Outcome}");
     }
 
     private bool AllowsDelay(in Transmission message, long ticks) =>
         Allows(new MessageFault("delay", $"takes {TimeSpan.FromTicks(ticks).TotalMilliseconds:0.###} ms"), message);
 
-    // Even small differences between delays can change a run. So the list has one entry for all such jitter on a link.
+    // Even the small variation among usual delays (jitter) can change a run, so shrinking can remove it too. The allowlist has a single
+    // entry for all jitter on a link.
     private bool AllowsJitter(Link link)
     {
         link.HasJitter ??= kernel.Deviations?.Happens(
@@ -130,12 +137,15 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
         return link.HasJitter.Value;
     }
 
-    /// <summary>A kind of fault of one message, with its name in the list, and the end of the sentence that describes it.</summary>
+    /// <summary>A kind of fault that can hit a single message.</summary>
+    /// <param name="Name">The first word of the fault's name on the allowlist.</param>
+    /// <param name="Outcome">Completes the sentence that describes the fault in a report, as in "the request ... is lost".</param>
     private sealed record MessageFault(string Name, string Outcome);
 }
 
-/// <summary>A request or reply on a link, as the input of its random draws.</summary>
-/// <param name="What">The word 'request' or 'reply'.</param>
+/// <summary>What <see cref="MessageDraws"/> needs to know about a request or a reply.</summary>
+/// <param name="What">The word 'request' or 'reply'. It is part of a fault's name on the allowlist.</param>
+/// <param name="Text">The message's description, which is used only in reports.</param>
 internal readonly record struct Transmission(string What, Link Link, ulong Key, string Text)
 {
     public override string ToString() => $"the {What} {Text} from {Link.Source.Address} to {Link.Target.Address}";

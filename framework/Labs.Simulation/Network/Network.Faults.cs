@@ -1,7 +1,12 @@
 namespace Labs.Simulation;
 
-/// <content>The faults that a scenario injects into links. Each public method that injects one first asks <c>Happens</c>, so that
-/// shrinking can suppress it. Ending a suppressed fault changes nothing for the nodes.</content>
+/// <content>The methods with which a scenario cuts, slows down and restores the one-way links between nodes. A change affects only the
+/// messages that are sent afterwards.
+/// <para>To shrink a failure, Labs repeats the run with some faults suppressed. So each public method that injects a fault must first ask
+/// <c>Happens</c>. A suppressed fault is still passed to the link, which notes it but keeps working, and is left out of the trace. Ending a
+/// suppressed fault changes nothing for the nodes.</para>
+/// <para>The keys that are passed to <c>Happens</c> are stored in files, and each <c>FaultRecorder.Record</c> enters the hash by which runs
+/// are compared. Keep both as they are for existing faults.</para></content>
 public sealed partial class Network
 {
     /// <summary>Cuts a link in one direction.</summary>
@@ -46,21 +51,22 @@ public sealed partial class Network
         _world.FaultRecorder.Record(node, EventKind.Join, "from and to all others");
     }
 
-    /// <summary>Splits the network.</summary>
-    /// <remarks>All links within a side work, and all links between two sides are cut. Links of other nodes don't change.</remarks>
+    /// <summary>Splits the network into sides that can't reach each other.</summary>
+    /// <remarks>Links within a side are restored, and links between sides are cut. Links of other nodes don't change.</remarks>
     public void Partition(params IReadOnlyList<SimulatedNode>[] sides)
     {
         ArgumentNullException.ThrowIfNull(sides);
-        // With only one side, all its links work again. The first side may be empty.
-        var happens = Happens($"partition {Names(" ")}", () => sides.Length == 1
-            ? $"all links work between {Names(", ")}"
-            : $"the network splits: {Names(", ").TrimStart(' ', '|')}");
-        var sideOf = sides.SelectMany((side, number) => side.Select(node => (node, number))).ToList();
-        foreach (var (source, side) in sideOf)
+        // A single side cuts nothing and only restores links, so it gets its own description. TrimStart removes the separator that an empty
+        // first side would leave at the front.
+        var happens = Happens($"partition {FormatSides(" ")}", () => sides.Length == 1
+            ? $"all links work between {FormatSides(", ")}"
+            : $"the network splits: {FormatSides(", ").TrimStart(' ', '|')}");
+        var nodesWithSides = sides.SelectMany((side, number) => side.Select(node => (node, number))).ToList();
+        foreach (var (source, sourceSide) in nodesWithSides)
         {
-            foreach (var (target, other) in sideOf.Where(other => other.node != source))
+            foreach (var (target, targetSide) in nodesWithSides.Where(other => other.node != source))
             {
-                if (side == other)
+                if (sourceSide == targetSide)
                     LinkBetween(source, target).Join();
                 else
                     LinkBetween(source, target).Cut(happens);
@@ -69,11 +75,12 @@ public sealed partial class Network
 
         // Even a suppressed partition has restored the links within its sides, and the trace must show that.
         if (happens)
-            _world.FaultRecorder.Record(null, EventKind.Partition, Names(" "));
+            _world.FaultRecorder.Record(null, EventKind.Partition, FormatSides(" "));
         else
             _world.FaultRecorder.RecordCuts(Trace.NoEvent);
 
-        string Names(string separator) =>
+        // For example, "raft/0 raft/1 | raft/2".
+        string FormatSides(string separator) =>
             string.Join(" | ", sides.Select(side => string.Join(separator, side.Select(node => node.Address))));
     }
 
@@ -89,8 +96,8 @@ public sealed partial class Network
         _world.FaultRecorder.Record(null, EventKind.Heal, "every link");
     }
 
-    /// <summary>Sets the delay of a link in one direction, which replaces the profile's delay.</summary>
-    /// <remarks>The run's <see cref="Timing"/> distributes the delays over the range.</remarks>
+    /// <summary>Sets the range of delays of a link in one direction, in place of the profile's range.</summary>
+    /// <remarks>The run's <see cref="Timing"/> decides how the delays are distributed within the range.</remarks>
     public void SetLatency(SimulatedNode source, SimulatedNode target, TimeSpan least, TimeSpan most)
     {
         ArgumentNullException.ThrowIfNull(source);
@@ -111,8 +118,10 @@ public sealed partial class Network
         return !LinkBetween(one, other).IsCut && !LinkBetween(other, one).IsCut;
     }
 
-    /// <summary>Cuts or restores several links as one fault. It is a step of a search, so shrinking removes the whole step.</summary>
+    /// <summary>Cuts or restores several links as one fault, for a search (a scenario that chooses its steps at random).</summary>
+    /// <remarks>This doesn't ask <c>Happens</c>, because a search is shrunk by removing whole steps.</remarks>
     /// <param name="node">The node at which the trace shows the fault.</param>
+    /// <param name="text">The fault's description in the trace.</param>
     internal void Change(IEnumerable<(SimulatedNode From, SimulatedNode To)> links, bool isCut, SimulatedNode node, string text)
     {
         foreach (var (from, to) in links)
@@ -126,8 +135,9 @@ public sealed partial class Network
         _world.FaultRecorder.Record(node, isCut ? EventKind.Cut : EventKind.Join, text);
     }
 
-    /// <summary>Lists the nodes that a node is cut off from.</summary>
-    /// <remarks>An arrow marks a node that is cut off in only one direction.</remarks>
+    /// <summary>Lists the nodes that a node is cut off from, for reports.</summary>
+    /// <remarks>The arrow points right if only the node's outgoing link is cut, left if only its incoming link is cut, and is empty if both
+    /// are.</remarks>
     internal List<(string Arrow, string Address)> CutFrom(SimulatedNode node) =>
     [
         .. _world.Nodes.Where(other => other != node && (IsCut(node, other) || IsCut(other, node)))
@@ -137,8 +147,11 @@ public sealed partial class Network
     internal bool IsCut(SimulatedNode source, SimulatedNode target) =>
         _links.TryGetValue((source.Index, target.Index), out var link) && link.IsCut;
 
+    // Returns whether a fault takes effect, which it always does unless shrinking has supplied a list of allowed faults (Deviations). The
+    // key names the fault on that list, and the text describes it in a report.
     private bool Happens(string key, Func<string> text) => Kernel.Deviations is not { } deviations || deviations.FaultHappens(key, text);
 
+    // Returns the links in both directions between a node and every other node that exists so far.
     private IEnumerable<Link> LinksAround(SimulatedNode node)
     {
         foreach (var other in _world.Nodes.Where(other => other != node))

@@ -2,10 +2,14 @@ namespace Labs.Simulation;
 
 /// <summary>Puts the events of one node into the kernel's queue: its timers and delays, and the code after each await.</summary>
 /// <remarks>
-/// <para>The events belong to an <see cref="Incarnation"/>. After a crash, the kernel skips its queued
+/// <para>The events belong to an <see cref="Incarnation"/>, one life of the node. After a crash, the kernel skips the incarnation's queued
 /// events, and this class queues no new ones, so the crashed code never continues.</para>
-/// <para>Each queued event draws a priority, which orders it among the events of the same virtual time. The draws are numbered. So one
-/// event more or less changes all later priorities of the node, and old seeds would then no longer give their runs.</para>
+/// <para>The incarnation's <see cref="NodeGuard"/> vets each request. <c>Admits</c> refuses it after a crash, or if it comes from a thread
+/// outside the simulation. <c>FailIfInspected</c> fails the run if it comes during an <i>inspection</i>, in which the scenario is only
+/// reading the node's state, so the node must have no side effects.</para>
+/// <para>Each queued event takes the next number from the node's sequence of random priorities, which order events at the same virtual
+/// time. So queuing one event more or less shifts all later priorities of the node, and old seeds would no longer reproduce their
+/// runs.</para>
 /// </remarks>
 internal sealed class NodeScheduler(Incarnation owner, EventPriorities priorities)
 {
@@ -23,13 +27,15 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
         if (!mayAct)
             return;
         owner.Guard.FailIfInspected("it resumed a task");
+        // If this code resumes because a call returned null, wrap it, so that a report can explain an exception that the null causes.
         var work = owner.Exceptions.WatchIfReplyIsMissing(new Work(owner, run, state, RunsNodeCode: true));
         Kernel.EventLoop.Enqueue(Kernel.Now, priorities.Next(), work);
     }
 
-    /// <summary>Queues an event for a virtual time.</summary>
+    /// <summary>Queues an event for an absolute virtual time, regardless of the node's own clock.</summary>
     /// <param name="time">The time, in ticks.</param>
-    /// <param name="runsNodeCode">Whether it runs the node's code, as a timer's callback does, instead of only completing a task.</param>
+    /// <param name="runsNodeCode">Whether the event runs the node's code, as a timer's callback does, instead of only completing a task. If
+    /// so, invariants are checked afterwards.</param>
     public void Schedule(long time, CancelableEvent alarm, bool runsNodeCode = false)
     {
         bool mayAct = owner.Guard.Admits();
@@ -42,8 +48,8 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
     /// <summary>Like <see cref="Schedule"/>, but after a number of ticks on the node's own clock, which may run fast or slow.</summary>
     public void SetTimer(long ticks, CancelableEvent alarm, bool runsNodeCode = false)
     {
-        // A scenario can stop a clock, which then keeps the timers until the scenario moves it. But a timer that is set while the scenario
-        // only reads the node is a mistake, and goes to Schedule to be reported.
+        // A scenario can stop the node's clock, which then holds new timers until the scenario advances it. But setting a timer during an
+        // inspection is an error even then, so that case goes to Schedule, which reports it.
         var stoppedClock = owner.Guard.IsInspected ? null : owner.Node.Clock.Stopped;
         if (stoppedClock is null)
         {
@@ -64,7 +70,7 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
         var done = new TaskCompletionSource();
         // Even a delay of zero or less takes a tick, so that a loop around it lets virtual time pass.
         long ticks = Math.Max(1, time.Ticks);
-        // If the run gets stuck, its report can then say what this task waits for.
+        // If the run gets stuck, this lets the report say what the task is waiting for. Waits is null in an untraced run.
         Kernel.Waits?.Targets.Describe(done.Task, EventVariant.ForDelay, $"a delay of {time.TotalSeconds:0.###} s");
         if (cancel.CanBeCanceled)
             StartCancelableDelay(done, ticks, cancel);
@@ -76,7 +82,7 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
     private void StartDelay(CancelableEvent alarm, long ticks)
     {
         SetTimer(ticks, alarm);
-        // A report also says when the delay would have ended.
+        // This lets a report also say when a pending delay would have ended.
         Kernel.Waits?.Targets.SetAlarm(alarm, ticks);
     }
 

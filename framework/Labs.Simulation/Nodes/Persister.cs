@@ -4,19 +4,20 @@ using Labs.Wire;
 
 namespace Labs.Simulation;
 
-/// <summary>The disk of a node, as one <see cref="Incarnation"/> of that node uses it.</summary>
+/// <summary>The simulated disk on which a student's server saves the state and the snapshot that must survive a crash.</summary>
 /// <remarks>
 /// <para>A save takes no virtual time, is atomic, and is durable when it returns. So a student needs no await between a change and its
-/// save, and a crash falls either before the save or after it. The disk holds bytes, so later changes of the saved object don't reach
+/// save, and a crash comes either before the save or after it. The disk holds bytes, so later changes to the saved object don't affect
 /// it.</para>
-/// <para>After a crash, the node's code still runs on until its next await. That code must see its own saves, so that it stays consistent,
-/// but the next life must not. So this class reads from its own version of the disk, and passes a save on to the node only if the node is
-/// still alive.</para>
+/// <para>After a crash, the node's code still runs until its next await. That code must see its own saves to stay consistent, but the
+/// restarted node must not. So each <see cref="Incarnation"/> (one life of the node) has its own persister, which reads from a private
+/// version of the disk, and passes a save on to the node's real disk only while the incarnation is alive.</para>
 /// </remarks>
 internal sealed class Persister(Incarnation owner) : IPersister
 {
     private Disk _disk = owner.Node.Disk;
 
+    // Returns a copy, because the array is shared with the node's real disk, and must never change.
     public ReadOnlyMemory<byte> Snapshot => (byte[])_disk.Snapshot.Clone();
 
     public long Size => _disk.State?.Size ?? 0;
@@ -35,49 +36,56 @@ internal sealed class Persister(Incarnation owner) : IPersister
     public void Save<T>(T state, ReadOnlyMemory<byte> snapshot)
         where T : class => Save(state, snapshot.ToArray());
 
+    // A null snapshot keeps the snapshot that is already on the disk.
     private void Save<T>(T state, byte[]? snapshot)
         where T : class
     {
         var encoded = SavedState.Of(state);
-        byte[] earlier = _disk.Snapshot;
+        byte[] previousSnapshot = _disk.Snapshot;
         var saved = new Disk(encoded, snapshot ?? _disk.Snapshot);
-        bool happens = owner.BeginEffect(EffectKind.Save);
-        // If the incarnation has just crashed, this changes only its own version of the disk.
+        // The scenario may crash the node in BeginEffect, which loses the save, or in EndEffect, which keeps it.
+        bool reachesNodeDisk = owner.BeginEffect(EffectKind.Save);
+        // Even a crashed incarnation updates its private version of the disk.
         _disk = saved;
-        if (!happens)
+        if (!reachesNodeDisk)
             return;
         owner.Node.Disk = saved;
         owner.Node.Saves++;
-        var content = MessageCodec.Hash(snapshot, MessageCodec.Hash(encoded.Bytes));
-        owner.Kernel.Trace.AddToHash(HashedAction.Save, owner.Node.Index, content);
+        // The saved bytes enter the run's hash, by which Labs checks that a seed repeats exactly.
+        var contentHash = MessageCodec.Hash(snapshot, MessageCodec.Hash(encoded.Bytes));
+        owner.Kernel.Trace.AddToHash(HashedAction.Save, owner.Node.Index, contentHash);
         if (owner.Kernel.IsTraced)
-            Record(state, snapshot, hasNewSnapshot: !saved.Snapshot.AsSpan().SequenceEqual(earlier));
+            Record(state, snapshot, hasNewSnapshot: !saved.Snapshot.AsSpan().SequenceEqual(previousSnapshot));
         owner.EndEffect(EffectKind.Save);
     }
 
+    // Adds the save to the trace, from which a failure report is made. Saving the same snapshot bytes again is not a new snapshot.
     private void Record<T>(T state, byte[]? snapshot, bool hasNewSnapshot)
         where T : class
     {
         var text = new StringBuilder();
         Shape.Of<T>().Describe(state, text);
         string value = text.ToString();
-        string whole = snapshot is null ? value : $"{value} and a snapshot of {snapshot.Length} bytes";
-        int number = owner.Record(EventKind.Save, whole, owner.Kernel.Lines?.Sources.TakeActing(), save => save with
+        string description = snapshot is null ? value : $"{value} and a snapshot of {snapshot.Length} bytes";
+        int saveEvent = owner.Record(EventKind.Save, description, owner.Kernel.Lines?.Sources.TakeActing(), save => save with
         {
             Value = value,
+            // The name of a generic type ends in its arity, as in List`1.
             Type = typeof(T).Name.Split('`')[0],
             Variant = snapshot is null ? EventVariant.None : EventVariant.WithSnapshot,
         });
         var node = owner.Node;
-        node.SaveSizes.Add(new SaveSize(number, node.World.Now, node.PersistedSize, node.SnapshotSize, hasNewSnapshot));
+        node.SaveSizes.Add(new SaveSize(saveEvent, node.World.Now, node.PersistedSize, node.SnapshotSize, hasNewSnapshot));
     }
 }
 
-/// <summary>The sizes in bytes of the state and the snapshot on a node's disk, after one save.</summary>
+/// <summary>The sizes in bytes of a node's state and snapshot after one save, for reports on exceeded size limits.</summary>
+/// <param name="Event">The number of the save's trace event.</param>
 internal sealed record SaveSize(int Event, TimeSpan At, long State, long Snapshot, bool HasNewSnapshot);
 
-/// <summary>The saved data of a node, which survives crashes.</summary>
+/// <summary>The contents of a node's disk, which survive crashes. A save replaces the whole record.</summary>
 /// <param name="State">The saved state; null if nothing was saved.</param>
+/// <param name="Snapshot">The saved snapshot; empty if there is none.</param>
 internal sealed record Disk(SavedState? State, byte[] Snapshot)
 {
     public static Disk Empty { get; } = new(null, []);

@@ -3,21 +3,28 @@ using Labs.Wire;
 
 namespace Labs.Simulation;
 
-/// <summary>The server's side of remote calls: it hands each request to the student's handler, and sends the handler's reply.</summary>
-/// <remarks>The handlers belong to an <see cref="Incarnation"/>, so a restarted server registers them anew.
-/// Unless the run fails, each request that reaches a handler stays open until it is answered or the node crashes. A change must keep that,
-/// because a caller learns of the crash only through its open request.</remarks>
+/// <summary>The server's side of remote calls: passes each request to the student's handler for its type, and sends the reply.</summary>
+/// <remarks>
+/// <para>The handlers belong to an <see cref="Incarnation"/>, one life of a node, so a restarted server registers them again.</para>
+/// <para>If the node crashes while handling a request, the caller should get a connection error instead of waiting for its timeout. So a
+/// request counts as <i>open</i> from when it reaches its handler until the reply is sent, and a crash ends the calls of all open requests.
+/// A change must not close a request any earlier, unless the run has failed.</para>
+/// <para>The kernel's <c>Lines</c>, <c>Waits</c> and <c>Fields</c> only collect details for a failure report, and are null in an ordinary
+/// run. An <see cref="Origin"/> is a line of the student's source code, or null if that line is unknown.</para>
+/// </remarks>
 internal sealed class RequestHandlers(Incarnation owner)
 {
     private readonly Dictionary<Type, Action<Envelope>> _handlers = [];
 
-    // The order of this set depends only on its additions and removals, and not on hash codes, so it is the same in every process.
+    // A crash iterates over this set, so its order must be deterministic. It is, because a HashSet's order depends only on the additions
+    // and removals, and not on hash codes.
     private readonly HashSet<Envelope> _openRequests = [];
 
     private Kernel Kernel => owner.Kernel;
 
     private Network Network => owner.Node.World.Network;
 
+    /// <summary>Registers a synchronous handler.</summary>
     public void Add<TRequest, TReply>(Func<TRequest, TReply> handler)
         where TRequest : IRequest<TReply>
         where TReply : class
@@ -28,6 +35,7 @@ internal sealed class RequestHandlers(Incarnation owner)
         Register(type, request => Reply(request, handler((TRequest)type.DecodeRequest(request.Payload)), registeredAt));
     }
 
+    /// <summary>Registers an asynchronous handler, whose reply is sent when its task completes.</summary>
     public void AddAwaiting<TRequest, TReply>(Func<TRequest, Task<TReply>> handler)
         where TRequest : IRequest<TReply>
         where TReply : class
@@ -35,9 +43,10 @@ internal sealed class RequestHandlers(Incarnation owner)
         ArgumentNullException.ThrowIfNull(handler);
         var type = MessageType.Of(typeof(TRequest));
         var registeredAt = RecordRegistration(handler);
-        Register(type, request => ReplyLater(request, handler((TRequest)type.DecodeRequest(request.Payload)), registeredAt));
+        Register(type, request => ReplyWhenDone(request, handler((TRequest)type.DecodeRequest(request.Payload)), registeredAt));
     }
 
+    /// <summary>Runs the handler for a request that has arrived. The run fails if there is no handler, or if it throws.</summary>
     public void Receive(Envelope request)
     {
         Network.Recorder.RequestReceived(request);
@@ -68,10 +77,10 @@ internal sealed class RequestHandlers(Incarnation owner)
 
     private void Register(MessageType type, Action<Envelope> handler)
     {
-        bool isOnThread = owner.Guard.CheckThread();
-        if (!isOnThread)
+        bool isOnSimulationThread = owner.Guard.CheckThread();
+        if (!isOnSimulationThread)
             return;
-        // A node can crash in its constructor, whose code then runs on without any effect.
+        // A node can crash in its constructor. The rest of the constructor still runs, but must have no effect on the node.
         if (owner.IsAlive)
         {
             bool isNew = _handlers.TryAdd(type.Request, handler);
@@ -82,30 +91,31 @@ internal sealed class RequestHandlers(Incarnation owner)
         Network.HandledRequests.Add(type.Name);
     }
 
-    // For a report, the reply is attributed to the student's line that created it. If that is unknown, the fallback line is used.
-    private void Reply(Envelope request, object? reply, Origin? fallback)
+    // Sends a reply. A report attributes it to the student's line that created it, or to fallbackOrigin if that line is unknown.
+    private void Reply(Envelope request, object? reply, Origin? fallbackOrigin)
     {
         if (reply is null)
             throw new MessageException($"The handler of {request.Type.Name} returned null; return a reply. To the caller, null means that no reply came.");
-        // A scenario can crash the node just before or after the reply. Before it, the request is still open, so the crash ends the call.
-        bool happens = owner.BeginEffect(EffectKind.Reply);
-        if (!happens)
+        // The scenario may crash the node in BeginEffect or EndEffect. The request is closed in between, so that a crash before the reply
+        // ends the call with an error, and a crash after it doesn't.
+        bool mayReply = owner.BeginEffect(EffectKind.Reply);
+        if (!mayReply)
             return;
         _openRequests.Remove(request);
-        Network.SendReply(owner, request, reply, Kernel.Lines?.Sources.MakerOf(reply) ?? fallback);
+        Network.SendReply(owner, request, reply, Kernel.Lines?.Sources.MakerOf(reply) ?? fallbackOrigin);
         owner.EndEffect(EffectKind.Reply);
     }
 
-    // Nobody awaits this method, and it catches all exceptions.
-    private async void ReplyLater<TReply>(Envelope request, Task<TReply>? reply, Origin? registeredAt)
+    // Nobody awaits this method, so it must catch every exception. A null task is treated like a null reply.
+    private async void ReplyWhenDone<TReply>(Envelope request, Task<TReply>? replyTask, Origin? registeredAt)
     {
-        // These two only serve reports: they find out where the handler waits, and at which line it returns.
-        Kernel.Waits?.Awaits.Return(reply);
-        Kernel.Lines?.Tasks.TrackCompleter(owner, reply);
+        // These two calls let a report show where the handler is waiting, and which line completed its task.
+        Kernel.Waits?.Awaits.Return(replyTask);
+        Kernel.Lines?.Tasks.TrackCompleter(owner, replyTask);
         try
         {
-            object? result = reply is null ? null : await reply;
-            Reply(request, result, Kernel.Lines?.Tasks.CompleterOf(reply) ?? registeredAt);
+            object? result = replyTask is null ? null : await replyTask;
+            Reply(request, result, Kernel.Lines?.Tasks.CompleterOf(replyTask) ?? registeredAt);
         }
         catch (Exception error)
         {
@@ -121,7 +131,7 @@ internal sealed class RequestHandlers(Incarnation owner)
         return line;
     }
 
-    // This type of exception makes the report say that code is not written yet, instead of showing a bug.
+    // NotImplementedException makes the report say that the code hasn't been written yet, instead of presenting a bug.
     private void ReportMissingHandler(MessageType type) => owner.Exceptions.Report(
         new NotImplementedException($"{owner.Node.Address} has no handler for {type.Name}; register one in the constructor with {type.HandleMethod}."),
         "its handlers");
