@@ -4,23 +4,26 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>A moment of a run about which <see cref="NodeQuestions"/> can ask: a node replies, or it crashes.</summary>
-/// <param name="Last">The table's last event.</param>
-/// <param name="Answer">The event whose record the student must choose.</param>
-/// <param name="End">The event that a replay must reach.</param>
+/// <summary>A point in a run at which a quiz can ask the student to predict a node's behavior: what the node replies, or which state it has
+/// on disk when it crashes.</summary>
+/// <remarks>The question shows a table of the node's events up to this point (its <see cref="NodeHistory"/>). Each subclass recognizes one
+/// kind of moment and words its question. <see cref="NodeQuestions"/> chooses among the moments, and checks that they are fair.</remarks>
+/// <param name="Last">The last event that the table shows.</param>
+/// <param name="Answer">The reply or the save whose content the student must predict.</param>
+/// <param name="End">The event that a replay must reach for the whole moment to occur again.</param>
 internal abstract record NodeMoment(Run Run, TraceEvent Last, TraceEvent Answer, TraceEvent End)
 {
     public const int RowsMin = 4;
 
-    // A history that is longer than this won't fit, even without its repeated calls.
-    private const int HistoryMax = 150;
+    // A history with more events than this won't fit into a table, even after its repeated calls have been left out.
+    private const int HistoryEventsMax = 150;
 
-    /// <summary>The answer's record, such as <c>VoteReply(Term=3)</c>.</summary>
+    /// <summary>The right answer: the reply or the saved state as text, such as <c>VoteReply(Term=3)</c>.</summary>
     public string Record => Wording.Content(Answer);
 
     protected string NodeName => new Wording(Run).NameOf(Last.Node);
 
-    /// <summary>Lists the moments for a question about a reply, or about a restart.</summary>
+    /// <summary>Lists a run's reply moments if the kind is <see cref="QuestionKind.Reply"/>, and otherwise its crash moments.</summary>
     public static IEnumerable<NodeMoment> In(Run run, QuestionKind kind)
     {
         foreach (var node in run.Trace.Where(NodeHistory.IsVisible).GroupBy(happened => happened.Node))
@@ -30,38 +33,45 @@ internal abstract record NodeMoment(Run Run, TraceEvent Last, TraceEvent Answer,
             {
                 if (happened.Event == EventKind.Start) sinceStart.Clear();
                 else sinceStart.Add(happened);
-                if (sinceStart.Count is < RowsMin - 1 or > HistoryMax) continue;
+                // This is only a cheap first filter on the table's size. The start takes a row too, but is not in the list.
+                if (sinceStart.Count is < RowsMin - 1 or > HistoryEventsMax) continue;
                 var moment = kind == QuestionKind.Reply ? ReplyMoment.AtEndOf(sinceStart, run) : CrashMoment.AtEndOf(sinceStart, run);
                 if (moment is not null) yield return moment;
             }
         }
     }
 
-    /// <summary>Returns the name of the record in an event. For a reply, <see cref="TraceEvent.Type"/> is that of the request.</summary>
+    /// <summary>Returns the type name of an event's message or saved state.</summary>
+    /// <remarks>It is cut from the text, because for a reply <see cref="TraceEvent.Type"/> holds the type of the request.</remarks>
     public static string TypeOf(TraceEvent happened) => Wording.Content(happened).Split('(')[0];
 
+    /// <summary>Collects the events for the question's table. Saves are hidden, because they could give the answer away.</summary>
     public NodeHistory History(StudentCode code) => new(Run, code, Last, showsSaves: false);
 
-    /// <summary>Whether the history has what this kind of question needs.</summary>
+    /// <summary>Whether the moment and its history meet the extra requirements of this kind of question.</summary>
     public abstract bool CanBeAsked(NodeHistory history);
 
-    /// <summary>Returns the question's texts; null if the table lacks a row to which they must refer.</summary>
+    /// <summary>Words the question and its explanation; returns null if the table lacks a row to which they must refer.</summary>
     public abstract (string Prompt, string Explanation)? Word(IReadOnlyList<Row> rows);
 
-    /// <summary>Lists the code that decides the answer, the most important part first. The parts may overlap.</summary>
+    /// <summary>Lists the excerpts of the student's code that determine the answer, the most important first. They may overlap.</summary>
     public abstract IEnumerable<CodeLines> LinesIn(SourceIndex code);
 
+    // Returns a suffix such as ", in Raft.cs:42", or "" if the line is unknown.
     protected static string PlaceOf(SourceLine? source) =>
         source is { } line ? $", in {PlainText.Line(Path.GetFileName(line.File))}:{line.Line}" : "";
 
-    // Rows count from 1, so 0 means that there is none.
+    // Returns the number of the last matching row, counting from 1, or 0 if no row matches.
     protected static int LastRowWith(IEnumerable<Row> rows, Func<TraceEvent, bool> isWanted) =>
         rows.ToList().FindLastIndex(row => isWanted(row.Events[0])) + 1;
 }
 
-/// <summary>A node replies at once after a message has arrived. The question is what it replies.</summary>
+/// <summary>A moment at which a node sends a reply with no virtual time passing since its last input. The question is what the reply
+/// contains.</summary>
+/// <param name="Input">The message that arrived last: usually the request itself, or else the reply to one of the node's own calls.</param>
 internal sealed record ReplyMoment(Run Run, TraceEvent Input, TraceEvent Reply) : NodeMoment(Run, Last: Input, Answer: Reply, End: Reply)
 {
+    /// <summary>Returns the moment if a node's events since its start end with such a reply, and otherwise null.</summary>
     public static NodeMoment? AtEndOf(List<TraceEvent> sinceStart, Run run)
     {
         if (sinceStart[^1] is not { Event: EventKind.Reply } reply) return null;
@@ -85,30 +95,32 @@ internal sealed record ReplyMoment(Run Run, TraceEvent Input, TraceEvent Reply) 
     public override IEnumerable<CodeLines> LinesIn(SourceIndex code) => [.. code.MemberAt(Reply.Source), .. code.HandlerOf(Reply.Type!)];
 }
 
-/// <summary>A node crashes after it has saved its state. The question is what its last save contains.</summary>
+/// <summary>A moment at which a node crashes after having saved its state. The question is what its last save contains.</summary>
 internal sealed record CrashMoment(Run Run, TraceEvent Save, TraceEvent Crash) : NodeMoment(Run, Last: Crash, Answer: Save, End: Crash)
 {
+    /// <summary>Returns the moment if a node's events since its start end with such a crash, and otherwise null.</summary>
     public static NodeMoment? AtEndOf(List<TraceEvent> sinceStart, Run run)
     {
         if (sinceStart is not [.., var previous, { Event: EventKind.Crash } crash]) return null;
-        // A crash in the middle of a turn could be before or after a save, unless it follows something that is shown.
+        // A crash can interrupt running code, and the table hides saves. So the student can tell whether a save came before the crash only
+        // if the crash directly follows an output that the table shows, or if time has passed since the previous event.
         bool isAtKnownPlace = previous.Event is EventKind.Send or EventKind.Reply or EventKind.Return || previous.At < crash.At;
         var save = sinceStart.FindLast(happened => happened.Event == EventKind.Save);
         return isAtKnownPlace && save is not null ? new CrashMoment(run, save, crash) : null;
     }
 
-    // The table has no saves, so another row must show that the node ran at that time.
+    // The table hides saves, so another row must show that the node's code was running at the time of the save.
     public override bool CanBeAsked(NodeHistory history) =>
         history.Events.Any(shown => shown.At == Save.At && shown.Event != EventKind.Crash);
 
     public override (string Prompt, string Explanation)? Word(IReadOnlyList<Row> rows)
     {
-        int cause = LastRowWith(rows, happened => happened.Id < Save.Id && happened.At == Save.At);
+        int rowBeforeSave = LastRowWith(rows, happened => happened.Id < Save.Id && happened.At == Save.At);
         bool followsOutputAtOnce = rows is [.., { Events: [.., var before] }, _] && before.At == Crash.At && before.Is(EventRoles.Output);
         string timing = followsOutputAtOnce ? $"The crash comes right after row {rows.Count - 1}, before the next statement. " : "";
         return (
             $"{timing}With what state does {NodeName} restart: what is in the {TypeOf(Save)} on its disk?",
-            $"Only the last save survives. It is at {Wording.Time(Save.At)} ms{(cause > 0 ? $", after row {cause}" : "")}{PlaceOf(Save.Caller ?? Save.Source)}: {Record}.");
+            $"Only the last save survives. It is at {Wording.Time(Save.At)} ms{(rowBeforeSave > 0 ? $", after row {rowBeforeSave}" : "")}{PlaceOf(Save.Caller ?? Save.Source)}: {Record}.");
     }
 
     public override IEnumerable<CodeLines> LinesIn(SourceIndex code) =>

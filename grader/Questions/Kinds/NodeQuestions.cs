@@ -3,9 +3,14 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Asks what a server replies, or with what state it restarts, after all that has happened to it.</summary>
-/// <remarks>The table is the server's <see cref="NodeHistory"/>, and the options are values of the answer's fields
-/// (<see cref="FieldOptions"/>). A question is fair only if its table decides the answer, which replays must confirm.</remarks>
+/// <summary>Makes quiz questions that show everything that has happened to one server, and ask what the server replies next, or with which
+/// state it restarts after a crash.</summary>
+/// <remarks>
+/// <para>The candidates are the <see cref="NodeMoment"/>s of the given runs. A question's table is the server's <see cref="NodeHistory"/>,
+/// and its options are variants of the real reply or saved state (the <i>record</i>), made by <see cref="FieldOptions"/>.</para>
+/// <para>A question is fair only if the table and the student's code determine the answer. The answer could also depend on something that
+/// the table doesn't show, such as a random number, so each question is checked by replays before it is accepted.</para>
+/// </remarks>
 /// <param name="runs">Traced runs of the student's code.</param>
 internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
 {
@@ -14,21 +19,21 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     private const int RankSpread = 100;
     private const int SimilarRecordsMax = 12;
 
-    // Each step that the table lacks costs a replay, so only the last ones are checked.
+    // Checking a test step that the table doesn't show costs a replay, so only the last few such steps are checked.
     private const int HiddenStepsMax = 6;
 
-    // The shape of an answer is its record with placeholders for numbers and strings; see FieldOptions.ShapeOf. Each shape, and each run,
-    // gets at most one question.
+    // For variety, each run and each shape of answer gets at most one question. A shape is a record with placeholders for its numbers and
+    // strings, such as VoteReply(Term=#).
     private readonly HashSet<string> _askedShapes = [];
     private readonly HashSet<Run> _askedRuns = [];
 
-    /// <summary>Whether to leave out the replies that only repeat what an earlier row has stored. They are too easy for a quiz.</summary>
+    /// <summary>Whether to skip replies that can be looked up in an earlier row, as for a get after a put. They are too easy.</summary>
     public bool SkipsLookUps { get; init; }
 
     private StudentCode Code => runner.Code;
 
-    /// <summary>Makes a question about a reply or a restart; returns null if the runs offer none.</summary>
-    /// <param name="height">The most printed lines.</param>
+    /// <summary>Makes a question about a reply or a restart; returns null if no suitable moment is found.</summary>
+    /// <param name="height">The maximum number of printed lines.</param>
     public Question? Make(QuestionKind kind, int height)
     {
         foreach (var moment in Candidates(kind).Take(CandidatesMax))
@@ -42,7 +47,8 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         return null;
     }
 
-    // Each shape of answer is as likely as any other, however rare it is in the runs. This lab comes before those below it.
+    // Shuffles the shapes, and not the moments, so that a rare kind of answer is as likely to be asked about as a common kind. Shapes from
+    // the labs that this lab builds on get a penalty that sorts them last.
     private IEnumerable<NodeMoment> Candidates(QuestionKind kind) => runs.Where(run => !_askedRuns.Contains(run))
         .SelectMany(run => NodeMoment.In(run, kind))
         .GroupBy(moment => FieldOptions.ShapeOf(moment.Record))
@@ -52,6 +58,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
 
     private bool IsOfThisLab(string shape) => Code.Own.Declares(shape.Split('(')[0]) || Code.Own == Code.All;
 
+    // Applies the checks that need no replay, and builds the question. Returns null if the moment is unsuitable.
     private Question? Ask(NodeMoment moment, QuestionKind kind)
     {
         var history = moment.History(Code);
@@ -76,7 +83,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         };
     }
 
-    // A node that has only answered clients, without a restart, replies what an earlier row has stored.
+    // If a node has never restarted and has only talked to clients, its reply just repeats what an earlier row has stored.
     private static bool IsLookUp(NodeHistory history) => history.Events.All(happened => happened.Event == EventKind.Start
         ? happened.Variant == EventVariant.None
         : happened.Peer is null || TracedEvents.GroupOf(happened.Peer) == "client");
@@ -84,18 +91,20 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     private static List<CodeLines> WithoutOverlaps(IEnumerable<CodeLines> parts) =>
         parts.Aggregate(new List<CodeLines>(), (kept, part) => kept.Exists(part.Overlaps) ? kept : [.. kept, part]);
 
+    // Whether a row already shows the answer, as an earlier reply or as the state with which the node restarted.
     private static bool GivesAway(Row row, string record) =>
         row.Events[0].Event is EventKind.Reply or EventKind.Start && row.Text.Contains(record, StringComparison.Ordinal);
 
+    // The wrong options borrow values from real records of the same type: those of this node in this run, and those of all runs.
     private (string[] Options, int Right)? DrawOptions(NodeMoment moment, IReadOnlyList<Row> rows)
     {
         var (run, answer) = (moment.Run, moment.Answer);
-        var near = SimilarRecords(run.Trace.Where(happened => happened.Node == answer.Node), answer);
-        var far = runs.Prepend(run).SelectMany(other => SimilarRecords(other.Trace, answer));
-        return FieldOptions.Make(moment.Record, near, far, shown: string.Join('\n', rows.Select(row => row.Text)), random);
+        var ofSameNode = SimilarRecords(run.Trace.Where(happened => happened.Node == answer.Node), answer);
+        var ofAllRuns = runs.Prepend(run).SelectMany(other => SimilarRecords(other.Trace, answer));
+        return FieldOptions.Make(moment.Record, ofSameNode, ofAllRuns, shown: string.Join('\n', rows.Select(row => row.Text)), random);
     }
 
-    // The latest of the earlier records are the most tempting.
+    // Lists distinct records of the answer's type. Those just before the answer come first, as they are the most tempting wrong options.
     private static IEnumerable<string> SimilarRecords(IEnumerable<TraceEvent> events, TraceEvent answer) => events
         .Where(happened => happened.Event == answer.Event && happened.Type == answer.Type)
         .Where(happened => NodeMoment.TypeOf(happened) == NodeMoment.TypeOf(answer))
@@ -104,8 +113,9 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         .Take(SimilarRecordsMax)
         .Select(Wording.Content);
 
-    // A replay must give the same table and answer. Without a step that the table lacks, or with other random numbers, the table may
-    // change, but the same table must not have another answer.
+    // Checks that the table determines the answer. First, a plain replay must reproduce both. Then the run is perturbed in ways that the
+    // student can't see: by removing one of the test steps that the table doesn't show, or by giving the nodes other random numbers. The
+    // table may no longer occur in such a run, but if it does, it must still lead to the same answer.
     private bool IsConfirmedByReplay(NodeMoment moment, QuestionKind kind)
     {
         var run = moment.Run.Until(moment.End);
@@ -122,12 +132,14 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
 
         return true;
 
+        // The answers at those moments of the replay that have the same table as this question.
         List<string> AnswersIn(Run replay) =>
             [.. NodeMoment.In(replay, kind).Where(other => HaveSameTable(moment, other)).Select(other => other.Record)];
     }
 
     private bool HaveSameTable(NodeMoment first, NodeMoment second)
     {
+        // Compare the last events first, which is much cheaper than building both tables.
         bool endAlike = (first.Last.Node, first.Last.Event, first.Last.Value) == (second.Last.Node, second.Last.Event, second.Last.Value);
         return endAlike && TextsOf(first.History(Code)).SequenceEqual(TextsOf(second.History(Code)));
 

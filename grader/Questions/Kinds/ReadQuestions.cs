@@ -3,22 +3,24 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Asks which values a read may return. The linearizability checker decides each option.</summary>
-/// <param name="runs">Traced runs of the student's code.</param>
+/// <summary>Makes quiz questions on linearizability: given all operations on one key, which results may the final get return?</summary>
+/// <remarks>The operations come from a passing run of the student's code, as a <see cref="KeyHistory"/>. But the answer depends only on the
+/// question's table: the linearizability checker decides each option, and several options may be right.</remarks>
+/// <param name="runs">Traced runs of the student's code. Each is used for at most one question.</param>
 internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
 {
     private const int OptionsMin = 3;
     private const int OptionsMax = 4;
 
-    private readonly HashSet<Run> _used = [];
+    private readonly HashSet<Run> _askedRuns = [];
 
-    /// <summary>Makes a question; returns null if the runs offer none.</summary>
-    /// <param name="height">The most printed lines.</param>
+    /// <summary>Makes a question; returns null if no run contains a suitable get.</summary>
+    /// <param name="height">The maximum number of printed lines.</param>
     public Question? Make(int height)
     {
-        // Most reads have only one right value, so those with more come first for two sheets in three.
+        // Most gets have only one possible result. To offset that, prefer gets with several results two times out of three.
         bool wantsSeveral = random.Next(3) > 0;
-        var drafts = runs.Where(run => run.Passes && !_used.Contains(run))
+        var drafts = runs.Where(run => run.Passes && !_askedRuns.Contains(run))
             .SelectMany(KeyHistory.In, DraftOf).OfType<Draft>()
             .Where(draft => draft.Question.Fits(height) && draft.History.HasRace)
             .OrderBy(draft => draft.HasSeveralAnswers != wantsSeveral)
@@ -26,14 +28,14 @@ internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         foreach (var draft in drafts)
         {
             if (!IsConfirmedByReplay(draft.Question) || Explain(draft) is not { } explanation) continue;
-            _used.Add(draft.Source);
+            _askedRuns.Add(draft.Source);
             return draft.Question with { Explanation = explanation };
         }
 
         return null;
     }
 
-    // Names an order of the calls for each right option; returns null if one has none.
+    // Justifies each right option with an order in which the calls can take effect. Returns null if no order is found for some option.
     private static string? Explain(Draft draft)
     {
         var history = draft.History;
@@ -44,21 +46,24 @@ internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         return $"{reasons}No other option is consistent with the table. In the replay, the get returns {history.Describe(Seen(history))}.";
     }
 
+    // The result that the get actually returned in the run.
     private static KeyState Seen(KeyHistory history) => new(history.Get.Value, history.Get.Version);
 
-    // The draft lacks its explanation, which needs a search. It has at least one right and one wrong option.
+    // Builds a question with at least one right and one wrong option, or returns null if the history is unsuitable. The explanation needs a
+    // backtracking search, so it is left empty until the draft is chosen.
     private Draft? DraftOf(Run run, KeyHistory history)
     {
-        var seen = Seen(history);
-        if (history.Others.Count(operation => !operation.IsRead) < 2 || !history.Allows(seen)) return null;
-        var states = history.States().Append(seen).Distinct().OrderBy(_ => random.Next()).ToLookup(history.Allows);
+        var actual = Seen(history);
+        if (history.Others.Count(operation => !operation.IsRead) < 2 || !history.Allows(actual)) return null;
+        var states = history.States().Append(actual).Distinct().OrderBy(_ => random.Next()).ToLookup(history.Allows);
         var (allowed, forbidden) = (states[true], states[false]);
         KeyState[] options = [.. allowed.Take(OptionsMax - 1).Concat(forbidden).Take(OptionsMax)];
         if (options.Length < OptionsMin || !forbidden.Any()) return null;
         random.Shuffle(options);
 
         var end = history.Events[^1];
-        var answer = run.Trace.LastOrDefault(one => one.Id < end.Id && one.Node == end.Node && one.Event == EventKind.Answer);
+        // The last reply that the client got before its get returned tells which of the student's handlers to print in the answer key.
+        var lastReply = run.Trace.LastOrDefault(one => one.Id < end.Id && one.Node == end.Node && one.Event == EventKind.Answer);
         var question = new Question
         {
             Kind = QuestionKind.Read,
@@ -70,13 +75,14 @@ internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
             Options = [.. options.Select(history.Describe)],
             Right = [.. Enumerable.Range(0, options.Length).Where(i => allowed.Contains(options[i]))],
             Explanation = "",
-            Lines = runner.Code.All.HandlerOf(answer?.Type ?? ""),
+            Lines = runner.Code.All.HandlerOf(lastReply?.Type ?? ""),
             Run = run.Until(end),
         };
         return new Draft(run, history, question, options);
     }
 
-    // The answer needs only the table, so the replay only has to show the same operations.
+    // The answer key offers a replay of the run, cut off after the get. That replay only has to show the same table, because the answer
+    // depends on nothing else.
     private bool IsConfirmedByReplay(Question question) => KeyHistory.In(runner.Repeat(runner.Code.Job, question.Run, keepTrace: true))
         .Any(history => history.Events.Select(history.Describe).SequenceEqual(question.Rows.Select(row => row.Text)));
 

@@ -5,13 +5,17 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>The table of a question about a fault: a failing run's story, up to the moment at which all faults end.</summary>
+/// <summary>The table for the quiz question "which fault must be removed for this run to pass?", which lists what the test did in a failing
+/// run.</summary>
+/// <remarks>The rows are the sentences of the run's <see cref="Story"/>, mostly the steps of the test's plan, such as a crash or a client's
+/// call. The table stops at the <i>repair</i>, where the test ends all faults before its final checks, if the run gets that far.</remarks>
 internal sealed partial class StepTable
 {
     private readonly List<(string Text, TraceEvent Event)> _sentences;
 
     public StepTable(Run run, Wording wording)
     {
+        // The story's last sentence is the failure, which the question states separately. Event is 0 if a sentence has no trace event.
         _sentences =
         [
             .. Story.Sentences(run.Result.Run).SkipLast(1).Where(sentence => sentence.Event > 0)
@@ -29,12 +33,13 @@ internal sealed partial class StepTable
 
     public IReadOnlyList<Row> Rows { get; }
 
+    /// <summary>Whether the last row is the one that ends all faults.</summary>
     public bool EndsWithRepair { get; }
 
-    /// <summary>Returns the number of a step's row, from 1.</summary>
+    /// <summary>Returns the number of a step's row, counting from 1, or 0 if the run did not take the step.</summary>
     public int RowOf(PlanStep step) => RowOf($"{step.Number}");
 
-    // A step that calls a client says the same as the call.
+    // Whether an event is the start of a client's operation that a step has just caused. Its row would only repeat the step's row.
     private static bool IsCallByStep(TraceEvent happened, Run run) => happened.Event == EventKind.Invoke
         && run.Index.Find(happened.Cause) is { } cause && cause.At == happened.At && Steps.At(cause) is not null;
 
@@ -42,9 +47,10 @@ internal sealed partial class StepTable
 
     private string TextOf(TraceEvent happened, string sentence)
     {
+        // A step may end with a reference to another step, but the student sees only row numbers. So "of step 7" becomes, say, "of row 3".
         if (Steps.At(happened) is { } step)
             return StepReference().Replace(step.Text, other => $"of row {RowOf(other.Groups["step"].Value)}");
-        // An empty disk would read like one more fault.
+        // The disk is empty only because the node has saved nothing. "Restarts with an empty disk" would read like an additional fault.
         return happened.Variant == EventVariant.WithEmptyDisk ? $"{happened.Node} restarts" : sentence;
     }
 

@@ -3,55 +3,63 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Tells the bugs that are worth a hunt or a question from those that any run shows, and from those of an earlier part.</summary>
-/// <param name="chosen">The scenarios of the chosen parts.</param>
+/// <summary>Checks whether a planted bug is subtle enough for a quiz question or for a <see cref="Hunt"/>, the exercise in which a student
+/// looks for the changed line.</summary>
+/// <remarks>A bug is of little use if any run exposes it, or if it breaks an earlier part of the lab than the parts being practised. Each
+/// check runs further trials of the code with the bug, and callers combine the checks that they need.</remarks>
+/// <param name="chosen">The scenarios of the lab's parts that are being practised, in the suite's order.</param>
 internal sealed class BugFilter(Runner runner, IReadOnlyList<Scenario> chosen, Random random)
 {
-    // The earlier searches get as many trials as it may have taken to find the bug.
+    // These match the limits of BugSearch, so that the earlier parts get as many trials as it may have taken to find the bug.
     private const int TrialsMax = 50;
     private const int EventsMax = 50_000;
 
-    private static readonly Schedule Calm = new(["operation"]);
+    // Allows the clients' operations, but no faults and no delays.
+    private static readonly Schedule NoFaults = new(["operation"]);
 
     private IEnumerable<Scenario> All => runner.Code.Suite.Suite.Scenarios;
 
-    private IEnumerable<Scenario> Earlier => All.TakeWhile(scenario => scenario.Part != chosen[0].Part);
+    private IEnumerable<Scenario> EarlierScenarios => All.TakeWhile(scenario => scenario.Part != chosen[0].Part);
 
-    /// <summary>Whether a bug's run fails even without any step, in what the scenario does first or last.</summary>
+    /// <summary>Whether the bug's run still fails with all its steps and faults removed, that is, in the scenario's setup or final
+    /// checks.</summary>
     public bool FailsAtOnce(Bug bug) => runner.Repeat(bug.Job, bug.Failing.With([])).Result.Verdict == Verdict.Failed;
 
-    /// <summary>Whether a bug's run fails only with a fault.</summary>
+    /// <summary>Whether the bug needs a fault. This is false only if its run, replayed without any fault, still fails.</summary>
     public bool NeedsFault(Bug bug)
     {
         var harmless = bug.Failing.KeysWithoutFaults.Where(key => DeviationKinds.IsOperation(key) || DeviationKinds.IsStep(key));
         var run = runner.Repeat(bug.Job, bug.Failing.With(harmless), keepTrace: true);
-        // A lab's own steps can be faults, too.
+        // The steps that a lab defines itself can inject faults too. If the trace still has a fault, the failure may be due to that fault.
         return run.Result.Verdict != Verdict.Failed || run.Trace.Any(happened => happened.Event
             is EventKind.Crash or EventKind.Pause or EventKind.Cut or EventKind.Partition or EventKind.Lost or EventKind.Late);
     }
 
-    /// <summary>Whether a bug passes each scenario up to the chosen parts if all faults and delays are left out.</summary>
-    public bool PassesWithoutFaults(Bug bug) => Earlier.Concat(chosen).All(scenario =>
+    /// <summary>Whether the bug stays hidden in one trial, without faults or delays, of each earlier and each chosen scenario.</summary>
+    public bool PassesWithoutFaults(Bug bug) => EarlierScenarios.Concat(chosen).All(scenario =>
     {
         ulong seed = (ulong)random.NextInt64();
-        return !Shows(bug, runner.Try(bug.Job, scenario, new Attempt(seed, scenario.ServersOf(seed), Calm), keepTrace: false));
+        return !ExposesBug(bug, runner.Try(bug.Job, scenario, new Attempt(seed, scenario.ServersOf(seed), NoFaults), keepTrace: false));
     });
 
-    /// <summary>Whether a bug passes a trial of each scenario of the earlier parts, and more trials of their searches.</summary>
+    /// <summary>Whether the bug stays hidden in the lab's earlier parts: in one trial of each scenario, and in further trials of their
+    /// searches (the scenarios that choose their steps at random).</summary>
     public bool PassesEarlierParts(Bug bug)
     {
-        if (Earlier.Any(Fails)) return false;
-        var searches = Earlier.Where(scenario => scenario.IsSearch).ToList();
-        long end = runner.Events + EventsMax;
+        if (EarlierScenarios.Any(Fails)) return false;
+        var searches = EarlierScenarios.Where(scenario => scenario.IsSearch).ToList();
+        long eventsLimit = runner.Events + EventsMax;
         return searches.Count == 0
-            || !Enumerable.Range(0, TrialsMax).TakeWhile(_ => runner.Events < end).Any(trial => Fails(searches[trial % searches.Count]));
+            || !Enumerable.Range(0, TrialsMax).TakeWhile(_ => runner.Events < eventsLimit)
+                .Any(trial => Fails(searches[trial % searches.Count]));
 
-        bool Fails(Scenario scenario) => Shows(bug, runner.Draw(bug.Job, scenario, (ulong)random.NextInt64()));
+        bool Fails(Scenario scenario) => ExposesBug(bug, runner.Draw(bug.Job, scenario, (ulong)random.NextInt64()));
     }
 
-    // A run that the student's own code doesn't pass says nothing about the change. The changed code may also have been stopped only
-    // because the scenario is longer than all before it, so it runs once more after the student's code has raised the limit of events.
-    private bool Shows(Bug bug, Run changed) => changed.Result.Verdict == Verdict.Failed
+    // Whether a run of the changed code has failed because of the change. The student's own code must pass the same run. Then the changed
+    // code is run again: Runner limits its events according to the longest run of the student's code so far, so the first failure may only
+    // mean that this scenario is longer than all before it. The run of the student's code in between has raised that limit.
+    private bool ExposesBug(Bug bug, Run changed) => changed.Result.Verdict == Verdict.Failed
         && runner.Repeat(runner.Code.Job, changed).Passes
         && runner.Repeat(bug.Job, changed).Result.Verdict == Verdict.Failed;
 }

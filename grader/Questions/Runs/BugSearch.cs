@@ -3,11 +3,12 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Plants bugs in copies of a student's code, and looks for runs in which they break a rule.</summary>
-/// <param name="scenarios">The scenarios that the unchanged code passes.</param>
+/// <summary>Finds bugs for quiz questions and debugging exercises by mutation testing: it changes one line in a copy of the student's code,
+/// and runs random trials until the copy breaks a rule of the lab.</summary>
+/// <param name="scenarios">The scenarios to run. The unchanged code must have passed them.</param>
 internal sealed class BugSearch(Runner runner, IReadOnlyList<Scenario> scenarios, Random random)
 {
-    // A change that gets this far without a failure is harmless, or too hard to find.
+    // The budget for one change. A change that uses it up without a failure is harmless, or too hard to expose.
     private const int TrialsMax = 50;
     private const int EventsMax = 50_000;
 
@@ -16,26 +17,30 @@ internal sealed class BugSearch(Runner runner, IReadOnlyList<Scenario> scenarios
 
     private readonly Dictionary<CodeChange, WorkerJob?> _compiled = [];
 
-    /// <summary>All changes, in the order in which they are tried.</summary>
+    /// <summary>The candidate changes, in the random order in which they are tried.</summary>
     public IReadOnlyList<CodeChange> Changes { get; } = CodeChange.Draw(runner.Code.Own, random);
 
-    /// <summary>Tries one change after the other.</summary>
-    /// <param name="isWanted">Whether to try a change when its turn comes.</param>
-    /// <returns>For each change its bug, or null if no run broke a rule. The unchanged code may fail the same run.</returns>
+    /// <summary>Tries the changes lazily, one for each element that the caller takes from the result.</summary>
+    /// <param name="isWanted">Whether to try a change. It is called just before the change would be tried, so it may depend on earlier
+    /// results.</param>
+    /// <returns>For each change that is tried, its bug, or null if no usable failure was found. The caller must still check that the
+    /// unchanged code passes the bug's run.</returns>
     public IEnumerable<Bug?> Try(Func<CodeChange, bool> isWanted) =>
         scenarios.Count == 0 ? [] : Changes.Where(isWanted).Select(Find);
 
-    /// <summary>Compiles a change, unless that was done before; returns null if it does not compile.</summary>
+    /// <summary>Compiles a copy of the code with a change, and caches the result; returns null if the copy does not compile.</summary>
     public WorkerJob? Compile(CodeChange change) =>
         _compiled.TryGetValue(change, out var job) ? job : _compiled[change] = runner.Compile(change);
 
+    // Runs the scenarios round-robin, and applies the budget of events only once each has had a trial. The first failure ends the search,
+    // even if it is unusable, such as an exception or a very long run.
     private Bug? Find(CodeChange change)
     {
         if (Compile(change) is not { } job) return null;
-        var (start, first) = (runner.Events, random.Next(scenarios.Count));
-        for (int trial = 0; trial < TrialsMax && (trial < scenarios.Count || runner.Events - start < EventsMax); trial++)
+        var (eventsAtStart, firstIndex) = (runner.Events, random.Next(scenarios.Count));
+        for (int trial = 0; trial < TrialsMax && (trial < scenarios.Count || runner.Events - eventsAtStart < EventsMax); trial++)
         {
-            var run = runner.Draw(job, scenarios[(first + trial) % scenarios.Count], (ulong)random.NextInt64());
+            var run = runner.Draw(job, scenarios[(firstIndex + trial) % scenarios.Count], (ulong)random.NextInt64());
             if (run.Result.Verdict == Verdict.Failed)
                 return run.BreaksRule && run.Result.Run.Events <= RunEventsMax ? new Bug(change, job, run) : null;
         }
@@ -44,9 +49,9 @@ internal sealed class BugSearch(Runner runner, IReadOnlyList<Scenario> scenarios
     }
 }
 
-/// <summary>A bug, with a run in which it breaks a rule.</summary>
-/// <param name="Change">The change that planted it; null if it is the student's own.</param>
-/// <param name="Job">The code with the bug.</param>
+/// <summary>A bug, together with a run in which it breaks a rule of the lab.</summary>
+/// <param name="Change">The change that planted the bug; null if the bug is the student's own.</param>
+/// <param name="Job">The compiled code that contains the bug.</param>
 internal sealed record Bug(CodeChange? Change, WorkerJob Job, Run Failing)
 {
     public Run ReplayWithout(FaultStep fault, Runner runner) => runner.Repeat(Job, Failing.With(Failing.Keys.Except([fault.Key])));

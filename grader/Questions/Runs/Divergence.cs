@@ -3,44 +3,50 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>The first visible difference between a run of a student's code and the same run with a change.</summary>
-/// <param name="Expected">What the student's code does; null if the changed code does something in addition.</param>
-/// <param name="Seen">What the changed code does; null if it leaves something out.</param>
-/// <param name="Before">The same node's last event before the difference, in the changed run.</param>
+/// <summary>The point at which a planted bug first shows: the first difference between a run of the student's code and the same run of a
+/// changed copy.</summary>
+/// <remarks>Runs are deterministic, so the two traces agree until the change has an effect. Only events that are visible from outside a
+/// node are compared (see <see cref="NodeHistory.IsVisible"/>), and the difference must be a node's output, such as a send or a save. At
+/// least one of <paramref name="Expected"/> and <paramref name="Seen"/> is not null.</remarks>
+/// <param name="Expected">The output of the student's code; null if the changed code produces an extra output.</param>
+/// <param name="Seen">The output of the changed code; null if the changed code omits an output.</param>
+/// <param name="Before">The same node's last visible event before the difference, in the changed run.</param>
 internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceEvent Before)
 {
     public string Node => Before.Node;
 
     public TimeSpan At => (Seen ?? Expected)!.At;
 
-    /// <summary>Whether it follows an event of the node at once, and not after a wait that may be random.</summary>
+    /// <summary>Whether the difference follows the node's previous event at once, and not after a wait whose length may be
+    /// random.</summary>
     public bool IsImmediate => Before.At == At;
 
-    /// <summary>Finds the difference; returns null if there is none, or if it isn't something that a node does.</summary>
+    /// <summary>Finds the first difference between two traced runs; returns null if there is none, or if it isn't a node's
+    /// output.</summary>
     public static Divergence? Between(Run original, Run changed)
     {
         var changedEvents = Visible(changed);
-        int agreed = Agreement(original, changed);
-        var (expected, seen) = FirstOf(
-            Visible(original).ElementAtOrDefault(agreed),
-            changedEvents.ElementAtOrDefault(agreed),
-            runningNode: changedEvents.ElementAtOrDefault(agreed - 1)?.Node);
+        int prefixLength = Agreement(original, changed);
+        var (expected, seen) = KeepEarlier(
+            Visible(original).ElementAtOrDefault(prefixLength),
+            changedEvents.ElementAtOrDefault(prefixLength),
+            runningNode: changedEvents.ElementAtOrDefault(prefixLength - 1)?.Node);
         if ((AsOutput(seen) ?? AsOutput(expected)) is not { } first) return null;
-        // If the suite has ended the run, the node had no chance to go on.
-        if (agreed == changedEvents.Count && first.At >= changed.Result.Run.VirtualTime) return null;
-        var before = changedEvents.Take(agreed).LastOrDefault(happened => happened.Node == first.Node);
+        // If the changed run was over by then, the node has not omitted the output. It just had no chance to produce it.
+        if (prefixLength == changedEvents.Count && first.At >= changed.Result.Run.VirtualTime) return null;
+        var before = changedEvents.Take(prefixLength).LastOrDefault(happened => happened.Node == first.Node);
         return before is null ? null : new Divergence(AsOutput(expected), AsOutput(seen), before);
     }
 
-    /// <summary>Counts the visible events at the beginning that two runs have in common.</summary>
+    /// <summary>Returns the length of the common prefix of two runs' visible events.</summary>
     public static int Agreement(Run one, Run other) => Visible(one).Zip(Visible(other))
-        .TakeWhile(pair => Essence(pair.First) == Essence(pair.Second))
+        .TakeWhile(pair => ComparisonKey(pair.First) == ComparisonKey(pair.Second))
         .Count();
 
-    /// <summary>Whether a sheet may show both events.</summary>
+    /// <summary>Whether a quiz may show both events without revealing a reference solution's messages or saved state.</summary>
     public bool MayDisclose(StudentCode code) => new[] { Expected, Seen }.OfType<TraceEvent>().All(code.MayDisclose);
 
-    /// <summary>Says what the two versions do, in a sentence.</summary>
+    /// <summary>Describes for the student what the changed code does, and what the unchanged code does instead.</summary>
     public string Tell(Wording wording) => $"At {Wording.Time(At)} ms, {wording.NameOf(Node)} " + (Expected, Seen) switch
     {
         (null, _) => $"{wording.Action(Seen!)}. The unchanged code does not.",
@@ -48,10 +54,12 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
         _ => $"{wording.Action(Seen)}. The unchanged code {wording.Action(Expected)}.",
     };
 
-    // Two events of one node and time replace each other. Otherwise only the earlier one is the difference, and the other comes next
-    // anyway: if a reply at 5 ms is left out, the changed run shows a message at 9 ms in its place. At equal times, the changed run's
-    // event is the earlier one only if it is one more output of the node that was running.
-    private static (TraceEvent? Expected, TraceEvent? Seen) FirstOf(TraceEvent? expected, TraceEvent? seen, string? runningNode)
+    // Given the first pair of events that don't match, decides whether an event was replaced, added or omitted. If both have the same node
+    // and time, one replaces the other. Otherwise only the earlier event is the difference, and the later one is returned as null. For
+    // example, if the changed code omits a reply at 5 ms, that reply is paired with whatever comes next, such as a message at 9 ms.
+    // If different nodes have the events at the same time, the changed run's event counts as the earlier one only if it is a further output
+    // of runningNode, the node of the last event on which the runs agree.
+    private static (TraceEvent? Expected, TraceEvent? Seen) KeepEarlier(TraceEvent? expected, TraceEvent? seen, string? runningNode)
     {
         if (expected is null || seen is null || (expected.Node, expected.At) == (seen.Node, seen.At)) return (expected, seen);
         bool isSeenFirst = expected.At == seen.At ? seen.Node == runningNode && seen.Is(EventRoles.Output) : seen.At < expected.At;
@@ -60,7 +68,7 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
 
     private static TraceEvent? AsOutput(TraceEvent? happened) => happened is not null && happened.Is(EventRoles.Output) ? happened : null;
 
-    private static (TimeSpan, string, EventKind, EventVariant, string?, string) Essence(TraceEvent one) =>
+    private static (TimeSpan, string, EventKind, EventVariant, string?, string) ComparisonKey(TraceEvent one) =>
         (one.At, one.Node, one.Event, one.Variant, one.Peer, one.Value ?? one.Text);
 
     private static List<TraceEvent> Visible(Run run) => [.. run.Trace.Where(NodeHistory.IsVisible)];

@@ -4,32 +4,37 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Everything that one incarnation of a node has seen and done up to an event. It decides what the node does next.</summary>
-/// <remarks>It has the node's visible events since its start, and the <see cref="SuiteActions"/>. Secret events and
-/// <see cref="RedundantCalls"/> are left out.</remarks>
+/// <summary>Everything that a node has seen and done from its latest start up to a given event, as the table of a quiz question. From this
+/// table and the code, a student should be able to work out what the node does next.</summary>
+/// <remarks>
+/// <para>The history merges the node's visible events with the test's actions that may affect the node (<see cref="SuiteActions"/>). It
+/// leaves out repetitive calls (<see cref="RedundantCalls"/>), and events that would reveal a reference solution's data.</para>
+/// <para>The node may know something that no row shows. So check <see cref="IsComplete"/> before presenting the table as the whole
+/// history.</para>
+/// </remarks>
 internal sealed class NodeHistory
 {
-    /// <summary>The most events that a question shows.</summary>
+    /// <summary>The maximum number of events that a question may show. This class doesn't enforce the limit.</summary>
     public const int EventsMax = 20;
 
     private readonly Wording _wording;
     private readonly bool _hidesSaves;
 
-    // Null unless the node has restarted with its saved state.
+    // The save from which the node has restarted; null if the node started with an empty disk.
     private readonly TraceEvent? _restoredSave;
 
-    /// <summary>Collects the history of the node at which the last event happens.</summary>
+    /// <summary>Collects the history of the node at which <paramref name="last"/> happens, up to and including that event.</summary>
     public NodeHistory(Run run, StudentCode code, TraceEvent last, bool showsSaves)
     {
         (_wording, Node) = (new Wording(run), last.Node);
         _hidesSaves = !showsSaves && run.Trace.Any(happened => happened.Event == EventKind.Save);
-        var ofRun = run.Trace.TakeWhile(happened => happened.Id <= last.Id).ToList();
-        var ofNode = ofRun.FindAll(happened => happened.Node == Node);
-        var start = run.Index.ConditionAfter(last)?.Start ?? ofNode[0];
-        _restoredSave = SaveRestoredAt(start, ofNode);
+        var runEvents = run.Trace.TakeWhile(happened => happened.Id <= last.Id).ToList();
+        var nodeEvents = runEvents.FindAll(happened => happened.Node == Node);
+        var start = run.Index.ConditionAfter(last)?.Start ?? nodeEvents[0];
+        _restoredSave = SaveRestoredAt(start, nodeEvents);
 
-        var visible = VisibleSince(start, ofNode, showsSaves);
-        var fromSuite = SuiteActions.On(Node, start, run, ofRun);
+        var visible = VisibleSince(start, nodeEvents, showsSaves);
+        var fromSuite = SuiteActions.On(Node, start, run, runEvents);
         var events = visible.Where(code.MayDisclose).Concat(fromSuite.Shown).OrderBy(happened => happened.Id).ToList();
         var repeats = RedundantCalls.In(events);
         Events = events.FindAll(happened => !repeats.Contains(happened));
@@ -38,20 +43,21 @@ internal sealed class NodeHistory
 
         bool showsAllInFull = visible.Append(_restoredSave).OfType<TraceEvent>()
             .All(happened => code.MayDisclose(happened) && !RecordText.IsShortened(happened.Value ?? ""));
-        // After the plan's end, the suite calls the nodes without a step.
-        bool hasPlanEnded = ofRun.Exists(Steps.IsRepair);
-        IsComplete = start.Event == EventKind.Start && showsAllInFull && !DependsOnSnapshot(ofNode, start) && !hasPlanEnded;
+        // Once the test has run all its steps and ended the faults, it calls the nodes directly. No step records these calls.
+        bool hasPlanEnded = runEvents.Exists(Steps.IsRepair);
+        IsComplete = start.Event == EventKind.Start && showsAllInFull && !DependsOnSnapshot(nodeEvents, start) && !hasPlanEnded;
     }
 
     public string Node { get; }
 
-    /// <summary>Whether the rows have all that the node knows.</summary>
+    /// <summary>Whether the rows show everything that the node knows, apart from the effects of <see cref="HiddenSteps"/>.</summary>
     public bool IsComplete { get; }
 
-    /// <summary>A further sentence for the caption if some calls were left out, because they only repeat others; otherwise empty.</summary>
+    /// <summary>A sentence, with a leading space, to append to a caption if repeated calls were left out; otherwise empty.</summary>
     public string RepeatsNote { get; }
 
-    /// <summary>The keys of the steps that may have called the node, but are not shown.</summary>
+    /// <summary>The keys of the test's steps that may have called the node, but have no row. Replaying the run without such a step shows
+    /// whether it matters.</summary>
     public IReadOnlyList<string> HiddenSteps { get; }
 
     /// <summary>The events, oldest first.</summary>
@@ -62,11 +68,12 @@ internal sealed class NodeHistory
         $"The table shows everything that {_wording.Introduce(Node)} has done since it started{(_hidesSaves ? ", except its saves" : "")}."
         + RepeatsNote;
 
-    /// <summary>Whether an event is something that others can see of a node, or that happens to it.</summary>
+    /// <summary>Whether an event can be observed from outside a node: an input, an output, a crash or a pause.</summary>
     public static bool IsVisible(TraceEvent happened) =>
         happened.IsAtNode() && (happened.Is(EventRoles.Input | EventRoles.Output) || happened.Event is EventKind.Crash or EventKind.Pause);
 
-    /// <summary>Makes the rows for some of the events. A request that goes to several nodes at once takes one row.</summary>
+    /// <summary>Turns some or all of <see cref="Events"/> into rows. A request that is sent to several nodes at once takes one
+    /// row.</summary>
     public IReadOnlyList<Row> Rows(IEnumerable<TraceEvent> events)
     {
         List<Row> rows = [];
@@ -75,7 +82,7 @@ internal sealed class NodeHistory
             if (rows is [.., var above] && IsSameRequest(above.Events[0], happened))
                 rows[^1] = new Row($"{above.Text}, {_wording.NameOf(happened.Peer!)}", [.. above.Events, happened]);
             else
-                rows.Add(new Row(Describe(happened) + ReferenceOf(happened, rows), [happened]));
+                rows.Add(new Row(Describe(happened) + RequestReference(happened, rows), [happened]));
         }
 
         return rows;
@@ -84,35 +91,36 @@ internal sealed class NodeHistory
     private static bool IsSameRequest(TraceEvent first, TraceEvent second) => first.Event == EventKind.Send
         && (first.Event, first.At, first.Type, first.Content) == (second.Event, second.At, second.Type, second.Content);
 
-    // Returns " (row 3)" for the end of a call that began in row 3, unless that is the row above. Several calls can be under way.
-    private static string ReferenceOf(TraceEvent happened, List<Row> rows)
+    // Several calls can be in progress, so a reply or a timeout points back to its request with a suffix such as " (row 3)". The suffix is
+    // omitted if the request is in the row directly above, or not in the table.
+    private static string RequestReference(TraceEvent happened, List<Row> rows)
     {
         if (happened.Event is not (EventKind.Answer or EventKind.Timeout or EventKind.Reply)) return "";
-        int begun = rows.FindLastIndex(row =>
+        int requestIndex = rows.FindLastIndex(row =>
             row.Events.Any(other => other.Call == happened.Call && other.Event is EventKind.Send or EventKind.Receive));
-        return begun < 0 || begun == rows.Count - 1 ? "" : $" (row {begun + 1})";
+        return requestIndex < 0 || requestIndex == rows.Count - 1 ? "" : $" (row {requestIndex + 1})";
     }
 
     private string Describe(TraceEvent happened) => happened.Event == EventKind.Start && _restoredSave is not null
         ? PlainText.Line($"restarts, and its disk has {Wording.Content(_restoredSave)}", most: 1000)
         : _wording.Action(happened);
 
-    // No event shows what a snapshot contains, or when the service asked for it. One from before the start matters only if the node has
-    // restarted with its saved state.
-    private bool DependsOnSnapshot(List<TraceEvent> ofNode, TraceEvent start) =>
-        ofNode.Exists(happened => happened.Variant == EventVariant.WithSnapshot && (_restoredSave is not null || happened.Id > start.Id));
+    // The trace shows neither a snapshot's content nor when the service asked for it, so a history that depends on a snapshot is
+    // incomplete. A snapshot from before the start matters only if the node has restarted with its saved state.
+    private bool DependsOnSnapshot(List<TraceEvent> nodeEvents, TraceEvent start) => nodeEvents.Exists(happened =>
+        happened.Variant == EventVariant.WithSnapshot && (_restoredSave is not null || happened.Id > start.Id));
 
-    private static TraceEvent? SaveRestoredAt(TraceEvent start, List<TraceEvent> ofNode) => start.Variant == EventVariant.WithSavedState
-        ? ofNode.FindLast(happened => happened.Event == EventKind.Save && happened.Id < start.Id)
+    private static TraceEvent? SaveRestoredAt(TraceEvent start, List<TraceEvent> nodeEvents) => start.Variant == EventVariant.WithSavedState
+        ? nodeEvents.FindLast(happened => happened.Event == EventKind.Save && happened.Id < start.Id)
         : null;
 
-    private static List<TraceEvent> VisibleSince(TraceEvent start, List<TraceEvent> ofNode, bool showsSaves)
+    private static List<TraceEvent> VisibleSince(TraceEvent start, List<TraceEvent> nodeEvents, bool showsSaves)
     {
-        var visible = ofNode.FindAll(happened =>
+        var visible = nodeEvents.FindAll(happened =>
             happened.Id >= start.Id && IsVisible(happened) && (showsSaves || happened.Event != EventKind.Save));
         return visible.FindAll(happened => !IsProvisional(happened));
 
-        // A suite may note a provisional result of a call before the final one.
+        // A suite may record a provisional result for a client's call, and later the final result. Only the last result is shown.
         bool IsProvisional(TraceEvent result) => result.Event == EventKind.Return
             && visible.Exists(later => later.Event == EventKind.Return && later.Call == result.Call && later.Id > result.Id);
     }

@@ -2,12 +2,14 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Finds the calls that a node's table leaves out: of five equal heartbeats with equal replies, the middle three.</summary>
-/// <remarks>A call is left out if the calls before and after it on its link are the same, and nothing new has happened since the one
-/// before. A link has the calls of one direction, peer and type, in the order of time.</remarks>
+/// <summary>Finds the repetitive calls that a quiz can leave out of a node's table of events, so that heartbeats and retries don't fill the
+/// page.</summary>
+/// <remarks>Of five identical heartbeats with identical replies, for example, only the first and the last are kept. Calls are compared
+/// within a <i>link</i>: the calls with the same direction, peer and request type, in order of time. A call is redundant if it equals both
+/// of its neighbors on its link, and nothing new has happened at the node since the previous call's reply.</remarks>
 internal static class RedundantCalls
 {
-    /// <summary>Given one node's events, returns those of the calls to leave out.</summary>
+    /// <summary>Given one node's events in order, returns the events of the redundant calls.</summary>
     public static HashSet<TraceEvent> In(List<TraceEvent> events)
     {
         var calls = events.Where(happened => happened.Peer is not null)
@@ -16,14 +18,15 @@ internal static class RedundantCalls
         var repeated = links.SelectMany(link => link.Zip(link.Skip(1)))
             .Where(pair => pair.First.IsSameAs(pair.Second))
             .SelectMany(pair => pair.Second.Events).ToHashSet();
-        var news = events.FindAll(happened => !repeated.Contains(happened));
+        // Every event counts as new unless its call merely repeats the previous call on its link.
+        var newEvents = events.FindAll(happened => !repeated.Contains(happened));
         return links.SelectMany(link => link.Zip(link.Skip(1), link.Skip(2)))
             .Where(three => three.First.IsSameAs(three.Second) && three.Second.IsSameAs(three.Third))
-            .Where(three => !news.Exists(happened => happened.Id > three.First.Reply.Id && happened.Id < three.Second.Reply.Id))
+            .Where(three => !newEvents.Exists(happened => happened.Id > three.First.Reply.Id && happened.Id < three.Second.Reply.Id))
             .SelectMany(three => three.Second.Events).ToHashSet();
     }
 
-    // The node's events of one call, as its sender or as its receiver.
+    // One call as the node sees it, whether as the caller or as the receiver: the request, and then the reply if there is one.
     private sealed record Exchange(List<TraceEvent> Events)
     {
         public TraceEvent Request => Events[0];

@@ -2,8 +2,8 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>A row in the table of a question.</summary>
-/// <param name="Events">The events that it shows: one, or the same request to several nodes.</param>
+/// <summary>A row in the table of events that a quiz question shows.</summary>
+/// <param name="Events">Usually a single event. If a request is sent to several nodes at once, all its sends share the row.</param>
 internal sealed record Row(string Text, IReadOnlyList<TraceEvent> Events)
 {
     /// <summary>The virtual time, in milliseconds.</summary>

@@ -3,25 +3,31 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>A finished run of a student's code, and also the request to repeat it.</summary>
-/// <remarks><see cref="With"/>, <see cref="Varied"/> and <see cref="Until"/> change only the attempt. The result, and all that is read from
-/// it, still describes the old attempt. So pass what they return to <see cref="Runner.Repeat"/>, and read that run.</remarks>
-/// <param name="Attempt">The attempt that repeats the run. It lists the deviations that happened.</param>
-/// <param name="Result">The trial's verdict. Its <c>Run</c> is the simulator's record, with the events and the failure.</param>
+/// <summary>A finished run of a student's code, which also serves as the request to repeat that run, exactly or with
+/// modifications.</summary>
+/// <remarks>
+/// <para>A run is determined by its seed and its <i>deviations</i>: its faults, its delays, and the steps of the test's plan. Each
+/// deviation has a string key, so a replay with fewer keys shows what would have happened without, say, one crash.</para>
+/// <para>Beware that <see cref="With"/>, <see cref="Varied"/> and <see cref="Until"/> run nothing. They change only the attempt, while the
+/// result and the trace still describe the old run. Pass what they return to <see cref="Runner.Repeat"/>, and read the run that you get
+/// back.</para>
+/// </remarks>
+/// <param name="Attempt">The inputs that reproduce the run, including the keys of the deviations that happened.</param>
+/// <param name="Result">The trial's outcome. Its <c>Run</c> is the simulator's own record, with the events and the failure.</param>
 internal sealed record Run(Scenario Scenario, Attempt Attempt, TrialResult Result)
 {
-    /// <summary>The events; empty if they were not kept.</summary>
+    /// <summary>The events; empty if the run was not traced.</summary>
     public IReadOnlyList<TraceEvent> Trace => Result.Run.Trace;
 
-    /// <summary>Whether the events were kept from the first one on.</summary>
+    /// <summary>Whether the trace begins with the run's first event. The trace of a long run may have lost its beginning.</summary>
     public bool HasWholeTrace => Trace is [{ Id: 1 }, ..];
 
     public RunIndex Index => RunIndex.Of(Result.Run);
 
-    /// <summary>The keys of the deviations.</summary>
+    /// <summary>The keys of the deviations, in order. <see cref="Runner"/> always fills them in.</summary>
     public IReadOnlyList<string> Keys => Attempt.Schedule.Keys!;
 
-    /// <summary>The steps that were faults.</summary>
+    /// <summary>The steps of the plan that injected faults. Deviations that are not steps have no role, and are not included.</summary>
     public IEnumerable<FaultStep> Faults => Result.Run.Deviations.Where(one => one.Role is not (null or StepRole.Input or StepRole.Passive))
         .Select(one => new FaultStep(PlanStep.Of(one.Key)!, one.Role!.Value));
 
@@ -30,24 +36,27 @@ internal sealed record Run(Scenario Scenario, Attempt Attempt, TrialResult Resul
 
     public bool Passes => Result.Verdict == Verdict.Passed;
 
-    /// <summary>Whether it breaks a rule of the lab, and does not merely throw or spin.</summary>
+    /// <summary>Whether the run violates a safety or liveness rule of the lab, as opposed to merely throwing or looping forever.</summary>
     public bool BreaksRule => Result.Run.Failure?.Kind is FailureKind.Safety or FailureKind.Liveness;
 
-    /// <summary>Whether a step can call a node or move its clock. The others show in the node's own events.</summary>
+    /// <summary>Whether a step can call a node or move its clock. The effects of other steps show in the node's own events.</summary>
     public bool IsInput(PlanStep step) => Result.Run.Deviations.Any(one => one.Role == StepRole.Input && one.Key == step.Key);
 
+    /// <summary>Whether both runs fail in the same way, ignoring details such as node names and numbers.</summary>
     public bool FailsLike(Run other) =>
         Result.Run.Failure is { } own && other.Result.Run.Failure is { } others && FailureMark.Of(own) == FailureMark.Of(others);
 
-    /// <summary>Requests the same run with other deviations.</summary>
+    /// <summary>Returns a request for the same run with only the given deviations.</summary>
     public Run With(IEnumerable<string> keys) =>
         this with { Attempt = Attempt with { Schedule = Attempt.Schedule with { Keys = [.. keys] } } };
 
-    /// <summary>Requests the same run with other random numbers of the nodes.</summary>
+    /// <summary>Returns a request for the same run in which the nodes get different random numbers.</summary>
     public Run Varied(int variation) =>
         this with { Attempt = Attempt with { Schedule = Attempt.Schedule with { Variation = Attempt.Schedule.Variation + variation } } };
 
-    /// <summary>Requests the run without the deviations that come after an event.</summary>
+    /// <summary>Returns a request for the same run without the deviations that come after an event.</summary>
+    /// <remarks>This needs the whole trace, because it relies on the trace having one <c>Deviates</c> event for each key, in the same
+    /// order.</remarks>
     public Run Until(TraceEvent last) =>
         With(Keys.Take(Trace.Count(happened => happened.Event == EventKind.Deviates && happened.Id <= last.Id)));
 }

@@ -7,20 +7,26 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Runs one student's code, and changed copies of it, in a sandboxed worker.</summary>
+/// <summary>Runs the trials from which quizzes and debugging exercises are made: those of one student's code, and of copies with planted
+/// bugs. The code is untrusted, so it runs in a sandboxed worker process.</summary>
+/// <remarks>The same code and seed must give the same questions on every machine. So work is budgeted in trials and simulated
+/// <see cref="Events"/>, and time limits are only a backstop. A <see cref="WorkerJob"/> says which compiled code to run; <c>Code.Job</c> is
+/// the student's unchanged code.</remarks>
 internal sealed class Runner(StudentCode code, CancellationToken cancel) : IDisposable
 {
-    // After this many trials that hang or fill the memory, no more are begun.
-    private const int EndedMax = 3;
+    // Once this many trials have had their worker killed or die, as after a hang or with the memory full, nothing more is compiled or run
+    // until Renew is called.
+    private const int KilledTrialsMax = 3;
 
     private const int ShrinkAttemptsMax = 200;
     private const int ShrinkEventsMax = 250_000;
 
-    // A changed copy may flood the network. It is stopped at this many events, or at a multiple of the unchanged code's longest run.
+    // A changed copy may flood the network. So it is stopped after FloodFactor times as many events as the longest passing run of the
+    // unchanged code so far, but never before FloodEventsMin events.
     private const int FloodEventsMin = 20_000;
     private const int FloodFactor = 3;
 
-    // The counts above end all usual work. These times stop code that is slow within an event.
+    // Normally the counts above end the work. These time limits stop code that is slow within a single event.
     private static readonly WorkerLimits Limits = WorkerLimits.Default with
     {
         Time = WorkerLimits.DefaultTime / 3,
@@ -28,20 +34,23 @@ internal sealed class Runner(StudentCode code, CancellationToken cancel) : IDisp
     };
 
     private readonly WorkerPool _pool = new(size: 1, Limits);
-    private int _ended;
-    private long _longest;
+    private int _killedTrials;
+    private long _longestRunEvents;
     private int _trials;
 
     public StudentCode Code => code;
 
-    /// <summary>The work so far, in events. Unlike a time, it is the same on every machine.</summary>
+    /// <summary>The total number of events in all trials so far. Unlike elapsed time, this measure of work is the same on every
+    /// machine.</summary>
     public long Events { get; private set; }
 
     /// <summary>Called after each trial, with the number of trials so far.</summary>
     public Action<int>? Progressed { get; init; }
 
-    /// <summary>Compiles a student's own code and works with it, while the terminal shows the progress.</summary>
-    /// <remarks>The compiler and the worker end before the student begins to think.</remarks>
+    /// <summary>Compiles a student's own code and passes a runner for it to <paramref name="work"/>, while the terminal shows the
+    /// progress.</summary>
+    /// <remarks>The compiler and the worker are shut down on return, so that they don't linger while the student thinks about an
+    /// answer.</remarks>
     public static T Use<T>(BuiltSuite suite, SubmissionChoice choice, Func<Runner, T> work, CommandContext context) =>
         Screen.Open(context).Spin("Compiling", show =>
         {
@@ -53,29 +62,31 @@ internal sealed class Runner(StudentCode code, CancellationToken cancel) : IDisp
             return work(runner);
         });
 
-    /// <summary>Starts the limits of time again, so that what hung so far doesn't keep other work from running.</summary>
+    /// <summary>Resets the time budget and the count of killed trials, so that hangs in one stage of the work don't block the next
+    /// stage.</summary>
     public void Renew()
     {
         _pool.RenewBudget();
-        _ended = 0;
+        _killedTrials = 0;
     }
 
-    /// <summary>Compiles a changed copy; returns null if it does not compile.</summary>
-    public WorkerJob? Compile(CodeChange change) => _ended < EndedMax ? code.With(change, cancel) : null;
+    /// <summary>Compiles a changed copy; returns null if it does not compile, or if too many trials have been killed.</summary>
+    public WorkerJob? Compile(CodeChange change) => _killedTrials < KilledTrialsMax ? code.With(change, cancel) : null;
 
-    /// <summary>Runs the trial of a seed.</summary>
+    /// <summary>Runs a new trial, with all the faults and delays that its seed produces.</summary>
     public Run Draw(WorkerJob job, Scenario scenario, ulong seed, bool keepTrace = false) =>
         Try(job, scenario, new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything), keepTrace);
 
-    /// <summary>Repeats a run, perhaps with other code.</summary>
+    /// <summary>Replays a run. The job may differ from the one that produced the run.</summary>
     public Run Repeat(WorkerJob job, Run run, bool keepTrace = false) => Try(job, run.Scenario, run.Attempt, keepTrace);
 
-    /// <summary>Shrinks a failing run, and returns the traced result.</summary>
+    /// <summary>Removes as many faults and steps from a failing run as the budget allows, and returns a traced replay of the
+    /// result.</summary>
     public Run Shrink(WorkerJob job, Run failing)
     {
-        long end = Events + ShrinkEventsMax;
+        long eventsLimit = Events + ShrinkEventsMax;
         var shrinker = new Shrinker(
-            attempts => attempts.TakeWhile(_ => Events < end).Select(attempt => Try(job, failing.Scenario, attempt, false).Result),
+            attempts => attempts.TakeWhile(_ => Events < eventsLimit).Select(attempt => Try(job, failing.Scenario, attempt, false).Result),
             ShrinkAttemptsMax);
         shrinker.Run(failing.Attempt);
         return Try(job, failing.Scenario, shrinker.Original is null ? failing.Attempt : shrinker.Best.Attempt, keepTrace: true);
@@ -84,20 +95,23 @@ internal sealed class Runner(StudentCode code, CancellationToken cancel) : IDisp
     /// <inheritdoc/>
     public void Dispose() => _pool.Dispose();
 
+    /// <summary>Runs one trial. The returned run lists the deviations (faults, delays and steps) that actually happened, ready for a
+    /// replay.</summary>
+    /// <remarks>If too many trials have been killed, nothing runs, and the result is a failure of the kind <c>Hang</c>.</remarks>
     public Run Try(WorkerJob job, Scenario scenario, Attempt attempt, bool keepTrace)
     {
         var request = TrialRequest.For(scenario, attempt, keepTrace) with
         {
             Probing = Probing.Never,
-            EventLimit = job == code.Job ? null : Math.Max(FloodEventsMin, _longest * FloodFactor),
+            EventLimit = job == code.Job ? null : Math.Max(FloodEventsMin, _longestRunEvents * FloodFactor),
         };
-        var result = _ended < EndedMax
+        var result = _killedTrials < KilledTrialsMax
             ? _pool.RunInOrder(job, [request], cancel).FirstOrDefault() ?? throw new OperationCanceledException(cancel)
             : TrialResult.WithoutRun(attempt.Seed, new Failure(FailureKind.Hang, "earlier trials did not end", TimeSpan.Zero));
         if (KilledOrDied.IsBySystem(result))
             throw new GraderException($"{KilledOrDied.BySystemReason}, probably because the machine ran out of memory");
-        if (KilledOrDied.Is(result)) _ended++;
-        if (job == code.Job && result.Verdict == Verdict.Passed) _longest = Math.Max(_longest, result.Run.Events);
+        if (KilledOrDied.Is(result)) _killedTrials++;
+        if (job == code.Job && result.Verdict == Verdict.Passed) _longestRunEvents = Math.Max(_longestRunEvents, result.Run.Events);
         Events += result.Run.Events;
         Progressed?.Invoke(++_trials);
         return new Run(scenario, attempt, result).With(result.Run.Deviations.Select(deviation => deviation.Key));

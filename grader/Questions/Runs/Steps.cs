@@ -3,12 +3,13 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Finds the steps of a plan among the events of a run.</summary>
+/// <summary>Recognizes the trace events that mark a test's progress through its plan: the list of steps, such as faults and client calls,
+/// that it carries out in one trial.</summary>
 internal static class Steps
 {
-    /// <summary>Whether an event says that all faults end, after the last step of a plan.</summary>
+    /// <summary>Whether an event is the <i>repair</i>: the point after the plan's last step at which the test ends all faults.</summary>
     public static bool IsRepair(TraceEvent happened) => happened is { Event: EventKind.Story, Variant: EventVariant.EndsFault };
 
-    /// <summary>Returns the step that an event begins; null for other events.</summary>
+    /// <summary>Returns the step that begins with an event; null if the event begins no step.</summary>
     public static PlanStep? At(TraceEvent happened) => happened is { Event: EventKind.Deviates, Value: { } key } ? PlanStep.Of(key) : null;
 }

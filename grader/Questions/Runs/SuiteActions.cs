@@ -3,12 +3,19 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>What a suite has done that may affect one incarnation of a node: its setup, and the steps that call the node.</summary>
-/// <param name="Shown">The events that a table must show.</param>
-/// <param name="HiddenSteps">The keys of the steps that may have called the node, but are not shown.</param>
+/// <summary>The actions of the test that may have affected a node since its latest start: the test's setup, and the steps that call the
+/// node or move its clock.</summary>
+/// <remarks>A quiz asks the student to predict a node's behavior from a table of its events. But the test can also call a node directly,
+/// which the node's own events may not show. The trace doesn't always say which nodes a step has called, so this is inferred from the
+/// step's text and effects.</remarks>
+/// <param name="Shown">The events that the node's table must show.</param>
+/// <param name="HiddenSteps">The keys of the steps that seem to concern other nodes, and so are not shown, but may still have called this
+/// node.</param>
 internal sealed record SuiteActions(IReadOnlyList<TraceEvent> Shown, IReadOnlyList<string> HiddenSteps)
 {
-    /// <summary>Finds the actions among the first events of a run.</summary>
+    /// <summary>Finds the actions that may have affected a node.</summary>
+    /// <param name="start">The event with which the node last started.</param>
+    /// <param name="events">The events of all nodes, from the beginning of the run to the table's last event.</param>
     public static SuiteActions On(string node, TraceEvent start, Run run, List<TraceEvent> events)
     {
         // The setup is what the suite announces at time zero, before its first step.
@@ -20,8 +27,10 @@ internal sealed record SuiteActions(IReadOnlyList<TraceEvent> Shown, IReadOnlyLi
         {
             if (Steps.At(stepEvent) is not { } step || !run.IsInput(step)) continue;
             var effects = effectsOf[stepEvent.Id];
-            // A client's operation has its own event.
+            // If the step starts a client operation at this node, the operation's own event already gives the table a row.
             if (effects.Any(effect => effect.Event == EventKind.Invoke)) continue;
+            // A step is taken to be about the first node that its text names. A step that names no node may concern all nodes, and is shown
+            // even if it came before this node's start.
             bool? namesNodeFirst = Wording.IsAbout(step.Action, node);
             bool mayConcernAllNodes = namesNodeFirst is null;
             if (stepEvent.Id <= start.Id && !mayConcernAllNodes) continue;
@@ -29,7 +38,7 @@ internal sealed record SuiteActions(IReadOnlyList<TraceEvent> Shown, IReadOnlyLi
             else hiddenSteps.Add(step.Key);
         }
 
-        // Of equal actions before the start, only the last one is shown.
+        // To save rows, if an action was repeated before the node's start, show only its last occurrence.
         var earlier = shown.Where(action => action.Id < start.Id).Reverse().DistinctBy(new Wording(run).Action);
         return new([.. earlier, .. shown.Where(action => action.Id > start.Id)], hiddenSteps);
     }

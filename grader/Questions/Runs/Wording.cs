@@ -7,8 +7,9 @@ using static Labs.Testing.TracedEvents;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Describes the events of one run in words.</summary>
-/// <remarks>If there is only one group of servers, they are called <c>server 1</c>, as in the suite's messages.</remarks>
+/// <summary>Puts the events and nodes of one run into words, for the tables and texts of quiz questions and for hints.</summary>
+/// <remarks>The trace identifies a node by its <i>address</i>, a group and a number such as <c>raft/1</c>. Students see a <i>name</i>
+/// instead. If there is only one group of servers, that name is <c>server 1</c>, as in the suite's messages.</remarks>
 internal sealed partial class Wording
 {
     private readonly IReadOnlyList<string> _nodes;
@@ -27,10 +28,11 @@ internal sealed partial class Wording
     /// <summary>Returns a message or a saved state in its short form, such as <c>Vote(Term=3)</c>.</summary>
     public static string Content(TraceEvent happened) => RecordText.Compact(happened.Value ?? "");
 
-    /// <summary>Returns a failure's reason on one line, without its links to the lab's pages.</summary>
+    /// <summary>Returns a failure's reason as one line of limited length, without its links to the lab's pages.</summary>
     public static string Reason(Failure failure) => PlainText.Line(failure.Violation.WithoutLinks(), 330);
 
-    /// <summary>Whether the first node that a text names is this one; null if it names none.</summary>
+    /// <summary>Whether the first node that a text mentions is the given node; null if the text mentions no node.</summary>
+    /// <remarks>The words <c>server 2</c> match node 2 of any group except the clients.</remarks>
     public static bool? IsAbout(string text, string node) => Mention().Match(text) is { Success: true } first
         ? first.Groups["id"].Value == IdOf(node)
             && (first.Groups["group"].Value == GroupOf(node) || (first.Groups["group"].Value == "server" && GroupOf(node) != "client"))
@@ -39,7 +41,7 @@ internal sealed partial class Wording
     /// <summary>Lists the addresses in a text.</summary>
     public static IEnumerable<string> NodesIn(string text) => Address().Matches(text).Select(address => address.Groups["node"].Value);
 
-    /// <summary>Names the nodes, as in <c>server 0 to server 2, client 0</c>.</summary>
+    /// <summary>Lists all nodes of the run by group, as in <c>server 0 to server 2, client 0</c>.</summary>
     public string Cast() => string.Join(
         ", ", _nodes.GroupBy(GroupOf).Select(group => NameOf(group.First()) + (group.Count() > 1 ? $" to {NameOf(group.Last())}" : "")));
 
@@ -47,16 +49,19 @@ internal sealed partial class Wording
     public string Named(string text) => Address().Replace(
         text, address => _nodes.Contains(address.Groups["node"].Value) ? NameOf(address.Groups["node"].Value) : address.Value);
 
+    /// <summary>Returns the name for an address, such as <c>server 1</c> or <c>client 0</c>. If there are several groups of servers, a node
+    /// whose group name contains a digit keeps its address.</summary>
     public string NameOf(string node) => _hasOneGroup && GroupOf(node) != "client" ? $"server {IdOf(node)}"
         : GroupOf(node).Any(char.IsDigit) ? node : node.Replace('/', ' ');
 
-    /// <summary>Names a node with the size of its group.</summary>
+    /// <summary>Names a node, and adds the size of its group if it is one of several servers, as in <c>server 1 (of 3)</c>.</summary>
     public string Introduce(string node) =>
         _nodes.Count(other => GroupOf(other) == GroupOf(node)) is > 1 and var size && GroupOf(node) != "client"
         ? $"{NameOf(node)} (of {size})"
         : NameOf(node);
 
-    /// <summary>Says what a node does in an event.</summary>
+    /// <summary>Describes an event as a phrase whose subject is the node, such as <c>sends Vote(Term=3) to server 1</c>. The test's own
+    /// actions begin with <c>the test:</c> instead.</summary>
 #pragma warning disable CS8524 // Without a default, the compiler reports a new kind of event.
     public string Action(TraceEvent happened) => PlainText.Line(
         happened.Event switch
@@ -80,7 +85,7 @@ internal sealed partial class Wording
             EventKind.Return => $"returns: {happened.Text}",
             EventKind.Deviates when PlanStep.Of(happened.Value ?? "") is { } step => $"the test: {Named(step.Action)}",
             EventKind.Story or EventKind.Deviates => $"the test: {happened.Text}",
-            // No table has these events.
+            // These kinds of events never appear in a question's table.
             EventKind.Late or EventKind.Lost or EventKind.Log or EventKind.Throw or EventKind.State or EventKind.Cut or EventKind.Join
                 or EventKind.Partition or EventKind.Heal or EventKind.Latency or EventKind.Drift or EventKind.Clock or EventKind.Order
                 or EventKind.Conflict or EventKind.Called or EventKind.Returned or EventKind.Note or EventKind.Expects or EventKind.Waits
@@ -92,10 +97,11 @@ internal sealed partial class Wording
 
     private static string IdOf(string node) => node.Split('/')[^1];
 
-    // Some suites write 'server' before the address.
+    // Matches an address such as "raft/1". Some suites write "server raft/1", so the match includes that word, lest Named double it.
     [GeneratedRegex(@"(?:\bserver )?(?<node>[a-z][\w-]*/\d+)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Address();
 
+    // Matches a node's address, such as "raft/1", or its name, such as "server 1".
     [GeneratedRegex(
         @"(?<group>[a-z][\w-]*)/(?<id>\d+)|\b(?<group>server|client|worker) (?<id>\d+)",
         RegexOptions.None,

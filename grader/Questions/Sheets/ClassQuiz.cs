@@ -7,20 +7,23 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Makes the sheets of a class, several at a time.</summary>
-/// <remarks>Each student for whom a submission counts gets a sheet, so the members of a group get different ones.</remarks>
+/// <summary>Makes the printed quizzes for a whole class, in parallel: for each student, a <i>sheet</i> of questions about their own
+/// submission, and an answer key.</summary>
+/// <remarks>The questions are seeded by the instructor's secret and the student's login. So they are reproducible, students can't compute
+/// them, and the members of a group get different sheets. An interrupted run can be resumed, because sheets that are up to date are
+/// kept.</remarks>
 internal sealed class ClassQuiz
 {
-    private const int ProblemMax = 400;
+    private const int ProblemLengthMax = 400;
 
     public required IReadOnlyList<Examinee> Students { get; init; }
 
     public required BuiltSuite Suite { get; init; }
 
-    /// <summary>The course, and the labs for which the reference solution is used.</summary>
+    /// <summary>The settings that all submissions share: the course, and the labs for which the reference solution is used.</summary>
     public required SubmissionChoice Course { get; init; }
 
-    /// <summary>The searches from which the runs come.</summary>
+    /// <summary>The randomized scenarios (searches) whose runs the questions are about.</summary>
     public required IReadOnlyList<Scenario> Scenarios { get; init; }
 
     public required SeedSecret Secret { get; init; }
@@ -28,11 +31,15 @@ internal sealed class ClassQuiz
     /// <summary>The parts of the sandbox that are required to run a submission.</summary>
     public SandboxFeatures RequiredSandbox { get; init; }
 
-    /// <summary>The students for whom the grader itself failed, with the error; they have no sheet.</summary>
+    /// <summary>The error for each student, by label, for whom the grader itself failed. These students get no sheet.</summary>
+    /// <remarks>A submission that is at fault, for example by not compiling, is not listed here. It gets a sheet that states the
+    /// problem.</remarks>
     public ConcurrentDictionary<string, string> Failed { get; } = new();
 
-    /// <summary>Writes all sheets that the folder lacks.</summary>
-    /// <param name="finished">Called for each student, from any thread, with the new sheet, or null if there is none.</param>
+    /// <summary>Writes the sheets that are missing or out of date, and then the page for printing all sheets.</summary>
+    /// <param name="jobs">The number of sheets to make at the same time.</param>
+    /// <param name="finished">Called for each student, from any thread, with the new sheet. It gets null if the existing sheet was kept, or
+    /// if the grader failed.</param>
     /// <param name="cancel">Cancels the work; finished sheets are kept.</param>
     public void Write(QuizFolder folder, int jobs, Action<Sheet?> finished, CancellationToken cancel)
     {
@@ -62,14 +69,16 @@ internal sealed class ClassQuiz
         }
     }
 
+    // Makes and writes one student's sheet. Returns null if the folder already has an up-to-date sheet.
     private Sheet? Make(CompilerClient compiler, QuizFolder folder, Examinee student, CancellationToken cancel)
     {
         var submission = student.Submission;
         var choice = Course with { Given = submission.First.Path };
-        string sources = submission.First.Refusal is null ? ReadSubmission.HashOf(choice, Suite.Suite.Lab) : "";
-        // No scenario has a line break in its name, so these seeds reveal none of a grade.
-        string made = $"sheet\n{student.Login}\n{sources}\n{string.Join(' ', Scenarios.Select(one => one.Name))}";
-        string id = $"{Secret.SeedOf(made, 0):x16}"[..8];
+        string sourcesHash = submission.First.Refusal is null ? ReadSubmission.HashOf(choice, Suite.Suite.Lab) : "";
+        // The same secret may be used for grading, where SeedOf is given a scenario's name. No such name contains a line break, so the
+        // "sheet\n" and "quiz\n" prefixes ensure that neither the id nor the questions reveal a grading seed.
+        string identity = $"sheet\n{student.Login}\n{sourcesHash}\n{string.Join(' ', Scenarios.Select(one => one.Name))}";
+        string id = $"{Secret.SeedOf(identity, 0):x16}"[..8];
         var sheet = new Sheet(student, id);
         if (folder.Has(sheet)) return null;
         folder.Delete(student.FileName);
@@ -82,8 +91,9 @@ internal sealed class ClassQuiz
         }
         catch (InputException error)
         {
+            // The reason is printed on the student's sheet, so replace the instructor's local path, and keep the text short.
             string reason = error.Message.Replace(Path.GetFullPath(submission.First.Path), submission.Name, StringComparison.Ordinal);
-            sheet = sheet with { Problem = PlainText.Line(string.Join(' ', reason.Split('\n').Take(2)).TrimEnd('.'), ProblemMax) };
+            sheet = sheet with { Problem = PlainText.Line(string.Join(' ', reason.Split('\n').Take(2)).TrimEnd('.'), ProblemLengthMax) };
         }
 
         // Ctrl-C also ends a child process that is still starting, which would look like a fault of the submission.

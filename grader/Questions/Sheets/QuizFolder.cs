@@ -6,40 +6,49 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>The folder with a class's sheets and keys.</summary>
-/// <remarks>A sheet is written after its key, so each sheet has one.</remarks>
+/// <summary>The output folder of a class's quiz, which holds each student's question sheet and answer key as HTML pages.</summary>
+/// <remarks>
+/// <para>A student's sheet is <c>sheets/NAME.html</c>. The folder <c>keys/NAME</c> holds the answer key, and the sources and plan files
+/// that are needed to replay the run of each question.</para>
+/// <para>A sheet is written after its key, and deleted before it. So even after an interruption, every sheet has a complete key, and
+/// resuming only needs to look at the sheets.</para>
+/// </remarks>
 /// <param name="path">The folder, as the user named it.</param>
 internal sealed class QuizFolder(UserPath path, Lab lab)
 {
-    /// <summary>The name of the page with all sheets.</summary>
+    /// <summary>The file name of the page that combines all sheets for printing.</summary>
     public const string PrintName = "print.html";
 
+    // The tags that enclose a sheet's content in the template, sheet.liquid.
     private const string Begin = "<article>";
     private const string End = "</article>";
 
-    // Shows that the folder's sheets and keys are ours to replace.
-    private const string MarkName = ".quiz";
+    // A marker file that contains the lab's name. It shows that this class made the folder's sheets and keys, and may replace them.
+    private const string MarkerFileName = ".quiz";
 
     private string Sheets => Path.Combine(path, "sheets");
 
     private UserPath Keys => path.Combine("keys");
 
-    /// <summary>Creates the folder, or continues with it. Sheets and keys of other students than these are deleted.</summary>
-    /// <param name="names">The names of the sheets' files.</param>
-    /// <param name="resume">Whether the folder may have sheets.</param>
-    /// <exception cref="InputException">The folder has other files, or has sheets although none should be kept.</exception>
+    /// <summary>Creates the folder, or prepares an existing one for resuming. Deletes the sheets and keys of students who are not
+    /// listed.</summary>
+    /// <param name="names">The file names of the current students' sheets, without extensions.</param>
+    /// <param name="resume">Whether the folder may already contain a quiz.</param>
+    /// <exception cref="InputException">The folder contains unrelated files or another lab's quiz, or it contains a quiz and
+    /// <paramref name="resume"/> is false.</exception>
     public void Open(IReadOnlySet<string> names, bool resume)
     {
         OutputFile.CreateFolder(path);
-        string mark = Path.Combine(path, MarkName);
+        string marker = Path.Combine(path, MarkerFileName);
         var entries = Directory.EnumerateFileSystemEntries(path).Select(entry => Path.GetFileName(entry));
+        // Even a new folder may contain the tables that say which submission belongs to which student.
         var others = entries.Except([Decisions.FileName, MatchingTable.FileName], StringComparer.OrdinalIgnoreCase);
-        if (!File.Exists(mark) && others.Any(name => !name.StartsWith('.')))
+        if (!File.Exists(marker) && others.Any(name => !name.StartsWith('.')))
             throw new InputException($"{path} contains other files; name an empty folder for the sheets");
-        if (File.Exists(mark) && File.ReadAllText(mark).Trim() != lab.Name)
+        if (File.Exists(marker) && File.ReadAllText(marker).Trim() != lab.Name)
             throw new InputException($"{path} contains the sheets of another lab; name an empty folder for the sheets");
-        if (File.Exists(mark) && !resume) throw new InputException($"{path} already contains sheets; add --resume to continue with them");
-        Write(mark, $"{lab.Name}\n");
+        if (File.Exists(marker) && !resume) throw new InputException($"{path} already contains sheets; add --resume to continue with them");
+        Write(marker, $"{lab.Name}\n");
         File.Delete(Path.Combine(path, PrintName));
         foreach (string file in Directory.CreateDirectory(Sheets).GetFiles("*.html").Select(file => file.FullName))
         {
@@ -47,7 +56,8 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
         }
     }
 
-    /// <summary>Whether the folder has this sheet, for the same sources and secret.</summary>
+    /// <summary>Whether the student's sheet exists and is up to date, that is, whether it shows the same <see cref="Sheet.Id"/>.</summary>
+    /// <remarks>This searches the HTML, so it depends on how <c>sheet.liquid</c> prints the id.</remarks>
     public bool Has(Sheet sheet) =>
         File.Exists(FileOf(sheet.Student.FileName))
         && File.ReadAllText(FileOf(sheet.Student.FileName)).Contains($"sheet {sheet.Id}<", StringComparison.Ordinal);
@@ -59,7 +69,7 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
         Folders.Delete(Path.Combine(Keys, name));
     }
 
-    /// <summary>Writes a sheet, and its key with all that the replays need.</summary>
+    /// <summary>Writes a student's answer key with the files for its replays, and then the sheet.</summary>
     public void Write(Sheet sheet)
     {
         var folder = Keys.Combine(sheet.Student.FileName);
@@ -68,8 +78,8 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
         Write(FileOf(sheet.Student.FileName), Page(sheet, replays: null));
     }
 
-    /// <summary>Writes the page with all sheets, each on new paper.</summary>
-    /// <param name="names">The names of the sheets' files, in order.</param>
+    /// <summary>Joins the existing sheets into one document for printing, in which each sheet begins a new page.</summary>
+    /// <param name="names">The file names of the sheets, without extensions, in the order of printing.</param>
     public void WritePrint(IEnumerable<string> names)
     {
         string[] pages = [.. names.Select(FileOf).Where(File.Exists).Select(File.ReadAllText)];
@@ -77,7 +87,7 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
         var (head, _, tail) = Split(pages[0]);
         Write(Path.Combine(path, PrintName), head + string.Concat(pages.Select(page => Split(page).Sheet)) + tail);
 
-        // A student's text is escaped, so it can't contain these tags.
+        // Cuts a page into the sheet and the HTML around it. Text from a student is escaped, so it can't contain these tags.
         static (string Head, string Sheet, string Tail) Split(string page)
         {
             int begin = page.IndexOf(Begin, StringComparison.Ordinal), end = page.IndexOf(End, StringComparison.Ordinal) + End.Length;
@@ -93,6 +103,8 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
 
     private string FileOf(string name) => Path.Combine(Sheets, $"{name}.html");
 
+    // Writes the sources and the plan file that reproduce a question's run, and returns the command that replays the run. A question about
+    // a planted bug gets its own copy of the sources. All other questions share the folder "code", which is written only once.
     private string WriteReplay(UserPath folder, StudentCode code, Question question, int number)
     {
         var sources = folder.Combine(question.Change is null ? "code" : $"code-{number}");
@@ -103,7 +115,8 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
         return new SuggestedCommands(lab.Name, sources.Shown, code.WithReference).WithModels(lab, code.Job.Models).Plan(plan.Shown);
     }
 
-    // A sheet's model has nothing of the key, so that no change of the template can print it.
+    // Renders the student's sheet if replays is null, and otherwise the answer key, with one replay command for each question. The data for
+    // a sheet contains no answers (Keys is empty), so no mistake in the template can print them.
     private string Page(Sheet sheet, string[]? replays) => HtmlPage.Write($"{(replays is null ? "Quiz" : "Key")}: {lab.Title}", "sheet", new
     {
         Lab = lab.Title,

@@ -1,7 +1,8 @@
 namespace Labs.Grader.Questions;
 
-/// <summary>One student's sheet.</summary>
-/// <param name="Id">A code that the sheet shares with its key. It changes with the secret and the sources, and reveals neither.</param>
+/// <summary>One student's printed quiz: the questions about their submission, or the reason why there are none.</summary>
+/// <param name="Id">A short hash that is printed on both the sheet and its answer key, to match them and to recognize an outdated sheet. It
+/// changes with the instructor's secret and the student's sources, and reveals neither.</param>
 internal sealed record Sheet(Examinee Student, string Id)
 {
     public IReadOnlyList<Question> Questions { get; init; } = [];
