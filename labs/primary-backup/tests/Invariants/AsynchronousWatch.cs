@@ -11,7 +11,7 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// view service. A new primary's tenure begins after <see cref="Pace.Death"/> without a fault or a new view, and is extended by each poll
 /// that shows the same primary. The estimates must err on the short side, or a correct solution could fail.</para>
 /// <para>After <see cref="CatchUp"/> without faults, the backup must have all writes except those of the last <see cref="Durations.Lag"/>.
-/// A failover may lose only writes that are not yet due at the backup.</para>
+/// A failover may lose only later writes.</para>
 /// </remarks>
 internal sealed class AsynchronousWatch(Service service)
 {

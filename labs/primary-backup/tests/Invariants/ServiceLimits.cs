@@ -42,7 +42,8 @@ internal static class ServiceLimits
             "extra events on the view service during 100 operations");
         foreach (var server in service.Servers)
         {
-            // Both servers of the view get two requests per operation, because the primary may push operations or the backup may pull them.
+            // Each server of the view may send two requests per operation, because the primary may push operations or the backup may pull
+            // them.
             var allowedForOperations = server == service.Node(view.Primary) || server == service.Node(view.Backup) ? 200 : 0;
             Rules.ServerRequests.Check(
                 cluster.World,
@@ -77,7 +78,7 @@ internal static class ServiceLimits
         backup.Start();
         await cluster.PassAsync(Rules.NextView.Limit);
         cluster.PatienceRule = Rules.Operation;
-        // The key must be empty, but a handwritten plan of the search may have used any key.
+        // The key must be unused, but a handwritten plan of the search may have used any key.
         var key = "alone";
         while (service.History.Keys.Contains(key))
             key += "'";
@@ -183,7 +184,8 @@ internal static class ServiceLimits
         var load = new KvWorkload(service, "a", "b") { PauseMax = 50.Milliseconds() };
         load.Start(clients);
         await service.Cluster.PassUntilAsync(Durations.SilentLosses, () => load.Done >= Rules.SilentLosses.Limit);
-        // Check also records how close a run came to the limit. The wait ends at the limit, so that margin would be meaningless for a pass.
+        // Call Check only for a failure. For a pass, it would record how close the run came to the limit, which says nothing here, because
+        // the wait ends at the limit.
         if (load.Done < Rules.SilentLosses.Limit)
             Rules.SilentLosses.Check(service.Cluster.World, load.Done, "operations in 30 s");
         service.Cluster.EndFaults();

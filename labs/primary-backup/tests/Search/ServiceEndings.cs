@@ -27,11 +27,11 @@ internal sealed class ServiceEndings(
 
     private SimulatedNode? Primary => views.NodeOf(views.Newest.Primary);
 
-    /// <summary>Registers the endings, one for each situation in which the handout promises progress.</summary>
+    /// <summary>Registers the endings. They demand progress only where the handout promises it.</summary>
     public void Define(SearchEndings endings)
     {
         endings.Quiet(ServiceOdds.QuietEnding, QuietAsync);
-        // One server stays down, paused or cut off. The list "away" holds the unavailable servers.
+        // One server stays down, paused or cut off.
         endings.WithoutMinority(
             ServiceOdds.EndingWithoutServer,
             service.Servers,

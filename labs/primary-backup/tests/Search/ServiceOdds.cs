@@ -17,10 +17,10 @@ internal static class ServiceOdds
     public const int MovesMin = 6;
     public const int MovesMax = 16;
 
-    // The number of operations that look for a wrong answer, after view changes or while a write is held back.
+    // The largest number of operations that look for a wrong answer, after view changes or while a write is held back.
     public const int LateOperationsMax = 2;
 
-    // How many times to wait for a backup that can take over, for the time Reaction each.
+    // How many times to wait for a backup that can take over. Each wait lasts for the time Reaction.
     public const int WaitsForSuccessor = 4;
 
     // Stricter checks of progress at the end of a trial. They find a transfer that begins only with the next operation, and a primary that
@@ -109,8 +109,8 @@ internal static class ServiceOdds
     // The parts (requests) of a transfer are delayed, so that writes fall between them.
     public const int SlowTransfer = 70;
 
-    // Counts: the writes that an isolated primary can't pass on, the first requests of a transfer or a backlog at which faults are aimed,
-    // and the transfers in a row that never arrive.
+    // Counts, of which the first two are maximums: the writes that an isolated primary can't pass on, the first requests of a transfer or a
+    // backlog at which faults are aimed, and the transfers in a row that never arrive.
     public const int UnsentWritesMax = 3;
     public const int DisturbedPartsMax = 4;
     public const int BrokenTransfers = 2;

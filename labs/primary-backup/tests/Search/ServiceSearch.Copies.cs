@@ -67,7 +67,7 @@ internal sealed partial class ServiceSearch
         FailOver();
     }
 
-    // Replaces the backup up to several times, while clients write. All transfers but the last break off after their first requests.
+    // Replaces the backup once or several times, while clients write. All transfers but the last break off after their first requests.
     private void DisturbTransfers()
     {
         if (Primary is not { } primary)
@@ -84,8 +84,8 @@ internal sealed partial class ServiceSearch
             FailOver();
     }
 
-    // Writes so many keys that a transfer may need several messages. DrawFill also aims faults at the messages that carry much data. Then
-    // one primary after another crashes, so that the receiver of each transfer takes over.
+    // Writes so many keys that a transfer may need several messages. Unless the trial is already a stress test, DrawFill also aims faults
+    // at the messages that carry much data. Then one primary after another crashes, so that the receiver of each transfer takes over.
     private void TransferManyKeys()
     {
         AwaitSuccessor();

@@ -262,8 +262,8 @@ internal sealed partial class ServiceSearch
             Time.Wait(ServiceOdds.Reaction);
     }
 
-    // Guesses whether the backup can take over: it is up, no server of this view has been crashed, and the view is old enough for the
-    // backup to have the data. A wrong guess only makes the trial less useful, because no check relies on it.
+    // Guesses whether the backup can take over: it is up, the method Crash has hit no server of this view, and the view is old enough for
+    // the backup to have the data. A wrong guess only makes the trial less useful, because no check relies on it.
     private bool HasSuccessor() =>
         Backup is { IsUp: true } && _views.Newest.Number > _lastCrashView && World.Now - _views.Since >= ServiceOdds.Reaction;
 

@@ -4,9 +4,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// C).</summary>
 /// <remarks>
 /// <para>A trial runs random operations and faults, and records these <i>steps</i> as a <i>plan</i> that can be replayed, shrunk and
-/// edited. This file defines the allowed faults and the lab's own steps. The other parts of the class choose the steps, and
-/// <see cref="ServiceEndings"/> has the final checks. The clocks run, and any node can suffer faults, but the view service never
-/// crashes.</para>
+/// edited. This file defines the allowed faults and the lab's own steps. <see cref="ServiceEndings"/> has the final checks. The clocks run,
+/// and any node can suffer faults, but the view service never crashes.</para>
 /// <para>No crash excuses a wrong answer. But servers have no disk, so crashes can stop even a correct service forever. The final checks
 /// therefore demand answers only if the last view's primary has never crashed. The checks must be fair for any plan, however it was edited,
 /// so they can't rely on how the steps are chosen.</para>

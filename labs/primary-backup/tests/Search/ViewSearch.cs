@@ -79,7 +79,7 @@ internal sealed class ViewSearch : PlanSearch
         {
             RandomFaults.DrawStyle();
             (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(ViewOdds.FaultsPerMille), Dice.Pick(ViewOdds.FaultCounts));
-            // Each round uses a random subset of the faults, so that these interact more often. A fault listed twice is more likely.
+            // Each round uses a random subset of the faults, so that these interact more often.
             List<Action> moves = [() => _startPingingStep(Dice.Pick(_servers)), .. Dice.SomeOf<Action>(
                 () => _stopPingingStep(PickServer()),
                 () => _stopPingingStep(PickServer()),
@@ -107,7 +107,7 @@ internal sealed class ViewSearch : PlanSearch
             }
         }
 
-        // A stress trial lets a very long time pass here. By now, the view often must not change anymore, however long that time is.
+        // Some stress trials let a very long time pass here. By now, the view often must not change anymore, however long that time is.
         if (Scale.Drawn == Dimensions.Durations)
             Scale.DrawNow();
     }
@@ -211,7 +211,7 @@ internal static class ViewOdds
     public static readonly int[] StartMilliseconds = [100, 100, 250, 400];
 
     // These test failure detection. Short cuts (in ping intervals) find a death that is declared too early, clock jumps find a timeout that
-    // is measured by the time of day, and a number of duplicated pings finds a death that an old ping undoes.
+    // is measured by the time of day, and duplicates (a count) find a death that an old ping undoes.
     public static readonly int[] LostPingsMax = [2, 2, 9];
     public static readonly int[] JumpSeconds = [-3600, -1, 1, 3600];
     public static readonly int[] OldPings = [1, 3, 6];
