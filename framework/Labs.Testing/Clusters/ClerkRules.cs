@@ -18,7 +18,7 @@ internal sealed class ClerkRules(VersionedHistory history)
     // the reply came, so a single request proves nothing.
     private static readonly TimeSpan PromptReturnMax = TimeSpan.FromMilliseconds(10);
 
-    // Puts that returned Maybe and passed CheckMaybe. A later operation can still prove them wrong.
+    // Puts that returned Maybe, and whose version the key had already reached at their call. A later operation can still prove them wrong.
     private readonly List<ClientOperation> _maybePuts = [];
 
     /// <summary>Runs a get or a put, and checks its result.</summary>

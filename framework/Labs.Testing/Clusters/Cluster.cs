@@ -18,7 +18,7 @@ namespace Labs.Testing;
 /// </remarks>
 public abstract partial class Cluster
 {
-    // Usually null; see CallSubmission.
+    // Null unless the trial is being repeated; see CallSubmission.
     private readonly AnswerSpy? _spy;
     private TimeRule? _patienceRule;
 
@@ -111,8 +111,7 @@ public abstract partial class Cluster
     /// <summary>Lets virtual time pass.</summary>
     public Task PassAsync(TimeSpan time) => World.Tester.Delay(time);
 
-    /// <summary>Lets virtual time pass until a condition holds or the time is over. Unlike a wait, it doesn't fail the trial
-    /// then.</summary>
+    /// <summary>Lets virtual time pass until a condition holds or the time is over. Running out of time doesn't fail the trial.</summary>
     public async Task PassUntilAsync(TimeSpan atMost, Func<bool> holds)
     {
         ArgumentNullException.ThrowIfNull(holds);

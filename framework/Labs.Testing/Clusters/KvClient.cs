@@ -58,7 +58,7 @@ public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory 
     {
         var operation = history.Begin(this, kind, key, value);
         var pending = Node.InvokeAsync(call);
-        // AnswerAsync only enforces the time limit. The result is awaited below.
+        // AnswerAsync only enforces the time limit.
         if (cluster.Patience is not null)
             await cluster.AnswerAsync(operation, pending, history);
         return history.End(operation, await pending);

@@ -38,7 +38,6 @@ public abstract class VersionedClient<TReply, TResult>(
     {
         var result = await PutAsync(key, value, version);
         bool isMaybe = answers.OfPut(result) == OperationResult.Maybe;
-        // The id of the check, which selects the rule that a failure names.
         string checkId = isMaybe ? "maybe" : "wrong-answer";
         // A real server may answer late even without faults. The clerk then sends the request again, and can't be sure of the result.
         if (!Equals(result, expected) && !(cluster.IsReal && isMaybe))

@@ -17,7 +17,6 @@ public readonly struct FailureText
     public FailureText(int literalLength, int formattedCount, bool holds, out bool isNeeded)
     {
         isNeeded = !holds;
-        // The capacity is only a guess, at 8 characters for each value.
         _text = isNeeded ? new StringBuilder(literalLength + (8 * formattedCount)) : null;
     }
 

@@ -6,7 +6,7 @@ namespace Labs.Testing;
 internal static class RuleList
 {
     /// <summary>Returns the rules in the order of their declaration; none if the suite has no such class.</summary>
-    /// <remarks>Reflection doesn't promise an order of fields, but their metadata tokens follow the source.</remarks>
+    /// <remarks>Reflection doesn't promise an order of fields, but their metadata tokens follow the order in the source.</remarks>
     public static IReadOnlyList<Rule> In(Assembly suite) =>
     [
         .. suite.GetTypes().Where(type => type.Name == "Rules")
