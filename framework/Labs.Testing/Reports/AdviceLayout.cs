@@ -6,7 +6,7 @@ namespace Labs.Testing;
 /// <summary>Turns the <see cref="Advice"/> from many trials (findings that cost no points) into a few blocks of text, without repeating
 /// itself or the reported failures.</summary>
 /// <remarks>A finding is either a wrong state that the student's <i>probe</i>, an optional inspection interface, has shown, or a broken
-/// advisory rule. The commands, <c>dotnet test</c> and the report files all use this class, so that they give the same advice.</remarks>
+/// advisory rule.</remarks>
 /// <param name="rules">The lab's rules, whose sentences the blocks quote.</param>
 internal sealed class AdviceLayout(IReadOnlyList<Rule> rules)
 {

@@ -93,7 +93,7 @@ internal sealed class FieldHistory
     /// <summary>Whether the recorder never left out anything inside a path, so that a missing item was really not there.</summary>
     public bool IsComplete(int path) => !TreeOf(path).Any(inner => Paths[inner].IsCut);
 
-    /// <summary>Whether the recorder never left out a path, or a part of a collection around it.</summary>
+    /// <summary>Whether the recorder never left out this path, or a part of any collection that contains it.</summary>
     /// <remarks>Otherwise the path may appear or vanish in the log although the student's code didn't change it. This looks at what
     /// encloses the path, whereas <see cref="IsComplete"/> looks inside it.</remarks>
     public bool IsReadWhole(int path) =>
@@ -130,7 +130,8 @@ internal sealed class FieldHistory
 
     /// <summary>Returns the index of the last step, at or before the given one, that changed a path's own text; -1 if there is
     /// none.</summary>
-    /// <remarks>The own text of an object or a collection is only its type or size, so changes to its parts need not count.</remarks>
+    /// <remarks>The own text of an object or a collection is only its type or size, so a change of one of its parts may leave that text the
+    /// same.</remarks>
     public int LastSetOf(string node, int path, int stepIndex)
     {
         if (!_changes.TryGetValue((node, path), out var stepIndexes))

@@ -6,8 +6,8 @@ using Labs.Wire;
 namespace Labs.Testing;
 
 /// <summary>Formats trace events, virtual times and students' values for logs and failure messages.</summary>
-/// <remarks>A student's text may be very long or contain control characters. So it goes through <see cref="Plain"/> before it is printed,
-/// and long texts that should be equal are shortened to the part where they differ.</remarks>
+/// <remarks>A student's text may be very long or contain control characters. So it must go through <see cref="Plain"/> before it is
+/// printed.</remarks>
 public static class TraceText
 {
     /// <summary>Formats an event, such as <c>     1.234567 s  raft/2    send      RequestVote { Term = 3 } to raft/0</c>.</summary>
