@@ -5,8 +5,8 @@ namespace Labs.Testing;
 /// <summary>Phrases the reason for a failure, so that it reads the same in terminals, <c>dotnet test</c>, result files and
 /// diagrams.</summary>
 /// <remarks>A reason can have two parts. The <see cref="Violation"/> itself is what the failed check saw. Its
-/// <see cref="Violation.Cause"/>, if any, is an earlier wrong state, seen through a <i>probe</i> (an optional method by which a student's
-/// server exposes its state). The cause is told first, and the check's finding follows after the words "After that".</remarks>
+/// <see cref="Violation.Cause"/>, if any, is an earlier wrong state, seen through a <i>probe</i> (an optional interface through which a
+/// student's server exposes its state). The cause is told first, and the check's finding follows after the words "After that".</remarks>
 internal static class ReasonWords
 {
     private const string NotWritten = "not written yet";

@@ -6,7 +6,7 @@ namespace Labs.Testing;
 /// row.</summary>
 /// <remarks>
 /// <para>A fact's details and its source location go below its row. The <i>lead</i>, the fact that the diagnosis considers the likely
-/// cause, is marked with <c>&gt;</c>. The caller chooses which facts to show.</para>
+/// cause, is marked with <c>&gt;</c>.</para>
 /// <para>To keep the report short, a location is normally printed only the first time it occurs, and the code itself is quoted only for the
 /// most important facts.</para>
 /// </remarks>
