@@ -5,20 +5,27 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>A bug that was planted in a copy of a student's code, for the student to find. The copy exists only in memory.</summary>
-/// <param name="Failing">A shrunk, traced run in which it breaks a rule.</param>
-/// <param name="Original">The same run of the unchanged code, which passes.</param>
-/// <param name="Files">The paths of the files that may have the bug.</param>
+/// <summary>A debugging exercise: one line is changed in a copy of the student's code, and the student must work out from a failing run
+/// which line it was.</summary>
+/// <remarks><see cref="Plant"/> tries random one-line changes until it finds a suitable bug, and <see cref="Play"/> takes the student's
+/// guesses. The copy exists only in memory, and the failing run must be shown without source lines, which could give the answer
+/// away.</remarks>
+/// <param name="Failing">A shrunk, traced run in which the changed code breaks a rule of the lab.</param>
+/// <param name="Original">The same run with the unchanged code, which passes.</param>
+/// <param name="Files">The paths of the student's files for this lab, any of which may be named in a guess.</param>
 internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadOnlyList<string> Files)
 {
     private const int ChangesMax = 80;
 
-    // A broken rule of safety shows more than a run that stands still, so it is worth this many changes.
-    private const int ChangesForSafety = 8;
+    // A safety violation gives the student more to go on than a run that merely stalls. So for this many changes, only safety violations
+    // are accepted. Other bugs are kept as candidates, in case no such violation turns up.
+    private const int SafetyOnlyChanges = 8;
 
-    /// <summary>Plants a bug that needs a fault, and that the earlier parts don't notice.</summary>
-    /// <param name="scenarios">The scenarios of the chosen parts. Searches are preferred.</param>
-    /// <param name="avoided">The fingerprints of the lines that must stay as they are.</param>
+    /// <summary>Looks for a bug that shows only after a fault, such as a crash, and that passes the lab's parts before the chosen
+    /// ones.</summary>
+    /// <param name="scenarios">The scenarios of the lab's chosen parts. Searches (randomized scenarios) are preferred.</param>
+    /// <param name="avoided">The <see cref="CodeChange.Fingerprint"/> of each line to leave alone, because a recent hunt changed
+    /// it.</param>
     /// <returns>Null if no such bug was found.</returns>
     /// <exception cref="InputException">The code passes no scenario.</exception>
     public static Hunt? Plant(Runner runner, IReadOnlyList<Scenario> scenarios, ulong seed, IReadOnlyList<string> avoided)
@@ -26,47 +33,48 @@ internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadO
         var random = new DeterministicRandom(seed);
         var passed = PassedScenarios(runner, scenarios, random);
         var filter = new BugFilter(runner, scenarios, random);
-        List<Bug> waiting = [];
+        List<Bug> candidates = [];
+        // The search is lazy. It yields one item per change: the resulting bug, or null if the change gave no usable failure.
         var tries = new BugSearch(runner, passed, random).Try(change => !avoided.Contains(change.Fingerprint)).Take(ChangesMax);
         foreach (var (tried, found) in tries.Index())
         {
-            if (found is not null && !filter.FailsAtOnce(found) && filter.NeedsFault(found)) waiting.Add(found);
-            // Early on, only a bug of safety is taken. The others wait, in case none turns up.
-            var bug = tried < ChangesForSafety ? waiting.Find(IsUnsafe) : waiting.FirstOrDefault();
+            if (found is not null && !filter.FailsAtOnce(found) && filter.NeedsFault(found)) candidates.Add(found);
+            var bug = tried < SafetyOnlyChanges ? candidates.Find(ViolatesSafety) : candidates.FirstOrDefault();
             if (bug is null) continue;
-            waiting.Remove(bug);
+            candidates.Remove(bug);
             if (Prepare(runner, filter, bug) is { } hunt) return hunt;
         }
 
-        return waiting.Select(bug => Prepare(runner, filter, bug)).FirstOrDefault(hunt => hunt is not null);
+        return candidates.Select(bug => Prepare(runner, filter, bug)).FirstOrDefault(hunt => hunt is not null);
 
-        static bool IsUnsafe(Bug bug) => bug.Failing.Result.Run.Failure!.Kind == FailureKind.Safety;
+        static bool ViolatesSafety(Bug bug) => bug.Failing.Result.Run.Failure!.Kind == FailureKind.Safety;
     }
 
-    /// <summary>Writes the picture of the run, without any line of code.</summary>
+    /// <summary>Writes an HTML page with the diagram of the failing run, leaving out all source lines.</summary>
     public void Draw(Stream stream) => new RunPage($"Bug hunt: {Failing.Scenario.Title}", Failing.Result.WithoutCode()).Write(stream);
 
-    /// <summary>Asks for the line until the student names it, gives up, or the input ends.</summary>
-    /// <returns>Whether the student found it; null if the input ended first.</returns>
+    /// <summary>Asks for the changed line until the student names it, gives up, or the input ends. A wrong guess earns a hint.</summary>
+    /// <returns>Whether the student found the line; null if the input ended first.</returns>
     public bool? Play(Dialogue dialogue)
     {
         string[] differenceHints = [.. DifferenceHints()];
-        string[] hints = [.. differenceHints, .. PlaceHints()];
-        int given = 0;
+        string[] hints = [.. differenceHints, .. LocationHints()];
+        int hintsGiven = 0;
         dialogue.Say("Name the line, as in File.cs:12. Or write 'hint', or 'give up'.");
         while (dialogue.Ask("Which line was changed?") is { } answer)
         {
             if (answer.ToUpperInvariant() is "GIVE UP" or "QUIT" or "EXIT") return Reveal(dialogue, isFound: false);
             if (answer.ToUpperInvariant() is not ("HINT" or "?"))
             {
-                bool knowsFile = given > differenceHints.Length;
+                // The first location hint names the file. From then on, a bare line number is enough.
+                bool knowsFile = hintsGiven > differenceHints.Length;
                 var guess = LineGuess.Read(answer, Files, knowsFile ? Change.Path : null);
                 if (guess.Path == Change.Path && guess.Line == Change.Line) return Reveal(dialogue, isFound: true);
                 dialogue.Say(guess.Problem ?? "That line is unchanged.");
                 if (guess.Problem is not null) continue;
             }
 
-            dialogue.Say($"Hint: {hints[Math.Min(given++, hints.Length - 1)]}");
+            dialogue.Say($"Hint: {hints[Math.Min(hintsGiven++, hints.Length - 1)]}");
         }
 
         return null;
@@ -84,24 +92,27 @@ internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadO
         bool Passes(Scenario scenario) => runner.Draw(runner.Code.Job, scenario, (ulong)random.NextInt64()).Passes;
     }
 
-    // Runs the costly checks, and shrinks the run; returns null if the bug doesn't suit a hunt after all.
+    // Runs the costly checks and shrinks the failing run. Returns null if the bug doesn't suit a hunt after all.
     private static Hunt? Prepare(Runner runner, BugFilter filter, Bug bug)
     {
+        // Reset the runner's time limits, which earlier changes may have used up by hanging.
         runner.Renew();
         if (!filter.PassesWithoutFaults(bug) || !filter.PassesEarlierParts(bug)) return null;
         var failing = runner.Shrink(bug.Job, bug.Failing);
         var original = runner.Repeat(runner.Code.Job, failing, keepTrace: true);
+        // Shrinking produced a different run, so check again that it fails and needs a fault.
         return failing.BreaksRule && original.Passes && filter.NeedsFault(bug with { Failing = failing })
             ? new Hunt(bug.Change!, failing, original, [.. runner.Code.Own.Trees.Select(tree => tree.FilePath)])
             : null;
     }
 
+    // At most one hint: the first event at which the changed code visibly behaves differently from the student's.
     private IEnumerable<string> DifferenceHints() => Divergence.Between(Original, Failing) is { } first
         ? [$"This is the first difference from your own code. {first.Tell(new Wording(Failing))}"]
         : [];
 
-    // They name the file, then the member, and then a few lines.
-    private IEnumerable<string> PlaceHints()
+    // Narrows the location down: first the file, then the member, then a few lines.
+    private IEnumerable<string> LocationHints()
     {
         var member = CodeLines.Of(Change.Member, Change.Line);
         yield return $"The change is in {PlainText.Line(Change.Path)}.";
@@ -112,6 +123,7 @@ internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadO
             ConstructorDeclarationSyntax => "It is in a constructor.",
             _ => $"It is between the lines {member.First} and {member.Last}.",
         });
+        // The block is aligned (1 to 5, 6 to 10, ...), so it doesn't tell which of its lines was changed.
         int from = (Change.Line - 1) / 5 * 5;
         yield return $"It is in one of the lines {from + 1} to {from + 5}.";
     }

@@ -4,12 +4,15 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>A student's answer in a <see cref="Hunt"/>: either a line of a file, or the problem with what was typed.</summary>
+/// <summary>A student's guess at the changed line in a <see cref="Hunt"/>, parsed leniently from what was typed.</summary>
+/// <param name="Path">The full path of the guessed file; null if there is a <paramref name="Problem"/>.</param>
+/// <param name="Problem">Null for a valid guess. Otherwise a message that tells the student why the text was not understood.</param>
 internal sealed partial record LineGuess(string? Path, int Line, string? Problem)
 {
-    /// <summary>Reads an answer such as <c>Server.cs:12</c>, <c>server line 12</c>, <c>src/Server.cs(12,5)</c> or <c>12</c>.</summary>
+    /// <summary>Parses an answer such as <c>Server.cs:12</c>, <c>server line 12</c>, <c>src/Server.cs(12,5)</c> or <c>12</c>.</summary>
     /// <param name="files">The paths of the files that may be meant.</param>
-    /// <param name="knownFile">The path that a hint has named; null if none has. A bare number is a line of this file.</param>
+    /// <param name="knownFile">The file that a hint has revealed, or null. A bare number refers to this file, or else to the only
+    /// file.</param>
     public static LineGuess Read(string answer, IReadOnlyList<string> files, string? knownFile)
     {
         if (Place().Match(answer) is not { Success: true, Groups: var parts })
@@ -22,7 +25,7 @@ internal sealed partial record LineGuess(string? Path, int Line, string? Problem
             return implied is null ? Unclear("Write the file, too, as in File.cs:12.") : new LineGuess(implied, line, Problem: null);
         }
 
-        string[] paths = [.. files.Where(path => EndAlike(path, name) || EndAlike(path, $"{name}.cs"))];
+        string[] paths = [.. files.Where(path => IsSameFile(path, name) || IsSameFile(path, $"{name}.cs"))];
         return paths switch
         {
             [var path] => new LineGuess(path, line, Problem: null),
@@ -35,10 +38,12 @@ internal sealed partial record LineGuess(string? Path, int Line, string? Problem
 
     private static string NameOf(string path) => System.IO.Path.GetFileName(path);
 
-    // The student may write fewer folders than the path has, or more.
-    private static bool EndAlike(string path, string name) => $"/{path}".EndsWith($"/{name}", StringComparison.OrdinalIgnoreCase)
+    // The student may write fewer leading folders than the path has, or more. The added slashes make only whole path segments match.
+    private static bool IsSameFile(string path, string name) => $"/{path}".EndsWith($"/{name}", StringComparison.OrdinalIgnoreCase)
         || $"/{name}".EndsWith($"/{path}", StringComparison.OrdinalIgnoreCase);
 
+    // An optional file name, separators, an optional word "line", the line number, and an optional column, which is ignored. The lookbehind
+    // keeps the digits at the end of a name such as "Server2" from being taken for the line number.
     [GeneratedRegex(
         @"\A(?<file>.*?)[\s:,(]*(?:\bline\s*)?(?<![\w.])(?<line>[0-9]{1,7})(?:[:,][0-9]+)?\)?\z",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,

@@ -2,10 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>A question about a run of a student's code, with its key.</summary>
+/// <summary>A multiple-choice question about a simulated run of a student's code, together with its entry in the answer key.</summary>
+/// <remarks>The student sees the setting, a table of the run's events, the prompt and the options, in that order. Questions are printed on
+/// sheets of a fixed size, so a question also estimates how much room it needs.</remarks>
 internal sealed partial record Question
 {
-    // The characters that fit into a printed line of prose, and into a row of the table or an option. See sheet.liquid.
+    // The number of characters that fit into a printed line of prose, and into a table row or an option. Both follow from the fonts and
+    // widths in sheet.liquid.
     private const int ProseWidth = 120;
     private const int RowWidth = 102;
 
@@ -26,31 +29,38 @@ internal sealed partial record Question
 
     public required string Explanation { get; init; }
 
-    /// <summary>A sentence about the plan that repeats the run, which only a key has; empty if there is none.</summary>
+    /// <summary>A hint on editing the plan (the list of steps) that replays the run; empty if there is none. Only the instructor's answer
+    /// key prints it.</summary>
     public string PlanNote { get; init; } = "";
 
-    /// <summary>The student's lines that decide the answer.</summary>
+    /// <summary>The excerpts of the student's code that determine the answer.</summary>
     public required IReadOnlyList<CodeLines> Lines { get; init; }
 
+    /// <summary>The run that the question is about. The answer key has a command to replay it.</summary>
     public required Run Run { get; init; }
 
-    /// <summary>The change with which the run was made; null for the student's own code.</summary>
+    /// <summary>The bug that was planted for the run; null if the run used the student's code unchanged.</summary>
     public CodeChange? Change { get; init; }
 
     /// <summary>The letters of the right options, as in <c>A, C</c>.</summary>
     public string Answer => string.Join(", ", Right.Select(Letter));
 
-    /// <summary>An upper estimate of the printed lines, including the space after the question.</summary>
+    /// <summary>An upper estimate of the printed lines, including one for the table's header and one for the gap after the
+    /// question.</summary>
     public int Height => 1 + Count($"1. {Setting}", ProseWidth) + Count(Prompt, ProseWidth) + 1
         + Rows.Sum(row => Count(row.Text, RowWidth)) + Options.Sum(option => Count(option, RowWidth));
 
     public static char Letter(int option) => (char)('A' + option);
 
-    /// <summary>Whether it shows few enough events and no control character, and needs at most this many printed lines.</summary>
+    /// <summary>Whether the question is fit to print: it needs at most <paramref name="height"/> lines, shows few enough events, and has no
+    /// unprintable characters or escapes.</summary>
+    /// <remarks>The options of a <see cref="QuestionKind.Change"/> question quote source code, so they are exempt from the last
+    /// check.</remarks>
     public bool Fits(int height) => Height <= height && Rows.Sum(row => row.Events.Count) <= NodeHistory.EventsMax
         && !Rows.Select(row => row.Text).Concat(Kind == QuestionKind.Change ? [] : Options).Append(Prompt).Any(Unreadable().IsMatch);
 
-    // Fills lines with words. Letters of other scripts can be twice as wide.
+    // Counts the lines of a text after word wrapping. Non-ASCII characters count double, because they can be twice as wide, and an overlong
+    // word spills over several lines. "used" starts at -1 because the first word needs no space before it.
     private static int Count(string text, int width)
     {
         var (lines, used) = (1, -1);
@@ -59,7 +69,8 @@ internal sealed partial record Question
         return lines;
     }
 
-    // A search also draws texts with characters that don't print, which a table shows as escapes.
+    // Randomized scenarios also generate strings with unprintable characters. This matches such a character, or the escape (such as \n or
+    // \u0001) that a table shows in its place.
     [GeneratedRegex(@"\\[0abfnrtuUvx]|[\p{Cc}\p{Cf}\uFFFD]", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Unreadable();
 }

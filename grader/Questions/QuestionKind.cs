@@ -1,20 +1,20 @@
 namespace Labs.Grader.Questions;
 
-/// <summary>The kinds of questions, in their order on a sheet.</summary>
+/// <summary>The kinds of quiz questions about a run of a student's code. Questions on a page are sorted in this order.</summary>
 internal enum QuestionKind
 {
-    /// <summary>Asks what the server replies.</summary>
+    /// <summary>Asks what a server replies to a request, given everything that has happened to the server.</summary>
     Reply,
 
-    /// <summary>Asks with what state the server restarts.</summary>
+    /// <summary>Asks with what saved state a server restarts after a crash.</summary>
     Restart,
 
-    /// <summary>Asks which values the read may return.</summary>
+    /// <summary>Asks which results a get may return if the service is linearizable. Several options may be right.</summary>
     Read,
 
-    /// <summary>Asks which line was changed.</summary>
+    /// <summary>Asks which of several one-line changes to the code has made a run fail.</summary>
     Change,
 
-    /// <summary>Asks without which fault the run passes.</summary>
+    /// <summary>Asks which fault must be removed from a failing run for the run to pass.</summary>
     Fault,
 }

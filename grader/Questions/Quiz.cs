@@ -3,20 +3,19 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Chooses the questions of a quiz about one student's own code, so that they fit on two pages.</summary>
+/// <summary>Generates a two-page quiz from one student's own code, to test whether the student understands that code.</summary>
 /// <remarks>
-/// <para>The questions come from simulated runs, so the simulator also knows their answers. Some are about a run of the code as it is, and
-/// others about a copy with a planted bug. A <see cref="Hunt"/> lets the student find such a bug. The copies are as untrusted as the
-/// submission, so they are compiled and run in the sandbox, too.</para>
-/// <para>In <c>Questions</c>, <c>Code</c> has the sources and their changes, and <c>Runs</c> has the runs and their events. <c>Kinds</c>
-/// makes the questions, and <c>Sheets</c> writes the files for a whole class. Each kind drafts candidates, rejects the unfair ones, and
-/// confirms the rest by replay.</para>
-/// <para>A change must preserve this: the same code and seed give the same questions on any machine. All choices come from one generator,
-/// so the order of the draws matters. The limits are counts; only <see cref="Runner"/> also has times, to stop code that hangs.</para>
+/// <para>The questions come from simulated runs, so the simulator also knows their answers. The first page asks about runs of the code as
+/// it is, such as what a server replies. The second page asks about bugs, which are usually planted by changing one line in a copy of the
+/// code. The copies are as untrusted as the submission, so they are compiled and run in the sandbox, too.</para>
+/// <para>This class collects the runs and bugs, and divides up the room on the pages. The classes in the folder <c>Kinds</c> write the
+/// questions. Each drafts candidates, rejects the unfair ones, and confirms the rest by replay.</para>
+/// <para>The same code and seed must give the same questions on any machine. All choices come from one random generator, so the order of
+/// its uses matters. Work is limited by counts, not by time; only <see cref="Runner"/> has time limits, to stop code that hangs.</para>
 /// </remarks>
 internal sealed class Quiz
 {
-    // The printed lines of a page, and those that the heading takes. See sheet.liquid.
+    // All heights are in printed lines, and must match the layout in sheet.liquid.
     private const int PageHeight = 70;
     private const int HeadingHeight = 6;
 
@@ -26,28 +25,34 @@ internal sealed class Quiz
     private const int ShortHeightMax = 28;
     private const int LongHeightMax = PageHeight / LongQuestions;
 
+    // The survey stops after this many trials, or when the runs that it has kept add up to this many events.
     private const int RunsMax = 48;
     private const int SurveyEventsMax = 40_000;
+
     private const int SameKindMax = 3;
 
-    // A change costs about a second to compile and try. So that a sheet costs less than a grade, a quick lab gets fewer of them.
-    private const int GradeSecondsForChange = 3;
+    // A change costs about a second to compile and try. A quiz should cost less than grading the submission, so the number of changes to
+    // try grows with the lab's estimated grading time, within these bounds.
+    private const int GradeSecondsPerChange = 3;
     private const int ChangesMin = 12;
     private const int ChangesMax = 20;
 
     private readonly Runner _runner;
     private readonly DeterministicRandom _random;
+
+    // The survey's runs of the unchanged code that have a complete trace. They are the raw material for questions.
     private readonly List<Run> _runs = [];
 
     private Quiz(Runner runner, ulong seed) => (_runner, _random) = (runner, new DeterministicRandom(seed));
 
-    /// <summary>Makes the questions.</summary>
-    /// <param name="scenarios">The searches from which the runs come.</param>
+    /// <summary>Makes the questions, in their order on the sheet. There may be too few to fill both pages.</summary>
+    /// <param name="scenarios">The searches (randomized scenarios) from which the runs come.</param>
     /// <exception cref="InputException">No question can be made; the message says why.</exception>
     public static IReadOnlyList<Question> Make(Runner runner, IReadOnlyList<Scenario> scenarios, ulong seed)
     {
         var quiz = new Quiz(runner, seed);
         var failed = quiz.Survey(scenarios);
+        // Each stage gets fresh time limits, so that code which hangs in one stage doesn't starve the next.
         runner.Renew();
         var aboutBugs = quiz.AskAboutBugs(scenarios, [.. scenarios.Except(failed.Select(run => run.Scenario))], failed);
         runner.Renew();
@@ -62,14 +67,15 @@ internal sealed class Quiz
     public static IEnumerable<Question> InOrder(IEnumerable<Question> questions) =>
         questions.Chunk(ShortQuestions).SelectMany(page => page.OrderBy(question => question.Kind));
 
-    // Runs each search in turn, and returns the first failed run of each.
+    // Runs the unchanged code through the scenarios round-robin, each at least once, and fills _runs. Returns the first failed run of each
+    // scenario that failed.
     private List<Run> Survey(IReadOnlyList<Scenario> scenarios)
     {
         List<Run> failed = [];
         for (int trial = 0; trial < scenarios.Count || (trial < RunsMax && _runs.Sum(run => run.Trace.Count) < SurveyEventsMax); trial++)
         {
             var scenario = scenarios[trial % scenarios.Count];
-            // A wrong answer is worth more runs, but an exception or an endless loop would only come again.
+            // A scenario that broke a rule of the lab is worth more runs, but an exception or an endless loop would only recur.
             if (failed.Exists(run => run.Scenario == scenario && !run.BreaksRule)) continue;
             var run = _runner.Draw(_runner.Code.Job, scenario, (ulong)_random.NextInt64(), keepTrace: true);
             if (run.HasWholeTrace) _runs.Add(run);
@@ -79,24 +85,27 @@ internal sealed class Quiz
         return failed;
     }
 
-    // The question about a fault states its change, which would answer the question about a change. So each gets a different bug.
+    // Makes at most one question of each of two kinds: "which change was made?" (change) and "which fault must be removed for the run to
+    // pass?" (fault). The fault question states its change, which would answer the change question, so they need different bugs. Bugs are
+    // sought only in the "passed" scenarios, which the student's code did not fail in the survey.
     private List<Question> AskAboutBugs(IReadOnlyList<Scenario> chosen, IReadOnlyList<Scenario> passed, List<Run> failed)
     {
         var search = new BugSearch(_runner, passed, _random);
         var filter = new BugFilter(_runner, chosen, _random);
         var (changes, faults) = (new ChangeQuestions(_runner, search, _random), new FaultQuestions(_runner, _runs, _random));
-        // A bug of the student's own is preferred for the question about a fault.
+        // For the fault question, prefer a real bug in the student's code to a planted one.
         var fault = failed.Where(run => run.BreaksRule)
             .Select(run => faults.Make(Shrunk(new Bug(null, _runner.Code.Job, run)), LongHeightMax))
             .FirstOrDefault(question => question is not null);
         Question? change = null;
-        // The search is lazy, so IsFree sees the questions that were made so far.
-        foreach (var found in search.Try(IsFree).Take(ChangesToTry()).OfType<Bug>())
+        // The search is lazy, so IsUnrelated sees the questions that have been made so far.
+        foreach (var found in search.Try(IsUnrelated).Take(ChangesToTry()).OfType<Bug>())
         {
             bool lacksOnlyFault = change is not null;
             if (lacksOnlyFault && !faults.MayNeedFault(found)) continue;
             if (filter.FailsAtOnce(found) || !filter.PassesEarlierParts(found)) continue;
             var bug = Shrunk(found);
+            // The fault question gets the first pick of each bug.
             var faultOfBug = fault is null ? faults.Make(bug, LongHeightMax) : null;
             if (faultOfBug is not null) fault = faultOfBug;
             else change ??= changes.Make(bug, fault?.Change, LongHeightMax);
@@ -105,8 +114,8 @@ internal sealed class Quiz
 
         return [.. new[] { change, fault }.OfType<Question>()];
 
-        // Whether no question has a bug in the same member, or offers this change as an option.
-        bool IsFree(CodeChange other) =>
+        // Whether no question so far has its bug in the same member as this change, or offers this change as an option.
+        bool IsUnrelated(CodeChange other) =>
             other.Member != fault?.Change?.Member && other.Member != change?.Change?.Member && change?.Options.Contains($"{other}") != true;
     }
 
@@ -114,12 +123,13 @@ internal sealed class Quiz
     {
         var suite = _runner.Code.Suite.Suite;
         var gradeTime = (suite.Lab.TrialCost ?? TimeSpan.Zero) * suite.Scenarios.Sum(scenario => scenario.Trials);
-        return Math.Clamp((int)gradeTime.TotalSeconds / GradeSecondsForChange, ChangesMin, ChangesMax);
+        return Math.Clamp((int)gradeTime.TotalSeconds / GradeSecondsPerChange, ChangesMin, ChangesMax);
     }
 
     private Bug Shrunk(Bug bug) => bug with { Failing = _runner.Shrink(bug.Job, bug.Failing) };
 
-    // These questions fill the first page, and replace missing questions about bugs. The kinds take turns.
+    // Makes questions about the unchanged code, to fill the first page and any place that the questions about bugs have left empty. The
+    // kinds are tried round-robin, and a kind drops out once it yields no question or reaches its limit.
     private List<Question> AskAboutRuns(List<Question> aboutBugs)
     {
         var nodes = new NodeQuestions(_runner, _runs, _random) { SkipsLookUps = true };
@@ -128,7 +138,7 @@ internal sealed class Quiz
         List<Question> questions = [];
         while (questions.Count + aboutBugs.Count < ShortQuestions + LongQuestions && kinds.TryDequeue(out var kind))
         {
-            int height = HeightAfter(questions);
+            int height = HeightForNext(questions);
             if ((kind == QuestionKind.Read ? reads.Make(height) : nodes.Make(kind, height)) is not { } question) continue;
             questions.Add(question);
             if (questions.Count(other => other.Kind == kind) < SameKindMax) kinds.Enqueue(kind);
@@ -137,9 +147,9 @@ internal sealed class Quiz
         return questions;
     }
 
-    // A question may take two lines more than its even share of the room on the first page. The last one there gets what is left,
-    // but none gets more than ShortHeightMax.
-    private static int HeightAfter(List<Question> earlier)
+    // A question may take two lines more than its even share of the room left on the first page, and the last one there gets the rest. No
+    // question gets more than ShortHeightMax, which is also the limit for those that spill onto the second page.
+    private static int HeightForNext(List<Question> earlier)
     {
         int placesLeft = ShortQuestions - earlier.Count;
         if (placesLeft <= 0) return ShortHeightMax;

@@ -8,19 +8,24 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>A change of one line of a student's code, which may be a bug.</summary>
+/// <summary>A mutation of one line of a student's code, such as <c>&lt;</c> to <c>&lt;=</c>, that a quiz or a bug hunt can plant as a
+/// bug.</summary>
+/// <remarks><see cref="MutationWalker"/> finds all possible mutations. Compiling and trying each is expensive, so <see cref="Draw"/> drops
+/// those that would teach nothing about the protocol, and tends to put subtle ones first. It judges by syntax alone, so a change may still
+/// turn out to be harmless, or not compile.</remarks>
 internal sealed class CodeChange
 {
-    private const int LineMax = 170;
+    private const int LineLengthMax = 170;
 
-    // What a mutation puts in the place of a statement that it removes.
+    // MutationWalker removes a statement by replacing it with this text.
     private const string RemovedStatement = "{ }";
 
-    // The search for changes is recursive, and runs outside the sandbox. So it leaves out a file that is nested more deeply.
+    // The search for mutations is recursive and runs outside the sandbox, so files with a deeper syntax tree are skipped.
     private const int DepthMax = 200;
 
-    // How much more often a change that leaves something out is drawn than one that turns a rule into its opposite.
-    private const int SubtleWeight = 6;
+    // Changes are sorted by a random rank. The rank of a change that is not subtle, such as a negated condition, is multiplied by this
+    // factor, so that it tends to come later.
+    private const int BlatantRankFactor = 6;
 
     private readonly SourceText _text;
     private readonly Mutation _mutation;
@@ -41,7 +46,7 @@ internal sealed class CodeChange
     /// <summary>The file's name and the line's number, as in <c>Server.cs:12</c>.</summary>
     public string Place => $"{PlainText.Line(Path[(Path.LastIndexOf('/') + 1)..])}:{Line}";
 
-    /// <summary>The method, constructor or property that has the line.</summary>
+    /// <summary>The method, constructor or property that contains the line.</summary>
     public SyntaxNode Member => _node.FirstAncestorOrSelf<MemberDeclarationSyntax>() ?? _node;
 
     /// <summary>The line as the student wrote it.</summary>
@@ -59,33 +64,39 @@ internal sealed class CodeChange
         }
     }
 
-    /// <summary>A short hash of the line's file and text. It stays the same if the line moves, and doesn't give the line away.</summary>
+    /// <summary>A short hash of the file's path and the line's original text, by which later hunts avoid the same line. It stays the same
+    /// if the line moves, and can be stored without giving the line away.</summary>
     public string Fingerprint => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{Path}\n{Before}")), 0, 4);
 
     private TextLine WholeLine => _text.Lines[Line - 1];
 
     private string ReplacedText => _text.ToString(_mutation.Span);
 
-    // It leaves out a statement or a part of a condition, or moves a bound.
+    // Whether the change removes a statement, shifts a bound by one, or keeps only a part of an expression, as "a && b" to "a" does. An
+    // empty replacement removes a "!", which inverts a condition and is not subtle.
     private bool IsSubtle => _mutation.Replacement == RemovedStatement
         || (ReplacedText, _mutation.Replacement) is ("<", "<=") or ("<=", "<") or (">", ">=") or (">=", ">")
         || (_mutation.Replacement.Length > 0 && ReplacedText.Contains(_mutation.Replacement, StringComparison.Ordinal));
 
-    // Such a change breaks no rule of a protocol: the server throws at once, runs at another speed, or only shows another state.
+    // Whether the change would break no rule of the protocol: the server would just throw at once, run at another speed, or report another
+    // state. INode.Show only adds a value to the diagram of a run.
     private bool IsDull => _node.AncestorsAndSelf().Any(node => IsOutsideProtocol(node) || IsProbe(node))
-        || (_node is ExpressionStatementSyntax statement && (IsNeeded(statement) || IsCallOf(statement.Expression, "Show")));
+        || (_node is ExpressionStatementSyntax statement && (IsIndispensable(statement) || IsCallOf(statement.Expression, "Show")));
 
-    /// <summary>Lists the changes of some files in a random order, in which subtle ones tend to come first.</summary>
+    /// <summary>Lists the changes worth trying in a random order, in which subtle ones tend to come first. Changes that span several lines,
+    /// or whose line is too long to print, are left out.</summary>
     public static IReadOnlyList<CodeChange> Draw(SourceIndex sources, Random random) =>
     [
         .. sources.Trees.Where(tree => !tree.GetRoot().DescendantNodes().Any(node => node.Ancestors().Skip(DepthMax).Any()))
             .SelectMany(MutationWalker.Find, (tree, mutation) => new CodeChange(tree, mutation))
-            .Where(change => change._mutation.Span.End <= change.WholeLine.End && change.WholeLine.Span.Length <= LineMax && !change.IsDull)
-            .Select(change => (Change: change, Rank: random.Next(1 << 20) * (change.IsSubtle ? 1 : SubtleWeight)))
+            .Where(change => change._mutation.Span.End <= change.WholeLine.End && change.WholeLine.Span.Length <= LineLengthMax
+                && !change.IsDull)
+            .Select(change => (Change: change, Rank: random.Next(1 << 20) * (change.IsSubtle ? 1 : BlatantRankFactor)))
             .OrderBy(drawn => drawn.Rank)
             .Select(drawn => drawn.Change),
     ];
 
+    /// <summary>Returns a copy of the files with this change made.</summary>
     public IReadOnlyList<SourceFile> Apply(IReadOnlyList<SourceFile> files) =>
     [
         .. files.Select(file => file.Path == Path
@@ -95,7 +106,7 @@ internal sealed class CodeChange
 
     public override string ToString() => $"{Place} `{Before}` {(After.Length == 0 ? "is removed" : $"becomes `{After}`")}";
 
-    // Fields, enums, attributes, parameters, throw statements, interpolated strings, logging and the lengths of delays.
+    // Syntax that holds no protocol logic, such as declarations, error messages, logging and the lengths of delays.
     private static bool IsOutsideProtocol(SyntaxNode node) => node switch
     {
         BaseFieldDeclarationSyntax or EnumDeclarationSyntax or AttributeSyntax or ParameterSyntax or ThrowStatementSyntax => true,
@@ -105,7 +116,8 @@ internal sealed class CodeChange
         _ => false,
     };
 
-    // Code through which a suite reads a server's state: a member such as "long IMyProbe.Term", or a type that only implements IMyProbe.
+    // A probe is code through which a suite inspects a server's state. It is recognized by its interface's name: an explicit implementation
+    // such as "long IMyProbe.Term", or a type that implements only IMyProbe.
     private static bool IsProbe(SyntaxNode node) => node switch
     {
         MemberDeclarationSyntax member when member.ChildNodes().OfType<ExplicitInterfaceSpecifierSyntax>().FirstOrDefault() is { } owner =>
@@ -114,8 +126,9 @@ internal sealed class CodeChange
         _ => false,
     };
 
-    // Without it, the code does not compile, throws at once, or spins.
-    private static bool IsNeeded(ExpressionStatementSyntax statement)
+    // Whether the code would fail to compile, throw at once or spin without this statement. A constructor's assignment from a member
+    // access, such as "_term = saved.Term", does not count, so it may be removed.
+    private static bool IsIndispensable(ExpressionStatementSyntax statement)
     {
         bool isInConstructor = statement.Parent?.Parent is ConstructorDeclarationSyntax;
         return statement.Expression switch

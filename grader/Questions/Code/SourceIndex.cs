@@ -7,10 +7,13 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>A student's parsed files, in which a key looks up the lines that decide an answer.</summary>
-/// <remarks>The sandboxed compiler has accepted the files, so they are safe to parse.</remarks>
+/// <summary>Finds the parts of a student's source code that explain the answer to a quiz question, such as the handler of a
+/// request.</summary>
+/// <remarks>There are only syntax trees and no semantic model, so types and methods are matched by their simple names, and a lookup may
+/// miss. Parsing outside the sandbox is safe, because the sandboxed compiler has already accepted the files.</remarks>
 internal sealed class SourceIndex
 {
+    // HandlerOf stops following calls once it has collected this many lines.
     private const int LinesWanted = 30;
 
     private readonly HashSet<string> _types;
@@ -30,29 +33,30 @@ internal sealed class SourceIndex
 
     public bool Declares(string type) => _types.Contains(type);
 
-    /// <summary>Returns the handler of a type of request, and the methods that it calls; empty if the files have none.</summary>
+    /// <summary>Returns the <c>Handle</c> call that registers the handler for a request type, followed by the methods that it refers to,
+    /// breadth first. The result is empty if there is no such call.</summary>
     public IReadOnlyList<CodeLines> HandlerOf(string request)
     {
-        var waiting = new Queue<SyntaxNode>(_calls.Where(call => MutationWalker.MethodOf(call) == "Handle" && Handles(call, request)));
-        var seen = waiting.ToHashSet();
+        var pending = new Queue<SyntaxNode>(_calls.Where(call => MutationWalker.MethodOf(call) == "Handle" && Handles(call, request)));
+        var seen = pending.ToHashSet();
         List<CodeLines> found = [];
-        while (found.Sum(part => part.Lines.Count) < LinesWanted && waiting.TryDequeue(out var node))
+        while (found.Sum(part => part.Lines.Count) < LinesWanted && pending.TryDequeue(out var node))
         {
             found.Add(CodeLines.Of(node));
-            foreach (var method in MethodsNamedIn(node).Where(seen.Add)) waiting.Enqueue(method);
+            foreach (var method in MethodsNamedIn(node).Where(seen.Add)) pending.Enqueue(method);
         }
 
         return found;
     }
 
-    /// <summary>Returns the lines that load a type of state.</summary>
+    /// <summary>Returns the calls of the form <c>Load&lt;T&gt;()</c> that read a type of saved state from the disk.</summary>
     public IReadOnlyList<CodeLines> LoadsOf(string state) =>
     [
-        .. _calls.Where(call => MutationWalker.MethodOf(call) == "Load" && Names(call.Expression, state))
+        .. _calls.Where(call => MutationWalker.MethodOf(call) == "Load" && MentionsType(call.Expression, state))
             .Select(call => CodeLines.Of(call)),
     ];
 
-    /// <summary>Returns the method, constructor or property around a line; empty if the files don't have the line.</summary>
+    /// <summary>Returns the method, constructor or property around a line; empty if the line is null or not in these files.</summary>
     public IReadOnlyList<CodeLines> MemberAt(SourceLine? source)
     {
         if (source is null) return [];
@@ -63,24 +67,25 @@ internal sealed class SourceIndex
             .Select(member => CodeLines.Of(member, source.Line)).ToList();
     }
 
-    private static bool Names(SyntaxNode? node, string type) =>
+    private static bool MentionsType(SyntaxNode? node, string type) =>
         node?.DescendantNodesAndSelf().OfType<SimpleNameSyntax>().Any(name => name.Identifier.Text == type) == true;
 
-    // The type is a type argument, or that of the parameter of a lambda or a method.
-    private bool Handles(InvocationExpressionSyntax call, string request) => Names(call.Expression, request)
+    // A Handle call can name its request type in three ways: as a type argument, in the parameter list of a lambda, or in the parameter
+    // list of a method that its argument refers to.
+    private bool Handles(InvocationExpressionSyntax call, string request) => MentionsType(call.Expression, request)
         || call.ArgumentList.Arguments.Any(argument => argument.Expression is ParenthesizedLambdaExpressionSyntax lambda
-            ? Names(lambda.ParameterList, request)
-            : MethodsNamedIn(argument).Any(method => Names(method.ParameterList, request)));
+            ? MentionsType(lambda.ParameterList, request)
+            : MethodsNamedIn(argument).Any(method => MentionsType(method.ParameterList, request)));
 
-    // Without a compilation, a plain name means the methods of the same class. A name after a dot means the only such method of another
-    // class, and nothing if there are several.
+    // Guesses which methods the names within a node refer to. A plain "Foo" means every Foo of the same class. "x.Foo" means the Foo of
+    // another class, provided that there is exactly one such method.
     private IEnumerable<MethodDeclarationSyntax> MethodsNamedIn(SyntaxNode node) =>
         from name in node.DescendantNodes().OfType<SimpleNameSyntax>()
-        let all = _methods[name.Identifier.Text].Where(method => method.Body is not null || method.ExpressionBody is not null).ToList()
-        let isMember = name.Parent is MemberAccessExpressionSyntax access && access.Name == name
-        from method in all
-        where isMember != (ClassOf(method) == ClassOf(node))
-        where !isMember || all.Count(other => ClassOf(other) != ClassOf(node)) == 1
+        let sameName = _methods[name.Identifier.Text].Where(method => method.Body is not null || method.ExpressionBody is not null).ToList()
+        let followsDot = name.Parent is MemberAccessExpressionSyntax access && access.Name == name
+        from method in sameName
+        where followsDot != (ClassOf(method) == ClassOf(node))
+        where !followsDot || sameName.Count(other => ClassOf(other) != ClassOf(node)) == 1
         select method;
 
     private static string? ClassOf(SyntaxNode node) => node.FirstAncestorOrSelf<TypeDeclarationSyntax>()?.Identifier.Text;

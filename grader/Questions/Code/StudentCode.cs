@@ -5,7 +5,10 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>A compiled submission with its sources, from which changed copies can be made.</summary>
+/// <summary>A student's compiled submission together with its sources, from which quizzes and bug hunts make copies with a planted
+/// bug.</summary>
+/// <remarks>A lab may build on <i>lower</i> labs, as a key-value service builds on Raft. The checked submission lists both its sources and
+/// its assemblies with this lab first, and the lower labs after it. Only this lab's code is ever changed.</remarks>
 internal sealed class StudentCode
 {
     private readonly CompilerClient _compiler;
@@ -13,7 +16,8 @@ internal sealed class StudentCode
     private readonly CheckedSubmission _checked;
 
     /// <summary>Reads and compiles a submission.</summary>
-    /// <exception cref="InputException">The submission is missing, does not compile, or breaks a rule.</exception>
+    /// <exception cref="InputException">The submission is missing, does not compile, or breaks a rule for submitted code, as by using a
+    /// forbidden API.</exception>
     public StudentCode(
         CompilerClient compiler, BuiltSuite suite, SubmissionChoice choice, SandboxFeatures sandbox, CancellationToken cancel)
     {
@@ -31,7 +35,7 @@ internal sealed class StudentCode
     /// <summary>The lower labs for which the reference solution replaces the submission.</summary>
     public IReadOnlyList<string> WithReference { get; }
 
-    /// <summary>The job that runs the unchanged submission.</summary>
+    /// <summary>What a worker process needs in order to run trials of the unchanged submission.</summary>
     public WorkerJob Job { get; }
 
     /// <summary>The student's files of this lab and of the labs that it builds on.</summary>
@@ -40,16 +44,19 @@ internal sealed class StudentCode
     /// <summary>The sources of this lab.</summary>
     public SourceIndex Own { get; }
 
-    /// <summary>The sources of all <see cref="Files"/>.</summary>
+    /// <summary>The sources of all <see cref="Files"/>. If no lower lab adds any, this is the same object as <see cref="Own"/>, which
+    /// callers rely on.</summary>
     public SourceIndex All { get; }
 
-    /// <summary>Whether an event may be shown. A type that the student hasn't declared is secret in a save, and also in a
-    /// message if a reference solution takes part in the run.</summary>
+    /// <summary>Whether a question may show an event without leaking the internals of a reference solution.</summary>
+    /// <remarks>Saved state is shown only if the student declared its type. The same goes for messages (the events that have a peer), but
+    /// only if a reference solution takes part in the run.</remarks>
     public bool MayDisclose(TraceEvent happened) => happened.Event == EventKind.Save
         ? All.Declares(happened.Type ?? "")
         : happened.Peer is null || WithReference.Count == 0 || All.Declares(happened.Type ?? "");
 
-    /// <summary>Compiles a copy with a change; returns null if it does not compile, or breaks a rule.</summary>
+    /// <summary>Compiles this lab with a change, and reuses the assemblies of the lower labs.</summary>
+    /// <returns>Null if the changed code does not compile, or breaks a rule for submitted code.</returns>
     public WorkerJob? With(CodeChange change, CancellationToken cancel)
     {
         try

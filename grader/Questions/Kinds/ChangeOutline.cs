@@ -2,30 +2,36 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>An unfinished question about a change. Given the options, it chooses the table, and words the question.</summary>
+/// <summary>A draft of the quiz question "which change was made?". Given the options, it picks the events for the table and writes the
+/// text.</summary>
+/// <remarks>The table follows one node up to the first point at which the changed code behaves differently from the student's. Ideally it
+/// shows the node's whole history. If that is incomplete or too long, it shows only the last events.</remarks>
 /// <param name="answer">The planted change.</param>
 /// <param name="failing">The run with that change.</param>
+/// <param name="divergence">The first difference between that run and the same run of the unchanged code.</param>
 internal sealed class ChangeOutline(StudentCode code, CodeChange answer, Run failing, Divergence divergence)
 {
     private const int LastEventsMin = 4;
 
     public CodeChange Answer => answer;
 
-    /// <summary>The history of the node at which the runs first differ, up to that difference in the failing run.</summary>
+    /// <summary>What the diverging node has seen and done in the failing run, up to the difference. If the difference is that the changed
+    /// code omits an action, the history ends with the event before it.</summary>
     public NodeHistory History { get; } = new(failing, code, divergence.Seen ?? divergence.Before, showsSaves: true);
 
-    /// <summary>Returns the question with the longest table that fits into a number of printed lines; null if none fits.</summary>
+    /// <summary>Returns the question with the longest table that lets it fit into <paramref name="height"/> printed lines; null if none
+    /// does.</summary>
     public Question? Ask(CodeChange[] options, int height) =>
         Tables().Select(table => Word(table, options)).FirstOrDefault(question => question.Fits(height));
 
-    // The whole history comes first if it is complete, and then fewer and fewer of its last events.
+    // Lists the possible tables, best first: the whole history if it is complete, and then fewer and fewer of its last events.
     private IEnumerable<Table> Tables()
     {
         if (History.IsComplete) yield return new Table(History.Events, IsWholeHistory: true);
-        // A partial table is fair only if the difference shows in the changed member. Elsewhere, the harm may have been done before the
-        // first row.
+        // A partial table is fair only if the difference shows in the changed member. Otherwise the change may have done its harm before
+        // the first row, where the student can't see it.
         if (!DiffersInChangedMember()) yield break;
-        // In a partial table, the messages of lower labs would only crowd out those of this one.
+        // The events of lower labs, which this lab builds on, would crowd out its own. Keep only those at the instant of the difference.
         var events = History.Events.Where(happened => happened.At == divergence.At || !IsOfLowerLab(happened)).ToList();
         for (int count = NodeHistory.EventsMax; count >= LastEventsMin; count--)
             yield return new Table([.. events.TakeLast(count)], IsWholeHistory: false);
@@ -41,7 +47,7 @@ internal sealed class ChangeOutline(StudentCode code, CodeChange answer, Run fai
             Setting = $"One line of your code was changed, and a run failed in the end: {wording.Named(Wording.Reason(failing.Result.Run.Failure!))}. "
                 + (table.IsWholeHistory ? History.Caption : $"The table has the last events of {wording.Introduce(History.Node)}{lowerLabsNote} up to the first difference.{History.RepeatsNote}"),
             Rows = History.Rows(table.Events),
-            Prompt = $"{Difference(table, wording)} Which change was made?",
+            Prompt = $"{DescribeDifference(table, wording)} Which change was made?",
             Options = [.. options.Select(change => change.ToString())],
             Right = [Array.IndexOf(options, answer)],
             Explanation = $"{divergence.Tell(wording)} With any of the other changes, it does the same as the unchanged code here.",
@@ -52,7 +58,7 @@ internal sealed class ChangeOutline(StudentCode code, CodeChange answer, Run fai
     }
 
     // Seen is what the changed code does, and Expected is what the student's code does. Null means that this code does nothing.
-    private string Difference(Table table, Wording wording)
+    private string DescribeDifference(Table table, Wording wording)
     {
         if (divergence.Seen is null)
             return $"Up to here, your own code does the same. Then it {wording.Action(divergence.Expected!)}, but the changed code does not.";
@@ -61,7 +67,7 @@ internal sealed class ChangeOutline(StudentCode code, CodeChange answer, Run fai
         return $"The last row is the first difference: instead, your own code {wording.Action(divergence.Expected)}.";
     }
 
-    // Whether one of the two differing events has its line, or its caller's, among the printed lines of the changed member.
+    // Whether either of the two differing events was produced by, or called from, a line in the excerpt of the changed member.
     private bool DiffersInChangedMember()
     {
         var member = CodeLines.Of(answer.Member, answer.Line);
@@ -70,7 +76,7 @@ internal sealed class ChangeOutline(StudentCode code, CodeChange answer, Run fai
             .Any(source => source?.File == answer.Path && source.Line >= member.First && source.Line <= member.Last);
     }
 
-    // A save or a message whose type the student has declared in a lab below this one.
+    // Whether the event is a save or a message (which has a peer) whose type the student declared in a lower lab.
     private bool IsOfLowerLab(TraceEvent happened) => (happened.Event == EventKind.Save || happened.Peer is not null)
         && happened.Type is { } type && !code.Own.Declares(type) && code.All.Declares(type);
 

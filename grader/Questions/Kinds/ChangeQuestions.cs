@@ -2,9 +2,10 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Asks which of four changes has made a run fail.</summary>
-/// <remarks>The table ends where the run first differs from that of the student's code. Each distractor is replayed, and
-/// must do what the student's code does until after that point.</remarks>
+/// <summary>Makes the quiz question "one line of your code was changed, and this run failed: which of these four changes was it?"</summary>
+/// <remarks>The question's table of events ends where the run first differs from the same run of the unchanged code. Only one option may
+/// explain that difference. So each distractor (wrong option) is compiled and replayed, and must behave like the unchanged code up to and
+/// including that point.</remarks>
 internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random random)
 {
     private const int OptionCount = 4;
@@ -12,15 +13,17 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
     // The most changes that are tried as distractors. Each must be compiled and replayed.
     private const int TriesMax = 9;
 
-    /// <summary>Makes a question; returns null if the bug doesn't show clearly in a short table.</summary>
+    /// <summary>Makes a question; returns null if the bug doesn't show clearly in a short table, or too few distractors are
+    /// found.</summary>
     /// <param name="bug">A planted bug, with a shrunk run.</param>
-    /// <param name="known">The change that another question names; null if there is none.</param>
-    /// <param name="height">The most printed lines.</param>
+    /// <param name="known">A change that another question reveals, and that must not be a distractor; null if there is none.</param>
+    /// <param name="height">The maximum number of printed lines.</param>
     public Question? Make(Bug bug, CodeChange? known, int height)
     {
         var failing = bug.Failing;
         var original = runner.Repeat(runner.Code.Job, failing, keepTrace: true);
         if (!failing.BreaksRule || !original.Passes || !failing.HasWholeTrace) return null;
+        // The difference must follow the node's previous event at once, and not after a wait whose length may be random.
         if (Divergence.Between(original, failing) is not { IsImmediate: true } divergence) return null;
         if (!divergence.MayDisclose(runner.Code) || SuiteSawEarlierDifference(original, failing, divergence)) return null;
 
@@ -32,7 +35,8 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
         return options.Count == OptionCount ? outline.Ask([.. options.OrderBy(_ => random.Next())], height) : null;
     }
 
-    // The suite may have seen an earlier difference, such as a call of the application, which no row shows.
+    // The question claims to show the first difference. But the suite may have seen an earlier one that no row shows, such as a call to the
+    // application. So compare the suite's own narration of the two runs (the Story events) up to the divergence.
     private static bool SuiteSawEarlierDifference(Run original, Run failing, Divergence divergence)
     {
         return !StoryBefore(original, divergence.Expected).SequenceEqual(StoryBefore(failing, divergence.Seen));
@@ -42,8 +46,8 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
             .Where(happened => happened.Event == EventKind.Story && !Steps.IsRepair(happened)).Select(happened => happened.Text);
     }
 
-    // Distractors are drawn like the bug, first from the files that the node runs. If the table lacks a part of the node's history, two
-    // changes of one method could both explain it.
+    // Distractors come from the same list of changes as the bug, preferring files whose code the node has run. If the table omits a part of
+    // the node's history, two changes to the same member could both explain it, so the answer's member is then excluded.
     private IEnumerable<CodeChange> Candidates(ChangeOutline outline, Question sample)
     {
         bool showsAllEvents = outline.History.IsComplete && sample.Rows.Sum(row => row.Events.Count) == outline.History.Events.Count;
@@ -53,23 +57,23 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
             .OrderBy(other => !files.Contains(other.Path));
     }
 
-    // Returns the answer and the distractors that were found. No two of them change the same line.
+    // Returns the answer, followed by the distractors that were found, which may be too few. No two options change the same line.
     private List<CodeChange> FindOptions(CodeChange answer, IEnumerable<CodeChange> candidates, Run original, Run failing)
     {
-        int agreement = Divergence.Agreement(original, failing);
+        int eventsBeforeDivergence = Divergence.Agreement(original, failing);
         List<CodeChange> options = [answer];
         int tries = 0;
         foreach (var candidate in candidates)
         {
             if (options.Exists(option => option.Place == candidate.Place)) continue;
-            if (AgreesLonger(candidate)) options.Add(candidate);
+            if (AgreesPastDivergence(candidate)) options.Add(candidate);
             tries++;
             if (options.Count == OptionCount || tries == TriesMax) break;
         }
 
         return options;
 
-        bool AgreesLonger(CodeChange change) => search.Compile(change) is { } job
-            && Divergence.Agreement(original, runner.Repeat(job, failing, keepTrace: true)) > agreement;
+        bool AgreesPastDivergence(CodeChange change) => search.Compile(change) is { } job
+            && Divergence.Agreement(original, runner.Repeat(job, failing, keepTrace: true)) > eventsBeforeDivergence;
     }
 }

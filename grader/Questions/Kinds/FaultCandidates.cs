@@ -3,27 +3,32 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Chooses the faults of other runs that are tried as distractors. The more plausible ones tend to come first.</summary>
-/// <remarks>A fault has one of two forms: it is a separate step, or it is at a <i>point</i> within a step, as in "after the 1st save of
-/// server/2: crash server/2 for a moment". Faults with the answer's form come first, so that the form doesn't give the answer
-/// away.</remarks>
+/// <summary>Suggests distractors (wrong options) for the quiz question "which fault must be removed for this run to pass?". It borrows
+/// faults from other runs of the same scenario, and tends to put the plausible ones first.</summary>
+/// <remarks>A fault has one of two <i>forms</i>. It is either a step of its own, or is injected at a <i>point</i> within another step, as
+/// in "after the 1st save of server/2: crash server/2 for a moment". Faults with the same form as the answer come first, so that the form
+/// doesn't give the answer away.</remarks>
 internal static class FaultCandidates
 {
-    private const int OfFormMax = 30;
+    private const int CandidatesPerFormMax = 30;
 
     // Within a form, the lowest rank comes first. A rank is a random number below the spread, plus the penalties.
     private const int RankSpread = 100;
     private const int OtherNodePenalty = 40;
     private const int IdleNodePenalty = RankSpread;
 
+    /// <summary>Lists the faults to try, in order. The caller must still check that each leaves the answer unchanged.</summary>
+    /// <param name="failing">The run that the question is about.</param>
+    /// <param name="answer">The fault without which that run passes.</param>
     public static IEnumerable<FaultStep> InOrder(IEnumerable<Run> runs, Run failing, PlanStep answer, Random random) => runs
         .Where(run => run.Scenario == failing.Scenario)
         .SelectMany(run => run.Faults).DistinctBy(fault => fault.Step.Text)
         .Where(fault => IsSimple(fault.Step))
         .OrderBy(fault => random.Next(RankSpread) + Penalty(fault.Step, failing, answer))
         .GroupBy(fault => fault.Step.IsAtPoint).OrderBy(form => form.Key != answer.IsAtPoint)
-        .SelectMany(form => form.Take(OfFormMax));
+        .SelectMany(form => form.Take(CandidatesPerFormMax));
 
+    // Rejects a fault at any but the first point of its kind ("the 2nd save"), and one whose action names the same node twice.
     private static bool IsSimple(PlanStep step)
     {
         bool isAtLaterPoint = step.IsAtPoint && !step.Text.Contains(" the 1st ", StringComparison.Ordinal);
@@ -31,7 +36,8 @@ internal static class FaultCandidates
         return !isAtLaterPoint && !namesNodeTwice;
     }
 
-    // A fault is less plausible if the first node that it names is not one of the answer's, or sends nothing while the plan runs.
+    // A fault is judged by the first node that it names. It is less plausible if the answer doesn't name that node, or if the node sends
+    // nothing in the failing run before the final repair, at which all faults end.
     private static int Penalty(PlanStep fault, Run failing, PlanStep answer)
     {
         var senders = failing.Trace.TakeWhile(happened => !Steps.IsRepair(happened))

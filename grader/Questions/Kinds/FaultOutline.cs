@@ -3,38 +3,47 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>An unfinished question about a fault. It has the options found so far, and confirms them with replays.</summary>
-/// <param name="Bug">The bug. Its run has the answer and the distractors among its steps.</param>
+/// <summary>A draft of the quiz question "which fault must be removed for this run to pass?", which grows by one distractor (wrong option)
+/// at a time.</summary>
+/// <remarks>
+/// <para>A distractor is an extra fault that is inserted into the failing run. Replays must confirm that the question still has exactly one
+/// answer: the run passes without <see cref="Answer"/>, and fails in the same way without any one distractor.</para>
+/// <para>A run's <c>Keys</c> are the strings that name its steps and faults, in order. <c>Run.With</c> and <c>Run.Varied</c> only make a
+/// request for another run, which has no result of its own until it is passed to <c>Runner.Repeat</c>.</para>
+/// </remarks>
+/// <param name="Bug">The bug. Its failing run has the answer and the distractors among its steps.</param>
 internal sealed record FaultOutline(Runner Runner, Bug Bug, FaultStep Answer, IReadOnlyList<FaultStep> Distractors)
 {
-    private const int Variations = 2;
+    private const int RandomVariations = 2;
 
     public Run Run => Bug.Failing;
 
     public IReadOnlyList<FaultStep> Options => [Answer, .. Distractors];
 
-    /// <summary>Returns the outline with one more fault in its run; null if that fault would be an unfair option.</summary>
+    /// <summary>Returns a copy with one more fault in its run; null if that fault would be an unfair option.</summary>
     public FaultOutline? TryAddDistractor(FaultStep candidate, Random random)
     {
         var (request, added) = InsertAtRandom(candidate, random);
+        // Two faults that do much the same to one node could be told apart only by details of timing.
         if (Run.Faults.Any(added.IsLike)) return null;
-        // Whether messages of the nodes that matter are lost depends on their timing, which the table lacks.
+        // Which messages such a fault hits depends on their timing, which the table doesn't show. So keep it away from important nodes.
         if (added.LosesMessages && NamesNodeThatMatters(added)) return null;
 
+        // The new fault must really alter the run, but leave all other steps and the failure as they were.
         var replay = Runner.Repeat(Bug.Job, request);
         bool tookAllSteps = replay.Keys.ToHashSet().SetEquals(request.Keys);
         bool changedRun = replay.Result.Run.TraceHash != Run.Result.Run.TraceHash;
         if (!replay.FailsLike(Run) || !tookAllSteps || !changedRun) return null;
-        var longer = WithRun(replay) with { Distractors = [.. Distractors, added] };
-        if (!longer.IsConfirmedByReplay()) return null;
+        var extended = WithRun(replay) with { Distractors = [.. Distractors, added] };
+        if (!extended.IsConfirmedByReplay()) return null;
 
         var traced = Runner.Repeat(Bug.Job, replay, keepTrace: true);
-        return longer.Options.All(fault => TookEffect(traced, fault)) ? longer.WithRun(traced) : null;
+        return extended.Options.All(fault => TookEffect(traced, fault)) ? extended.WithRun(traced) : null;
     }
 
-    /// <summary>Whether the answer stays right if the nodes draw other random numbers, which the sheet doesn't show.</summary>
-    /// <remarks>With other numbers the run may even pass, but it must not have another answer.</remarks>
-    public bool IsStable() => Enumerable.Range(1, Variations)
+    /// <summary>Whether the answer stays right if the nodes get other random numbers, which the student can't see.</summary>
+    /// <remarks>With other numbers the failure may disappear. Then it is enough that the run also passes without the answer.</remarks>
+    public bool IsStable() => Enumerable.Range(1, RandomVariations)
         .Select(variation => WithRun(Run.Varied(variation)))
         .All(varied => Runner.Repeat(Bug.Job, varied.Run).FailsLike(Run) ? varied.IsConfirmedByReplay() : varied.PassesWithoutAnswer());
 
@@ -45,8 +54,8 @@ internal sealed record FaultOutline(Runner Runner, Bug Bug, FaultStep Answer, IR
 
     private bool PassesWithoutAnswer() => Bug.ReplayWithout(Answer, Runner).Passes;
 
-    // A fault at a point, as in "after the 1st save", goes right after the ordinary step within which it happens. Any other fault goes
-    // before an ordinary step, or at the end.
+    // A fault that is injected at a point within a step, as in "after the 1st save", is listed right after that ordinary step. Any other
+    // fault goes before an ordinary step, or at the end. It gets an unused step number, because steps refer to each other by number.
     private (Run Request, FaultStep Added) InsertAtRandom(FaultStep fault, Random random)
     {
         var step = fault.Step with { Number = PlanStep.In(Run.Keys).Max(other => other.Number) + 1 };
@@ -65,10 +74,11 @@ internal sealed record FaultOutline(Runner Runner, Bug Bug, FaultStep Answer, IR
         return Wording.NodesIn(fault.Key).Any(node => text.Contains(wording.NameOf(node), StringComparison.Ordinal));
     }
 
-    // A fault that the search doesn't allow, such as a pause of a crashed server, leaves no event. Nor does holding a message.
+    // A fault that the scenario doesn't allow at that moment, such as pausing a crashed server, is skipped and leaves no event. Other kinds
+    // of faults are not checked: holding a message, for example, leaves no event even when it works.
     private static bool TookEffect(Run run, FaultStep fault)
     {
-        // The first event after the step's own is what the step has done.
+        // The step's effect is the first event after the one that announces the step, not counting reports of a node's state.
         var next = run.Trace.SkipWhile(one => Steps.At(one) != fault.Step).Skip(1).FirstOrDefault(one => one.Event != EventKind.State);
         return fault.Role switch
         {

@@ -3,24 +3,27 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Asks without which fault a failing run passes.</summary>
-/// <remarks>A shrunk run needs all its faults. So faults of other runs are added as distractors, as long as replays confirm
-/// that the answer is still the only right option.</remarks>
+/// <summary>Makes the quiz question "which of these faults must be removed for this failing run to pass?"</summary>
+/// <remarks>The question starts from a shrunk run, which needs every one of its faults to fail, and so offers no wrong options. One of its
+/// faults becomes the answer. Faults from other runs are then inserted as distractors (wrong options), as long as replays confirm that the
+/// answer is still the only right option.</remarks>
 /// <param name="runs">Runs whose faults can become distractors.</param>
 internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
 {
-    // No further distractor is tried once the replays for a question have had this many events.
+    // No further distractor is tried once the replays for a question have simulated this many events.
     private const int EventsMax = 400_000;
+
     private const int StepsMax = 12;
     private const int OptionsMin = 3;
     private const int OptionsMax = 4;
 
-    /// <summary>Whether removing all faults makes a bug's run pass, or fail in another way. Otherwise it is not worth shrinking.</summary>
+    /// <summary>A cheap check before shrinking: whether the bug's run passes, or fails in another way, once all faults are
+    /// removed.</summary>
     public bool MayNeedFault(Bug bug) => !runner.Repeat(bug.Job, bug.Failing.With(bug.Failing.KeysWithoutFaults)).FailsLike(bug.Failing);
 
-    /// <summary>Makes a question; returns null if the bug needs no fault, or too long a run.</summary>
-    /// <param name="bug">A planted bug, or the student's own, with a shrunk run.</param>
-    /// <param name="height">The most printed lines.</param>
+    /// <summary>Makes a question; returns null if the bug needs no fault, or its run doesn't make a short and fair question.</summary>
+    /// <param name="bug">A planted bug, or the student's own (whose <c>Change</c> is null), with a shrunk run.</param>
+    /// <param name="height">The maximum number of printed lines.</param>
     public Question? Make(Bug bug, int height)
     {
         long eventsAtStart = runner.Events;
@@ -40,7 +43,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         if (outline.Options.Count < OptionsMin || !outline.IsStable()) return null;
         var question = Ask(outline);
         if (!question.Fits(height)) return null;
-        // The text about a planted bug says that the student's own code passes.
+        // For a planted bug, the question claims that the unchanged code passes this run, including the added faults. Check that claim.
         return bug.Change is null || runner.Repeat(runner.Code.Job, outline.Run).Passes ? question : null;
     }
 
@@ -49,6 +52,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         var (bug, run) = (outline.Bug, outline.Run);
         var wording = new Wording(run);
         var table = new StepTable(run, wording);
+        // The options, and the right one, are row numbers in the table of steps, from 1.
         int[] options = [.. outline.Options.Select(fault => table.RowOf(fault.Step))];
         int right = table.RowOf(outline.Answer.Step);
         random.Shuffle(options);
@@ -80,6 +84,8 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
             + (bug.Change is null ? "Your code fails this test." : $"Your code passes this test, but not with this change: {bug.Change}");
     }
 
+    // Returns a sentence on where the planted change first alters the run. It is empty if nothing was planted, or if no difference is found
+    // that the student may see.
     private string FirstEffectOfChange(Bug bug, Wording wording)
     {
         if (bug.Change is null) return "";
@@ -87,7 +93,8 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         return divergence?.MayDisclose(runner.Code) == true ? $" This is where the change first shows: {divergence.Tell(wording)}" : "";
     }
 
-    // A moment after the third of its kind, as in "at the 6th Pull". The steps don't say what that message is.
+    // Matches an ordinal from "the 4th" upward, as in "at the 6th Pull". The table lists only steps, so a student couldn't tell which
+    // message that is.
     [GeneratedRegex(@"\bthe (?![123][a-z])\d+[a-z]{2} ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LatePoint();
 }

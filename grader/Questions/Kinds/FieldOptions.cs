@@ -4,12 +4,17 @@ using Labs.Testing;
 
 namespace Labs.Grader.Questions;
 
-/// <summary>Makes the options of a question about a message or a saved state.</summary>
-/// <remarks>Two fields get a right and a wrong value each, and all four pairs are offered: <c>Term=2, Granted=true</c>, and the
-/// same with <c>Term=1</c>, with <c>Granted=false</c>, and with both. So no option is more typical than the others.</remarks>
+/// <summary>Makes the multiple-choice options for a quiz question about the contents of a reply or of saved state.</summary>
+/// <remarks>
+/// <para>It works on the text of a record, such as <c>Vote(Term=2, Granted=true)</c>. Wrong values for a field are borrowed from other
+/// records of the same type, or made by slightly altering the right value.</para>
+/// <para>If every wrong option were a small variation of the right one, a student could just pick the most typical option. So two fields
+/// get one right and one wrong value each, and all four combinations are offered: <c>Term=2, Granted=true</c>, and the same with
+/// <c>Term=1</c>, with <c>Granted=false</c>, and with both.</para>
+/// </remarks>
 internal static partial class FieldOptions
 {
-    private const int ValueMax = 170;
+    private const int ValueLengthMax = 170;
     private const int OptionsMax = 4;
     private const int FieldsMax = 2;
 
@@ -18,20 +23,21 @@ internal static partial class FieldOptions
     private const int DefaultValuePenalty = 70;
     private const int ConstantPenalty = 200;
 
-    /// <summary>Returns a record without its numbers and strings, so that similar ones are equal.</summary>
+    /// <summary>Replaces a record's numbers and strings by placeholders, so that similar records compare equal. Zero and the empty string
+    /// become <c>0</c>, and all others <c>#</c>.</summary>
     public static string ShapeOf(string record) => Literal().Replace(record, value => value.Value is "0" or "\"\"" ? "0" : "#");
 
-    /// <summary>Makes the options; returns null if no field is worth a question.</summary>
-    /// <param name="right">The record.</param>
-    /// <param name="near">The node's other records of this type in the run, the most tempting first.</param>
+    /// <summary>Makes the options; returns null if no field both varies at this node and can be deduced from the question.</summary>
+    /// <param name="right">The record that is the right answer.</param>
+    /// <param name="near">The same node's records of this type in this run, the most tempting first.</param>
     /// <param name="far">Records of this type from other nodes and runs.</param>
-    /// <param name="shown">All that the question shows. A string or a long number that it lacks can't be known.</param>
-    /// <returns>The options, and the index of the right one.</returns>
+    /// <param name="shown">The text of the question's table. No option may have a string or a long number that is not in it.</param>
+    /// <returns>The shuffled options, and the index of the right one.</returns>
     public static (string[] Options, int Right)? Make(
         string right, IEnumerable<string> near, IEnumerable<string> far, string shown, Random random)
     {
-        var drafts = FindWrongValues(right, ValuesOf(near), ValuesOf(far), shown, random);
-        var fields = drafts.OrderBy(field => random.Next(RankSpread) + Penalty(field)).Take(FieldsMax)
+        var candidates = FindWrongValues(right, ValuesOf(near), ValuesOf(far), shown, random);
+        var fields = candidates.OrderBy(field => random.Next(RankSpread) + Penalty(field)).Take(FieldsMax)
             .OrderBy(field => right.IndexOf($"{field.Name}=", StringComparison.Ordinal))
             .ToList();
         if (!fields.Exists(field => field.VariesAtNode)) return null;
@@ -41,7 +47,8 @@ internal static partial class FieldOptions
         return (options, Array.IndexOf(options, answer));
     }
 
-    // Only a field that has another value somewhere is worth a question.
+    // Lists the fields worth asking about, with their wrong values. A field qualifies only if its value can be deduced from the question,
+    // and if some other record has a different value for it.
     private static IEnumerable<Field> FindWrongValues(
         string record, ILookup<string, string> near, ILookup<string, string> far, string shown, Random random)
     {
@@ -57,11 +64,11 @@ internal static partial class FieldOptions
         }
     }
 
-    // A field that never changes at the node, or has its default value, is rarely the point.
+    // A field that never changes at the node, or has its default value, rarely makes an interesting question.
     private static int Penalty(Field field) =>
         (field.VariesAtNode ? 0 : ConstantPenalty) + (field.Right is "0" or "\"\"" or "null" or "[]" ? DefaultValuePenalty : 0);
 
-    // The first combination is the right one. A single field gets up to three wrong values.
+    // Returns the Cartesian product of the fields' values, with the right combination first. A lone field gets up to three wrong values.
     private static IEnumerable<string> Combine(List<Field> fields) => fields
         .Select(field => field.Wrong.Prepend(field.Right).Take(OptionsMax / fields.Count).Select(value => $"{field.Name}={value}"))
         .Aggregate((firsts, seconds) => firsts.SelectMany(_ => seconds, (first, second) => $"{first}, {second}"));
@@ -69,14 +76,15 @@ internal static partial class FieldOptions
     private static ILookup<string, string> ValuesOf(IEnumerable<string> records) =>
         records.Distinct().SelectMany(RecordText.Fields).ToLookup(field => field.Name, field => field.Value);
 
-    // The same items in another order may mean the same. This compares the sorted characters, so 12 also counts as equal to 21.
+    // A collection with the same items in another order may mean the same, so it must not be offered as wrong. As a crude test, this
+    // compares the sorted characters, so 12 also counts as equal to 21.
     private static Func<string, bool> DiffersFrom(string right) => value => !value.Order().SequenceEqual(right.Order());
 
-    // A number that occurs nowhere would give a wrong option away.
+    // An option is obviously wrong if one of its literals occurs neither in the table nor in the right value.
     private static bool IsBelievable(string value, string right, string shown) => Literal().Matches(value).Select(part => part.Value)
         .All(Literal().Matches($"{right} {shown}").Select(part => part.Value).ToHashSet().Contains);
 
-    // The same value with one number or Boolean changed.
+    // Lists variants of a value, each with one Boolean flipped or one small integer off by one. 0 and -1 are only ever increased.
     private static IEnumerable<string> Altered(string value, Random random)
     {
         var parts = AlterableOrString().Matches(value).Where(part => part.Value[0] != '"').ToArray();
@@ -90,12 +98,13 @@ internal static partial class FieldOptions
         } + value[(part.Index + part.Length)..]);
     }
 
-    // A reader can work out a short number or an empty string. Any other literal must be in the question, and none may be cut off.
-    private static bool CanBeKnown(string value, string shown) => value.Length <= ValueMax
+    // A student can work out a short number or an empty string, but any other literal must appear in the question. A value with "..." was
+    // truncated for display, and so can't be used.
+    private static bool CanBeKnown(string value, string shown) => value.Length <= ValueLengthMax
         && !value.Contains("...", StringComparison.Ordinal)
-        && Literal().Matches(value).All(part => IsSimple(part.Value) || shown.Contains(part.Value, StringComparison.Ordinal));
+        && Literal().Matches(value).All(part => CanBeWorkedOut(part.Value) || shown.Contains(part.Value, StringComparison.Ordinal));
 
-    private static bool IsSimple(string literal) => literal[0] == '"' ? literal.Length == 2 : literal.Length <= 3;
+    private static bool CanBeWorkedOut(string literal) => literal[0] == '"' ? literal.Length == 2 : literal.Length <= 3;
 
     // A quoted string, or a word that begins with a digit, such as 12 or 1.5.
     [GeneratedRegex("""
@@ -109,6 +118,6 @@ internal static partial class FieldOptions
         """, RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex AlterableOrString();
 
-    // The wrong values are sorted, the most tempting first.
+    // Wrong is sorted with the most tempting value first. VariesAtNode says whether the node itself has used another value in this run.
     private sealed record Field(string Name, string Right, List<string> Wrong, bool VariesAtNode);
 }
