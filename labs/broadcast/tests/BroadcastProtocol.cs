@@ -20,7 +20,7 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
     public BroadcastProtocol(Trial trial)
         : base(trial)
     {
-        // A request is a call from the tests to a server, here with a fresh number each time. An upcall is a server's call back.
+        // A request is a call from the tests to a server, here with a fresh number each time. An upcall goes from a server to the tests.
         Broadcasts = Request("broadcast", NewNumber, (server, value) => server.Broadcast(value));
         Deliveries = Upcall<int>("deliver");
         AddServers(Faults, node => Subject.Create<IBroadcastServer>(node, Deliveries.Record));

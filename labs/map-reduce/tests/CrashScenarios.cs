@@ -8,7 +8,7 @@ namespace Labs.MapReduceLab.Tests;
 /// unless <c>Servers</c> says otherwise.</para>
 /// <para>In every scenario, <see cref="JobCluster"/> also compares each call of the map and reduce functions, and each output file, with a
 /// sequential run of the same job. <c>cluster.Watch</c> records those calls, and <c>Watch.Missing</c> lists the output files that don't
-/// exist yet. <c>World.Announce</c> tells the failure report what the scenario is doing; an empty text clears it.</para>
+/// exist yet.</para>
 /// </remarks>
 public sealed class CrashScenarios
 {

@@ -54,7 +54,7 @@ public sealed class JobScenarios
     [Scenario(Part = "A", ChangedIn = "1.5.0")]
     public async Task A_partition_without_keys_has_an_empty_file(JobCluster cluster)
     {
-        // With so few words, most of the twelve partitions get no key. One of the input files is emptied as well.
+        // With so few words, at least half of the twelve partitions get no key. One of the input files is emptied as well.
         var plan = JobPlan.Draw(cluster.RandomFor(0), Functions.WordCount, files: 3, reduces: 12, words: 3);
         string emptyFile = plan.Job.Inputs[cluster.RandomFor(1).Next(plan.Job.Inputs.Count)];
         var inputs = plan.Inputs.ToDictionary(input => input.Key, input => input.Key == emptyFile ? "" : input.Value);
@@ -113,7 +113,6 @@ public sealed class JobScenarios
         });
         await cluster.FinishAsync(Rules.Job);
         cluster.CheckDoneOnce();
-        // The average rate of the worker that sent the most requests.
         long requestsPerSecond = cluster.Workers.Max(worker => worker.Node.Calls) / Math.Max(1, (long)cluster.World.Now.TotalSeconds);
         Rules.Requests.Check(cluster.World, requestsPerSecond, "requests from one worker in a second");
     }

@@ -8,7 +8,7 @@ namespace Labs.MapReduceLab.Tests;
 /// them.</para>
 /// <para>In every scenario, <see cref="JobCluster"/> also compares each call of the map and reduce functions, and each output file, with a
 /// sequential run of the same job. <c>cluster.Watch</c> records those calls, and <c>Watch.Missing</c> lists the output files that don't
-/// exist yet. <c>World.Announce</c> tells the failure report what the scenario is doing; an empty text clears it.</para>
+/// exist yet.</para>
 /// </remarks>
 public sealed class LateScenarios
 {
@@ -99,8 +99,8 @@ public sealed class LateScenarios
         await cluster.FinishAsync(Rules.JobWithFaults);
     }
 
-    /// <summary>The job ends although the coordinator keeps giving tasks to a worker whose requests arrive, but whose replies are all
-    /// lost.</summary>
+    /// <summary>The job ends although the coordinator keeps giving tasks to a worker whose requests arrive, but which gets no
+    /// replies.</summary>
     /// <remarks>Usual bug: each request of this worker extends the timeout of its task by another ten seconds.</remarks>
     [Scenario(Part = "C", Servers = 4, ChangedIn = "1.5.0")]
     public async Task A_worker_that_gets_no_replies_does_not_delay_the_job(JobCluster cluster)
@@ -151,7 +151,6 @@ public sealed class LateScenarios
     public async Task The_job_survives_a_storm(JobCluster cluster)
     {
         cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 20, reduces: 8));
-        // Each round injects or repairs random faults: crashes, pauses, cut links, clock drift, a slow folder or a bad network.
         var faults = cluster.Faults();
         for (int round = 1; round <= 60 && cluster.Watch.Missing.Count > 0; round++)
             await faults.InjectAsync(cluster.RandomFor(round));

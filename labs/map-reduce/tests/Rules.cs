@@ -56,7 +56,7 @@ internal static class Rules
         12.Seconds(),
         "one-after-the-other");
 
-    // Idle workers ask every 0.2 s, so they all learn quickly that the reduces have begun.
+    // The reference's idle workers ask every 0.2 s, so they all learn quickly that the reduces have begun.
     public static readonly TimeRule NextPhase = Rule.Within(
         "parallel-reduces",
         "A",

@@ -71,7 +71,6 @@ internal sealed record JobPlan(Functions Functions, IReadOnlyDictionary<string, 
         }
     }
 
-    // Returns a random text with the given number of words.
     private static string Write(Random random, int words)
     {
         var lines = Enumerable.Range(0, words).Select(_ => Vocabulary[random.Next(Vocabulary.Length)]).Chunk(8);

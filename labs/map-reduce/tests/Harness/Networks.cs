@@ -3,7 +3,7 @@ namespace Labs.MapReduceLab.Tests;
 /// <summary>Network profiles that this lab needs besides <c>Reliable</c> and <c>Unreliable</c>, which every cluster has.</summary>
 internal static class Networks
 {
-    /// <summary>A network that loses nothing, but delivers requests and replies twice, or long after their call has ended.</summary>
+    /// <summary>A network that loses nothing, but may deliver requests and replies twice, or long after their call has ended.</summary>
     /// <remarks>It tests that a duplicated or stale report of a task does no harm. <c>Labrpc</c> is the reliable default profile.</remarks>
     public static readonly NetworkProfile TwiceAndLate = NetworkProfile.Labrpc with
     {

@@ -5,9 +5,9 @@ namespace Labs.MapReduceLab.Tests;
 /// <para>The tests can't read a solution's messages, so they don't see when a worker gets a task. They see only when it begins the task, by
 /// calling the application (the map or reduce function). A fault can put any delay between those two moments, so each check is restricted
 /// to cases in which it can't fail a correct solution.</para>
-/// <para>Too early: two starts of the same task must be about a timeout apart, and no map may start well after the first reduce. Only
-/// workers that have never had a fault count. Too late: the job must not stall for much longer than the timeouts of its lost tasks. This is
-/// checked only while all faults have been crashes.</para>
+/// <para>Too early: two starts of the same task must not be much less than a timeout apart, and no map may start well after the first
+/// reduce. Only workers that have never had a fault count. Too late: the job must not stall for much longer than the timeouts of its lost
+/// tasks. This is checked only while all faults have been crashes.</para>
 /// <para>Most checks run inside the student's call of the application. So they end the run with <c>Rule.Fail</c> but don't throw its
 /// exception, which would pass through the student's code.</para>
 /// </remarks>

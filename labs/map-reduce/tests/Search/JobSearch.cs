@@ -87,7 +87,7 @@ internal sealed class JobSearch : PlanSearch
         // Let the workers of a busy job finish some maps before the first fault.
         if (_isBusyJob)
             _runStep(Dice.Between(TimeSpan.Zero, Odds.BusyTimeMax));
-        // From here on, faults happen at points: PerMille is the chance at each point, and Left is how many faults may follow.
+        // From here on, faults happen at points: PerMille is the chance at an average point, and Left is how many faults may follow.
         RandomFaults.DrawStyle();
         (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
         // A trial that was chosen for a long duration inserts that time between steps. Short steps give it places in the middle of the job.
@@ -179,8 +179,8 @@ internal sealed class JobSearch : PlanSearch
             _attempts.CheckCostOfCrashes();
     }
 
-    // A plan that stops early must finish the job in one of three conditions: with all faults repaired, with some workers unavailable, or
-    // with one worker on a slow or lossy link.
+    // The endings of a plan that stops early. Each demands the rest of the job under one condition: with all faults repaired, with some
+    // workers unavailable, or with one worker on a slow or lossy link.
     private void DefineEndings()
     {
         SimulatedNode[] workers = [.. _cluster.Workers.Select(worker => worker.Node)];

@@ -53,8 +53,8 @@ internal static class Odds
     public const int LargeWithAllFaults = 6;
     public const int LargestSize = 35;
 
-    // A count. Some stress tests let a long time pass between two steps, which matters only in the middle of the job. So they begin with
-    // this many steps of length ShortRun.
+    // Some stress tests let a long time pass between two steps, which matters only in the middle of the job. So they begin with this many
+    // steps of length ShortRun.
     public const int ShortRuns = 12;
 
     // A BusyJob exposes workers that don't run in parallel, and finished maps that are redone after a crash.
@@ -107,7 +107,7 @@ internal static class Odds
     public static readonly TimeSpan EqualMapTime = 100.Milliseconds();
     public static readonly (TimeSpan Min, TimeSpan Max) SlowMapTime = (8.Seconds(), 16.Seconds());
 
-    // The chance of a fault at each point, and the number of such faults in a trial.
+    // The chance of a fault at an average point, and the limit on the number of such faults in a trial.
     public static readonly int[] FaultsPerMille = [30, 60, 120];
     public static readonly int[] Faults = [1, 2, 3, 4, 6];
 
@@ -126,7 +126,7 @@ internal static class Odds
     // How long a BusyJob may run before its first fault.
     public static readonly TimeSpan BusyTimeMax = 20.Seconds();
 
-    // How long a worker stays down after a crashed attempt. This exceeds the task timeout, so the task is reassigned meanwhile.
+    // How long a worker stays down after a crashed attempt. This exceeds the task timeout, so another worker can get the task meanwhile.
     public static readonly (TimeSpan Min, TimeSpan Max) DownTime = (11.Seconds(), 18.Seconds());
 
     // The longest wait before the fault of FaultAtAnyTime.
