@@ -4,8 +4,8 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>A platform such as Moodle keeps only a student's latest upload. If a late upload replaces one that was on time, the next download
 /// no longer shows the earlier attempt or its time, although that attempt may deserve to count.</para>
-/// <para>The file has one row per attempt and author, and <see cref="AttemptLogWriter"/> writes it. <see cref="LoggedAttempt"/> explains
-/// the columns. Files from earlier releases must stay readable.</para>
+/// <para>The file has one row per attempt and author, and <see cref="AttemptLogWriter"/> writes it. Files from earlier releases must stay
+/// readable.</para>
 /// </remarks>
 internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
 {

@@ -13,12 +13,11 @@ namespace Labs.Grader.Classes;
 /// <param name="log">The log as it was before the run.</param>
 internal sealed class AttemptLogWriter(AttemptLog log)
 {
-    // One row per attempt and author: the name of the submission (despite the heading "student"), the author's login, the attempt's file or
-    // folder, the hash of its sources, its submission time, and whether Canvas marked it as late. Unknown values are left empty.
+    // The file has one row per attempt and author. LoggedAttempt explains the columns.
     private static readonly string[] Header = ["student", "login", "version", "submission_hash", "handed_in", "late"];
 
     /// <summary>Returns the new content of <c>attempts.csv</c>, with a byte order mark so that Excel reads it as UTF-8.</summary>
-    /// <param name="maxScore">The lab's maximum points. A doubt about a time matters only if it would change this score.</param>
+    /// <param name="maxScore">The lab's maximum points, which are assumed when checking whether a time raises a question.</param>
     public string ToCsv(IEnumerable<GradedSubmission> rows, int maxScore)
     {
         List<CurrentAttempt> attempts =
@@ -73,7 +72,6 @@ internal sealed class AttemptLogWriter(AttemptLog log)
         return all.Select(entry => entry with { At = overrides.GetValueOrDefault(entry.LastingName, entry.At) });
     }
 
-    // The entries that earlier runs wrote for this attempt.
     private IEnumerable<LoggedAttempt> OldEntriesOf(CurrentAttempt attempt) => log.BySubmission[attempt.Row.Submission.Name]
         .Where(entry => entry.Hash == attempt.Version.Hash && entry.MayBeSameAttemptAs(attempt.Version));
 

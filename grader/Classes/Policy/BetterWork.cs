@@ -3,9 +3,10 @@ using Labs.Reporting;
 namespace Labs.Grader.Classes;
 
 /// <summary>An already graded version of a student's work (an upload, a folder or a commit) that would beat the student's score.</summary>
-/// <remarks>This is a safety net for the rules that choose which version counts. For example, Bob's late upload counts with 24 points, but
-/// an earlier run gave 28 to the upload that it replaced. The score stays 24, and its explanation names the better version. The search
-/// starts from the stored results rather than from the versions that may count, so no rule or decision can hide such work.</remarks>
+/// <remarks>This is a safety net for the rules that choose which version counts. For example, Bob's late upload counts with 24 points
+/// because it is the latest, but an earlier run gave 28 to the upload that it replaced. The score stays 24, and its explanation names the
+/// better version. The search starts from the stored results rather than from the versions that may count, so no rule or decision can hide
+/// such work.</remarks>
 /// <param name="Points">The version's points after the late penalty, or the most that they could be if its time is unclear.</param>
 /// <param name="Text">A clause for the explanation, which names the version and says what it would get.</param>
 /// <param name="IsLeftOutOnPurpose">Whether the instructor excluded the version, by choosing another one or writing 'ignore' in

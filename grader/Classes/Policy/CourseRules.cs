@@ -16,10 +16,10 @@ namespace Labs.Grader.Classes;
 /// all labs share are spent later, by <c>labs course</c>.</item>
 /// <item><see cref="BetterWork"/> points out any other graded version that would get more points.</item>
 /// </list>
-/// <para>A change must never guess silently. If information is missing, the instructor is told, usually by an <see cref="OpenQuestion"/>,
-/// which leaves the score empty. Every score in a gradebook must come from <see cref="StudentGrade.Of"/>, which stores the explanation with
-/// the score so that the two can't disagree. <c>TermTruthTests</c> compares the scores with a simple independent calculation on randomly
-/// generated semesters.</para>
+/// <para>These rules must never guess silently. If information is missing, the instructor is told, usually by an
+/// <see cref="OpenQuestion"/>, which leaves the score empty. Every score in a gradebook must come from <see cref="StudentGrade.Of"/>, which
+/// stores the explanation with the score so that the two can't disagree. <c>TermTruthTests</c> compares the scores with a simple
+/// independent calculation on randomly generated semesters.</para>
 /// </remarks>
 internal sealed class CourseRules
 {

@@ -97,7 +97,7 @@ internal static partial class DeadlineParser
             .Split([',', ';', '\n', '、'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
     }
 
-    // Parses the terms that are not rules as the due time.
+    // Parses the due time from the terms that are not rules.
     private static Moment DueOf(string[] terms)
     {
         if (Array.Find(terms, PenaltyWithoutUnit().IsMatch) is { } number)
@@ -106,7 +106,7 @@ internal static partial class DeadlineParser
         if (Moment.TryParse(string.Join(", ", terms)) is { } due) return due;
 
         // Parsing has failed, and the rest only picks the most helpful error. If the leading terms form a date, the next term is probably a
-        // misspelled rule. If they don't, or if that term looks like a time or a zone, Moment.Parse throws its own error about the date.
+        // misspelled rule. The call of Moment.Parse serves only to throw its own error about the date.
         int termsInDate = Enumerable.Range(1, Math.Min(terms.Length - 1, DateTermsMax))
             .LastOrDefault(count => Moment.TryParse(string.Join(", ", terms[..count])) is not null);
         if (termsInDate == 0 && terms[0].Contains('%', StringComparison.Ordinal))

@@ -7,7 +7,7 @@ namespace Labs.Grader.Classes;
 /// latest stored result.</summary>
 /// <remarks>A newer download may no longer contain a student's earlier upload, although that upload could still count. Either record may be
 /// missing: a dry run logs an upload without grading it, and an earlier commit may be graded without being logged. <see cref="StoredWork"/>
-/// then matches this record to a downloaded version, or rebuilds the version from it.</remarks>
+/// matches this record to a downloaded version, or rebuilds the version from it.</remarks>
 /// <param name="Attempt">The log's entry or, for work that was never logged, an entry made from the result.</param>
 /// <param name="Result">Null if the work was never graded.</param>
 internal sealed record PastWork(LoggedAttempt Attempt, LabResult? Result)
@@ -22,7 +22,7 @@ internal sealed record PastWork(LoggedAttempt Attempt, LabResult? Result)
     /// <summary>Whether <see cref="Attempt"/> really comes from the log.</summary>
     public bool IsLogged { get; private init; }
 
-    /// <summary>Whether the work was never graded, or only by a release of Labs or a test suite that has been superseded.</summary>
+    /// <summary>Whether the work was never graded, or its result is outdated (see <see cref="EarlierResult"/>).</summary>
     public bool LacksCurrentResult { get; private init; }
 
     /// <summary>The name in messages and <c>decisions.csv</c>: <c>lab.zip~3f2a91c</c>, or <c>ana~3f2a91c</c> for a commit.</summary>

@@ -30,7 +30,6 @@ internal sealed class Rubric
         {
             // Reports print a scenario's name with spaces in place of underscores, so accept that spelling too.
             string given = change.Scenario.Replace(' ', '_');
-            // If nothing matches, FirstOrDefault returns the default tuple, whose Names is null.
             var names = scenarios.FirstOrDefault(scenario => scenario.Names.Contains(given, StringComparer.OrdinalIgnoreCase)).Names
                 ?? throw adjustments.Wrong(change.Line, $"the lab has no scenario '{change.Scenario}'; {Nearest.Hint(given, newestNames)}");
             if (_changes.TryGetValue(names[0], out var earlier))

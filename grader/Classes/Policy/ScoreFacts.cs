@@ -37,8 +37,8 @@ internal static class ScoreFacts
             yield return new($"the branch {branch} has later work", Reasons.Version);
     }
 
-    /// <summary>Lists the facts for one author, including those that all authors share. While a question is open or the result is missing,
-    /// that is the only fact.</summary>
+    /// <summary>Lists the facts for one author, including those that all authors share. If a question is open, or the row gives a reason
+    /// why it has no result, that is the only fact.</summary>
     public static List<Fact> OfRecipient(GradedSubmission row, Recipient recipient, Authorship authorship)
     {
         if (row.Question is not null || row.Absence is not null)

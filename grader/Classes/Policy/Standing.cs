@@ -5,8 +5,8 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Writes the short status notes that tell the instructor what is unusual about a submission, such as "not started" or "hangs in
 /// every scenario".</summary>
-/// <remarks>The notes appear in the terminal, the gradebook and the class's overview page. Some quote the student's compiler errors or
-/// failures, so that text goes through <c>PlainText.Line</c>, which makes it safe to print on one line.</remarks>
+/// <remarks>Some notes quote the student's compiler errors or failures, so that text goes through <c>PlainText.Line</c>, which makes it
+/// safe to print on one line.</remarks>
 internal static class Standing
 {
     /// <summary>Describes everything unusual about a submission, including lateness; empty if nothing is unusual.</summary>
