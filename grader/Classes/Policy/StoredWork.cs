@@ -8,7 +8,7 @@ namespace Labs.Grader.Classes;
 /// <para>For example, Moodle keeps only a student's latest upload. If Ana's on-time upload got 30 points, and she replaces it with a late
 /// one, only the results folder still knows the better work. The folder has three records of that work: an entry in the
 /// <see cref="AttemptLog"/>, a copy of the sources (<see cref="AttemptCopies"/>), and a grading result. This class joins them by the hash
-/// of the sources, and turns them into a <see cref="SubmittedVersion"/>: one state of a student's work that may count.</para>
+/// of the sources, and turns them into a <see cref="SubmittedVersion"/>.</para>
 /// <para>Any of the three records may be missing. A commit that was never checked out has only a result, a dry run stores no result, and
 /// earlier releases kept no copies.</para>
 /// </remarks>

@@ -3,7 +3,7 @@ namespace Labs.Grader.Classes;
 /// <summary>One student's final score for a lab, with the arithmetic and the facts that explain it to the instructor.</summary>
 /// <remarks>
 /// <para>The score is the points of the scenarios, minus the late penalty, plus the instructor's adjustments. The instructor can also set a
-/// score outright, or excuse the student. <see cref="Of"/> applies these rules.</para>
+/// score outright, or excuse the student.</para>
 /// <para>A course may give each student <i>shared late days</i>: penalty-free days to spend on any lab. They are spent only when the term's
 /// total is calculated, so <see cref="Score"/> ignores them, and <see cref="WithLateDays"/> records what they would gain.</para>
 /// </remarks>

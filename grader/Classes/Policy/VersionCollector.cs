@@ -24,7 +24,7 @@ internal sealed class VersionCollector(Authorship authorship, TeamTimes times, S
     {
         ClassSubmission[] teamCopies = [.. authorship.CopiesOf(submission).OrderBy(copy => copy.Name, StringComparer.Ordinal)];
         var recorded = Recorded([.. teamCopies.Select(copy => copy.Name)], [.. teamCopies.SelectMany(authorship.StudentsOf)], results);
-        // An upload that a newer download has replaced still competes with the current ones.
+        // An upload that a newer download has replaced may still compete with the current ones. VersionFinder decides whether it does.
         var replaced = recorded.FindAll(version => version.Recorded is { MayCount: true });
 
         var versions = new VersionFinder(submission, teamCopies, LatenessOf, results, seen).Find(replaced, policy);

@@ -104,7 +104,7 @@ internal sealed class Lateness(
     /// is no deadline and Canvas doesn't mark the work as late.</summary>
     public Fact? ToFact(int score)
     {
-        // Canvas exports no times, only a late mark. IsLate is that mark, and is null on other platforms.
+        // Canvas exports no times, only a late mark (IsLate), which is null on other platforms.
         bool canHavePenalty = classDeadline is not null && At is not null;
         if (version.IsLate == true && !canHavePenalty)
             return new Fact("marked as late by Canvas, but no penalty applies", Reasons.Waived);

@@ -8,8 +8,8 @@ namespace Labs.Grader.Classes;
 /// <para>Each author is a row of the roster, and <see cref="RosterStudent.Rows"/> adds that student's row of the grade file (the LMS's
 /// export that receives the scores). Either file may be a grading worksheet from Moodle.</para>
 /// <para>A row has only the time of the student's latest upload when the file was exported, which may have been before or after the
-/// download. Using another upload's time could give the wrong late penalty. So a row is dropped if it refers to a
-/// <see cref="NewerUpload"/>, or if the student's other row shows that it refers to an older upload.</para>
+/// download. So a row is dropped if it refers to a <see cref="NewerUpload"/>, or if the student's other row shows that it refers to an
+/// older upload.</para>
 /// </remarks>
 internal sealed class RosterTimes
 {

@@ -5,11 +5,10 @@ namespace Labs.Grader.Classes;
 /// <summary>Produces <c>times.csv</c>, which lets later runs notice that a student's sources have changed while the submission time in the
 /// roster or in <c>decisions.csv</c> has not.</summary>
 /// <remarks>
-/// <para>Each row <i>binds</i> a time (<c>handed_in</c>) to the hash of the sources that it belongs to (<c>submission_hash</c>). For a time
-/// from the roster, <c>source</c> is <c>roster</c> and <c>student</c> is the login. For an override, which the instructor enters in
-/// <c>decisions.csv</c>, <c>source</c> is <c>decision</c> and <c>student</c> is the name of the submission or attempt.</para>
+/// <para>Each row <i>binds</i> a time (<c>handed_in</c>) to the hash of the sources that it belongs to (<c>submission_hash</c>).
+/// <see cref="TimeBindings"/> reads the file, and explains the other columns.</para>
 /// <para>A run keeps the stored bindings and adds its own. It must not rebind a known time to whatever sources it finds, or a late upload
-/// would inherit the time of an earlier one. <see cref="TimeBindings"/> reads the file.</para>
+/// would inherit the time of an earlier one.</para>
 /// </remarks>
 /// <param name="stored">The bindings as they were before the run.</param>
 internal sealed class TimeBindingsWriter(TimeBindings stored)
@@ -31,8 +30,8 @@ internal sealed class TimeBindingsWriter(TimeBindings stored)
         return lines.Count == 0 ? null : "\uFEFF" + CsvFile.Write(lines.Prepend(Header));
     }
 
-    // Binds an override for the whole submission to the attempt that it was found to be for, which may be missing from the download. With
-    // ForSources, a row of decisions.csv already names the sources, so no binding is needed.
+    // Binds an override (a time in decisions.csv) for the whole submission to the attempt that it was found to be for, which may be missing
+    // from the download. With ForSources, a row of decisions.csv already names the sources, so no binding is needed.
     private static IEnumerable<TimeBinding> BindingOfOverrideTarget(GradedSubmission row)
     {
         if (row.Submission.OverrideTarget is { Kind: not OverrideKind.ForSources } target)

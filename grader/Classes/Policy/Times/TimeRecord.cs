@@ -5,9 +5,10 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Reads the grader's own tables of submission times, such as <c>times.csv</c> and <c>attempts.csv</c>, even if the instructor has
 /// since saved them from a spreadsheet that reformatted the dates.</summary>
-/// <remarks>All these tables have three columns: <c>handed_in</c> is the submission time, <c>submission_hash</c> identifies the sources
-/// that the time belongs to, and <c>student</c> is the submission's name (in <c>times.csv</c>, it may also be a login or the name of an
-/// attempt). A spreadsheet may write a date as 3/4/2026, so the order of day and month is inferred from the whole column.</remarks>
+/// <remarks>Among their other columns, all these tables have these three: <c>handed_in</c> is the submission time, <c>submission_hash</c>
+/// identifies the sources that the time belongs to, and <c>student</c> is the submission's name (in <c>times.csv</c>, it may also be a
+/// login or the name of an attempt). A spreadsheet may write a date as 3/4/2026, so the order of day and month is inferred from the whole
+/// column.</remarks>
 internal static class TimeRecord
 {
     private const string TimeColumn = "handed_in";
