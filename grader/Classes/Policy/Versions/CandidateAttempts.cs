@@ -16,8 +16,8 @@ internal static class CandidateAttempts
         if (lateness.WithoutOverride.At is { } ownTime)
             return ownTime;
 
-        // Only an override can supply the time. An override that names this very attempt is unambiguous, so it counts as the attempt's own
-        // time.
+        // The attempt has no time except perhaps an override. An override that names this very attempt is unambiguous, so it counts as the
+        // attempt's own time.
         return lateness.Times.Overrides.IsAttemptWithSubmissionOverride ? null : lateness.At;
     }
 

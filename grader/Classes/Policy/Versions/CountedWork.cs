@@ -5,11 +5,11 @@ namespace Labs.Grader.Classes;
 /// <summary>Works out which version of a submission counts for the score, what the instructor must be asked first, and what the submission
 /// would get with shared late days.</summary>
 /// <remarks>
-/// <para>This is the entry point of the folder. A student may have several <i>versions</i> (<see cref="WorkVersion"/>): uploads, folders
-/// within an upload, and commits. <see cref="VersionFinder"/> lists them, including the uploads that a newer download has replaced
-/// (<see cref="StoredWork"/>), and sets aside those that the instructor has excluded. <see cref="VersionChoice"/> selects one version, and
-/// names any <i>rivals</i>: versions that should perhaps count instead. <see cref="VersionQuestions"/> turns a rival or an unclear time
-/// into a question for the instructor.</para>
+/// <para>A student may have several <i>versions</i> (<see cref="WorkVersion"/>): uploads, folders within an upload, and commits.
+/// <see cref="VersionFinder"/> lists them, including the uploads that a newer download has replaced (<see cref="StoredWork"/>), and sets
+/// aside those that the instructor has excluded. <see cref="VersionChoice"/> selects one version, and names any <i>rivals</i>: versions
+/// that should perhaps count instead. <see cref="VersionQuestions"/> turns a rival or an unclear time into a question for the
+/// instructor.</para>
 /// <para><i>Shared late days</i> are free days that a student can spend on any lab. Each day may let a later version win, and it is not yet
 /// known how many days this lab will get. So the choice is repeated for each number of days.</para>
 /// <para>Grading a version may take minutes, so a version must be graded only if it can change the score (<see cref="VersionSearch"/>). In

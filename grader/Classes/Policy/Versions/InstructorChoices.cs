@@ -27,8 +27,8 @@ internal sealed class InstructorChoices(ClassSubmission submission, SeenWork see
     {
         var allChosen = ChosenCommitsIn(eligible).Concat(ChosenAfterSettingAside(setAside)).Concat(ChosenUploadsIn(replaced));
 
-        // Tuples compare from left to right. The latest round wins. Within a round, the checked-out commit or an upload beats any other
-        // commit, and after that the version with the latest time wins.
+        // The latest round wins. Within a round, the checked-out commit or an upload beats any other commit, and after that the version
+        // with the latest time wins.
         return allChosen.MaxBy(chosen =>
             (chosen.Decision.Round, IsCheckedOut: !chosen.Version.Open().IsOtherCommit, HandedInAt: chosen.Version.Lateness.At));
     }

@@ -79,7 +79,7 @@ internal sealed class VersionFinder(
     private Answer AnswerOf(Decision decision, List<HandedInVersion> leftOut) =>
         new(decision.Submission, ListOf(leftOut), version => IsNewer(version, decision));
 
-    // Whether a version was first seen, in any teammate's copy, in a later round than the answer.
+    // Whether a version was first seen in a later round than the answer. If it is in several teammates' copies, the earliest round counts.
     private bool IsNewer(WorkVersion version, Decision answer)
     {
         // A version without a round normally counts as new. But a replaced upload was recorded by an earlier run, so if it has no round, it

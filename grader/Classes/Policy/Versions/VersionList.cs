@@ -6,8 +6,8 @@ namespace Labs.Grader.Classes;
 /// compile. The other lists are searched only for work that the instructor should be asked or told about. The lists of commits are empty
 /// unless the submission is a Git clone.</remarks>
 /// <param name="HandedIn">The attempts and folders, the latest first. For a clone, this includes the checked-out sources.</param>
-/// <param name="CompetingCommits">The other commits that may count, the earliest first. Each is the last commit of a penalty period, such
-/// as the last before the deadline, or the last of a late day.</param>
+/// <param name="CompetingCommits">The commits that compete with the checked-out one, the earliest first: the last commit of each penalty
+/// period, such as the last before the deadline, and a few commits of unmerged branches.</param>
 internal sealed record VersionList(IReadOnlyList<WorkVersion> HandedIn, IReadOnlyList<WorkVersion> CompetingCommits)
 {
     /// <summary>The version that counts by default.</summary>
@@ -16,7 +16,7 @@ internal sealed record VersionList(IReadOnlyList<WorkVersion> HandedIn, IReadOnl
     /// <summary>The clones that the commits come from; empty if the instructor has chosen a commit or a replaced upload.</summary>
     public IReadOnlyList<CommitVersions> Clones { get; init; } = [];
 
-    /// <summary>All commits of these clones, the latest first. The sequence is lazy, because it is rarely needed.</summary>
+    /// <summary>All commits of these clones, the latest first. The sequence is lazy.</summary>
     public IEnumerable<WorkVersion> AllCommits { get; init; } = [];
 
     /// <summary>The commits of unmerged branches that are later than the checked-out one, the latest first.</summary>

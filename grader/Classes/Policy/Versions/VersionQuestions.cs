@@ -3,7 +3,7 @@ namespace Labs.Grader.Classes;
 /// <summary>Decides what the instructor must be asked before the version in a <see cref="Selection"/> can give a final score.</summary>
 /// <remarks>A submission gets one question at a time, so the order of the checks is their priority. Each method returns the first question
 /// that applies, or null, and may grade further versions to find out. <see cref="VersionText"/> supplies the wording. A <i>rival</i> is a
-/// version that should perhaps count instead of the selected version.</remarks>
+/// version that should perhaps count instead.</remarks>
 /// <param name="submission">The submission's name.</param>
 /// <param name="othersHaveTimes">Whether most of the class's submissions have a time, which makes a missing time suspicious.</param>
 internal sealed class VersionQuestions(

@@ -13,11 +13,11 @@ namespace Labs.Grader.Classes;
 /// ceilings.</param>
 internal sealed record VersionSearch(VersionList Versions, int LateDays)
 {
-    // How many commits are tried before a branch's latest commit, or before the checked-out commit.
+    // How many earlier commits are tried, in addition to a branch's latest commit or the checked-out commit.
     private const int EarlierMax = 2;
 
-    // The most commits that are tried from all unmerged branches together: from those with later work than the checked-out commit, and from
-    // the rest. A team that squashes its pull requests leaves many old branches behind.
+    // The most commits that are tried from all unmerged branches together. LaterWorkMax is for work that is later than the checked-out
+    // commit, and OldBranchesMax is for the rest. A team that squashes its pull requests leaves many old branches behind.
     private const int LaterWorkMax = 6;
     private const int OldBranchesMax = 2;
 
@@ -123,8 +123,8 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
     private IEnumerable<WorkVersion> EarlyEnoughToBeat(decimal points, IEnumerable<WorkVersion> commits, int lateDays) =>
         commits.Except(Versions.HandedIn).Where(commit => Includes(commit) && commit.Ceiling(lateDays) > points);
 
-    // Orders the attempts and folders so that the first is the one to win a tie; otherwise equal versions stay latest first. Canvas marks
-    // an attempt as late without saying how late, so an attempt that is on time is preferred to one with that mark (IsLate).
+    // Orders the attempts and folders so that the first one wins a tie. Versions that rank equally stay in their order, the latest first.
+    // Canvas marks an attempt as late without saying how late, so an attempt that is on time is preferred to one with that mark (IsLate).
     private List<WorkVersion> HandedInByPreference()
     {
         // Drop an unreadable upload if the student has since replaced it. But keep unreadable work that an earlier run has recorded,

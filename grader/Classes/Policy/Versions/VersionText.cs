@@ -15,7 +15,6 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 internal static class VersionText
 {
-    // The most earlier commits that a note names.
     private const int NamedCommitsMax = 4;
 
     private const string Choose = $"in {Decisions.FileName}, write 'counts' beside one of them";

@@ -5,8 +5,8 @@ namespace Labs.Grader.Classes;
 /// <para>A student can have hundreds of versions, so the expensive steps happen only on demand. The lateness is known from the start, and
 /// gives an upper bound on the points (<see cref="Ceiling"/>). <see cref="Open"/> reads the sources. Only the methods whose names begin
 /// with <c>Grade</c> can start grading, which may take minutes. The <c>Recall</c> methods use only the results fetched so far.</para>
-/// <para>A <i>score</i> is before the late penalty, and <i>points</i> are after it. A parameter <c>lateDays</c> is the number of shared
-/// late days that the student spends on this lab to reduce the penalty. Versions are compared by reference.</para>
+/// <para>In this class, a <i>score</i> is before the late penalty, and <i>points</i> are after it. A parameter <c>lateDays</c> is the
+/// number of shared late days that the student spends on this lab to reduce the penalty. Versions are compared by reference.</para>
 /// </remarks>
 /// <param name="open">Reads the version's sources.</param>
 /// <param name="results">The cache of results that all versions of the submission share.</param>
