@@ -56,7 +56,6 @@ internal sealed class AnswerSpy
         }
     }
 
-    // Fails the run if an answer has a forbidden null. If the function threw, notes its name and the last answer in the exception.
     private void Examine(Invocation invocation)
     {
         foreach (var answer in invocation.Answers)
@@ -97,8 +96,7 @@ internal sealed class AnswerSpy
             }
             catch (Exception)
             {
-                // Not every value can be formatted as text. For example, the submission may return a stream that the lab's function
-                // converts.
+                // Not every value can be formatted as text. For example, the submission may return a stream.
                 return $"a value of the type {result?.GetType().Name}";
             }
         }

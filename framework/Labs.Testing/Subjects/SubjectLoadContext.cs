@@ -24,8 +24,8 @@ internal sealed class SubjectLoadContext : AssemblyLoadContext
 
     /// <summary>Prepares the assemblies for loading. If all of them are already instrumented (<i>woven</i>), they are used as they
     /// are.</summary>
-    /// <param name="weave">Whether to instrument them otherwise. If false, only their line endings are made independent of the
-    /// system.</param>
+    /// <param name="weave">Whether to instrument assemblies that are not woven yet. If false, only their line endings are made independent
+    /// of the operating system.</param>
     public SubjectLoadContext(IReadOnlyList<SubmissionAssembly> images, bool weave)
         : base(TypeOrigin.SubmissionContext)
     {
@@ -48,7 +48,6 @@ internal sealed class SubjectLoadContext : AssemblyLoadContext
         return ownIndex < 0 ? FindInHost(assemblyName) : LoadOwn(ownIndex);
     }
 
-    // The files in which the weaver looks for the assemblies that the submission references.
     private IEnumerable<string> References()
     {
         foreach (var assembly in _host.Assemblies.Concat(Default.Assemblies))

@@ -109,7 +109,8 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         }
     }
 
-    // A traced run records the changes to the student's fields in stretches of execution called steps. Each call of an entry starts a step.
+    // A traced run records the changes to the student's fields in stretches of execution called steps. A call of an entry usually starts a
+    // step.
     private void MarkFieldStep(MethodDefinition method)
     {
         var originalStart = method.Body.Instructions[0];

@@ -9,7 +9,7 @@ namespace Labs.Testing;
 /// <summary>Instruments a submission's accesses to fields and collections, so that a failure report can say which values the code read, and
 /// which line changed them.</summary>
 /// <remarks>
-/// <para>Each access gets a <i>mark</i>, which is a call to <see cref="FieldMarks"/>, just before it. For example, <c>_term = 5</c> is
+/// <para>A tracked access gets a <i>mark</i>, which is a call to <see cref="FieldMarks"/>, just before it. For example, <c>_term = 5</c> is
 /// preceded by <c>FieldMarks.Writes(this, "_term", file, line)</c>, and <c>_log[i]</c> by <c>FieldMarks.ReadsItem(_log, i)</c>.</para>
 /// <para>Earlier passes make the code count its calls and loop iterations, to stop endless loops. This pass must not change that count, so
 /// it runs after them and adds no branches.</para>
@@ -201,7 +201,6 @@ internal sealed class FieldWeaver(ModuleDefinition module)
         return !isStateMachine && !(isRecord && field.Resolve() is { IsInitOnly: true });
     }
 
-    // Returns the class that declares a member; null if it is a struct or is not defined in this module.
     private static TypeDefinition? OwnClassOf(MemberReference member) =>
         !member.DeclaringType.IsArray && member.DeclaringType.GetElementType() is TypeDefinition { IsValueType: false } own ? own : null;
 

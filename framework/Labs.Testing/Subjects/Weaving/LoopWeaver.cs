@@ -38,7 +38,7 @@ internal sealed class LoopWeaver(ModuleDefinition module)
         body.Method.NoInlining |= firstLines.Count > 0;
     }
 
-    // The operand of a switch is an array of targets. An instruction that is not a branch has no targets.
+    // The operand of a switch is an array of targets.
     private static Instruction[] BackwardTargets(Instruction branch) => branch.Operand switch
     {
         Instruction target when target.Offset <= branch.Offset => [target],

@@ -6,7 +6,7 @@ namespace Labs.Testing;
 
 /// <summary>A place in a submission's IL that may be instrumented: a call, a <c>new</c>, or a read of a static field.</summary>
 /// <remarks>The instrumentation consists of <i>marks</i>: calls to <see cref="SourceMarks"/> that tell the simulator which source line is
-/// running. This record knows the site's line, and builds and inserts the IL for its marks.</remarks>
+/// running.</remarks>
 /// <param name="Point">The source position of the statement that contains the instruction.</param>
 /// <param name="Owner">The method that contains the site, as in <c>Labs.Raft.Persist/0</c>, where 0 is the number of parameters. In an
 /// async method or an iterator, this is the method that the student wrote, not the state machine's <c>MoveNext</c>.</param>
@@ -38,7 +38,7 @@ internal sealed record MarkSite(MethodBody Body, Instruction Instruction, Sequen
 
     /// <summary>Inserts code before and after the site.</summary>
     /// <remarks>Inserting before an instruction overwrites it with the first inserted instruction. So "after" must go in first, and
-    /// <see cref="Instruction"/> and <see cref="Callee"/> no longer describe the site once this method returns.</remarks>
+    /// <see cref="Instruction"/> and <see cref="Callee"/> may no longer describe the site once this method returns.</remarks>
     public void Surround(Instruction[] before, Instruction[] after)
     {
         Body.InsertAfter(Instruction, after);

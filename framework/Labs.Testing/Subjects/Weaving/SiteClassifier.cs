@@ -67,7 +67,7 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
         return earlier?.Operand is FieldReference { FieldType.FullName: "System.Threading.ITimer" };
     }
 
-    // A call of a contract's void method can only be made for its effect, so it is treated as having one.
+    // A contract's void method returns nothing, so a call of it is assumed to have an effect.
     private bool IsCallback(MarkSite site, MethodReference method) =>
         site.Instruction.OpCode.Code == Code.Callvirt && method.ReturnType.MetadataType == MetadataType.Void
         && method.DeclaringType.Scope != module && EntryWeaver.IsOfContract(method.DeclaringType);

@@ -8,7 +8,8 @@ namespace Labs.Testing;
 /// <summary>Turns off JIT optimization for an assembly, so that a rerun of a failed trial gives stack traces with all frames and exact
 /// lines.</summary>
 /// <remarks>This replaces the assembly's <see cref="DebuggableAttribute"/>, and adds only <c>nop</c> instructions. Unlike a separate debug
-/// build, the result therefore needs no second check, and counts the same calls and loop iterations as the original.</remarks>
+/// build, the result therefore need not be checked again for forbidden code, and counts the same calls and loop iterations as the
+/// original.</remarks>
 internal static class UnoptimizedWeaver
 {
     private const DebuggableAttribute.DebuggingModes Modes = DebuggableAttribute.DebuggingModes.Default

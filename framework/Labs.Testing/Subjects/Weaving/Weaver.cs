@@ -8,9 +8,9 @@ namespace Labs.Testing;
 /// <summary>Rewrites a submission's compiled assembly, so that the simulation can stop its endless loops and observe its code.</summary>
 /// <remarks>
 /// <para>This instrumentation is called <i>weaving</i>, and uses Mono.Cecil. An endless computation must repeat backward branches or calls,
-/// so the woven code counts each of those as a <i>step</i> against <see cref="StepBudget"/>, and checks the depth of its stack. This class
-/// also redirects console output to the trial. And it adds run-time checks before some generic calls into .NET, because the analyzers that
-/// ban nondeterministic APIs can't see which type is behind a type parameter.</para>
+/// so the woven code counts those as <i>steps</i> against <see cref="StepBudget"/>, and checks the depth of its stack. This class also
+/// redirects console output to the trial. And it adds run-time checks before some generic calls into .NET, because the analyzers that ban
+/// nondeterministic APIs can't see which type is behind a type parameter.</para>
 /// <para><see cref="Rewrite"/> runs the other passes. Most of them add calls that tell a report which line ran, or which field was used.
 /// <see cref="LineEndWeaver"/> makes line endings the same on all systems: a message's content helps to decide whether it is lost or
 /// delayed, so <c>Environment.NewLine</c> would give a different run on Windows. Banning it instead would reject existing solutions.</para>
