@@ -1,7 +1,6 @@
 namespace Labs.Simulation;
 
-/// <summary>Counts down to a crash that a scenario planned for an exact point in a node's work, such as before its third
-/// save.</summary>
+/// <summary>Counts down to a crash that a scenario planned for an exact point in a node's work, such as before its third save.</summary>
 /// <remarks>The point is just before or after an <i>effect</i>: an action with consequences beyond the running code, such as a send or a
 /// save. Effects take no virtual time, so a crash at a chosen time could not fall between two effects with no await between them.</remarks>
 /// <param name="kind">The kind of effect to count; null to count all kinds.</param>
@@ -11,8 +10,7 @@ internal sealed class PlannedCrash(EffectKind? kind, int ordinal, Boundary bound
 {
     private int _effectsLeft = ordinal;
 
-    /// <summary>Lets the scenario await the crash. The node completes it at any crash, even one before the planned
-    /// point.</summary>
+    /// <summary>Lets the scenario await the crash. The node completes it at any crash, even one before the planned point.</summary>
     public TaskCompletionSource Happened { get; } = new();
 
     /// <summary>Describes the moment of the crash, such as 'before its 3rd save, counted from now'.</summary>

@@ -2,7 +2,8 @@ namespace Labs.Simulation;
 
 /// <summary>Limits how much the nodes of a run may log, so that a talkative submission can't make a run slow or huge.</summary>
 /// <remarks>
-/// <para>There is a limit on lines and a limit on characters. Beyond either limit, further lines are dropped from the trace.</para>
+/// <para>There is a limit on lines and a limit on characters. Beyond either limit, the submission's further lines are dropped from the
+/// trace.</para>
 /// <para>Only a traced run (the replay from which a report is made) formats and keeps log lines, but it must have the same result as an
 /// untraced run. Excess lines count towards the limit that detects endless loops, and so can affect the result. Both kinds of run must
 /// therefore count lines. Only a traced run knows the number of characters, so that limit must do no more than hide lines.</para>
@@ -11,7 +12,8 @@ internal sealed class LogLimits(Kernel kernel)
 {
     private const long CharactersMax = 50_000_000;
 
-    // Logging is slow, so each line over the limit is charged like this many loop iterations. That stops an endless loop that logs sooner.
+    // Logging is slow, so each line over the limit is charged like this many loop iterations. An endless loop that logs is then stopped
+    // sooner.
     private const int StepsPerExcessLine = 100;
 
     private readonly int _linesMax = kernel.Options.LogLineLimit;

@@ -38,7 +38,6 @@ internal sealed class ParkedThread
     /// <param name="frames">The submission's frames on the thread's stack, innermost first.</param>
     public ParkedThread(StackFrame[] frames)
     {
-        // Add up the exception handlers of all frames. Each method's body is read once, and multiplied by its number of frames.
         int handlers = frames.CountBy(frame => frame.GetMethod()!)
             .Sum(method => method.Value * (method.Key.GetMethodBody()?.ExceptionHandlingClauses.Count ?? 0));
         // If an exception left a static constructor, the runtime would cache it and throw it again in all later runs.
@@ -66,8 +65,7 @@ internal sealed class ParkedThread
         Step(canThrow: !_isInStateMachine);
     }
 
-    /// <summary>Throws to keep the thread unwinding, or blocks it forever if it has run too long or its stack is nearly
-    /// full.</summary>
+    /// <summary>Throws to keep the thread unwinding, or blocks it forever if it has run too long or its stack is nearly full.</summary>
     /// <param name="canThrow">Whether an exception is safe here. At the start of an async method's <c>MoveNext</c>, outside the compiler's
     /// try block, an exception could end the process.</param>
     public void Step(bool canThrow)

@@ -20,8 +20,7 @@ internal sealed class PendingFailures
     }
 
     /// <summary>Notes that a node's code is running on a thread other than the simulation's.</summary>
-    /// <remarks>The foreign thread itself calls this method. It can't end the run, because the simulator isn't
-    /// thread-safe.</remarks>
+    /// <remarks>The foreign thread itself calls this method. It can't end the run, because the simulator isn't thread-safe.</remarks>
     public void NoteForeignThread(Incarnation owner) =>
         _foreignThreadReason ??= $"{owner.Node.Address} left the simulation: another thread ran or resumed its code. {UncontrolledWork.Causes}";
 

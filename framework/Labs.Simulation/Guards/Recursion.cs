@@ -25,8 +25,7 @@ internal static class Recursion
         return $"{first} calls itself without end{through}{(others.Length > OtherMethodsShownMax ? " and more" : "")}";
     }
 
-    // Lists the methods in the order of their first call. The innermost frames differ between machines, but that order
-    // doesn't.
+    // Lists the methods in the order of their first call. The innermost frames differ between machines, but that order doesn't.
     private static string[] MethodsOfCycle(StackFrame[] frames)
     {
         var methods = frames.Reverse().Where(AlwaysHasFrame).GroupBy(StudentFrames.Describe).ToList();

@@ -36,8 +36,7 @@ internal sealed class UncontrolledWork : EventListener
     }
 
     /// <summary>Queues empty work items until the listener receives an event for one of them.</summary>
-    /// <remarks>The pool checks for new listeners only from time to time, and work queued before then would go
-    /// undetected.</remarks>
+    /// <remarks>The pool checks for new listeners only from time to time, and work queued before then would go undetected.</remarks>
     private static void WaitUntilListenerIsActive()
     {
         // Reading the static field makes sure that the listener has been created.
@@ -53,7 +52,6 @@ internal sealed class UncontrolledWork : EventListener
     }
 
     /// <summary>Ends the run because the code on the current stack has left the simulation.</summary>
-    /// <param name="node">The node whose code is running.</param>
     /// <param name="what">What the code did, as a phrase that follows "it", such as "blocked its thread".</param>
     /// <param name="fix">Advice for the student, in whole sentences.</param>
     public static void Fail(Incarnation node, string what, string fix)

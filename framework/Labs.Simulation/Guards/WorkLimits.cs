@@ -29,7 +29,6 @@ internal sealed class WorkLimits(WorldOptions options)
     public long SlowSteps { get; set; } = long.MaxValue;
 
     /// <summary>The number of events that had run when the submission was found to be slow; null if it has not been.</summary>
-    /// <remarks>From then on, a large trial stops adding load.</remarks>
     public long? LoadCutoff { get; private set; }
 
     /// <summary>Begins an instant of virtual time, which has a new budget of steps.</summary>

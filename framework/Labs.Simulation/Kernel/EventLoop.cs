@@ -162,7 +162,6 @@ internal sealed class EventLoop(Kernel kernel)
             return;
         }
 
-        // Reset the limits that apply to a single instant of virtual time.
         kernel.LoopLimits.BeginInstant(ticks: time - Now);
         Now = time;
         kernel.WorkLimits.BeginInstant(kernel);
