@@ -13,7 +13,7 @@ internal sealed class Link
     // How many messages have been sent so far with each content hash.
     private readonly Dictionary<ulong, ulong> _messageCountsByContent = [];
 
-    // A Fault remembers whether it is in force or was suppressed by shrinking. The run's judge keeps a list of all faults.
+    // A Fault remembers whether it is in force or was suppressed by shrinking.
     private readonly Fault _cut;
     private readonly Fault _latency;
 

@@ -151,7 +151,6 @@ public sealed partial class Network
     // key names the fault on that list, and the text describes it in a report.
     private bool Happens(string key, Func<string> text) => Kernel.Deviations is not { } deviations || deviations.FaultHappens(key, text);
 
-    // Returns the links in both directions between a node and every other node that exists so far.
     private IEnumerable<Link> LinksAround(SimulatedNode node)
     {
         foreach (var other in _world.Nodes.Where(other => other != node))

@@ -4,9 +4,8 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>The events belong to an <see cref="Incarnation"/>, one life of the node. After a crash, the kernel skips the incarnation's queued
 /// events, and this class queues no new ones, so the crashed code never continues.</para>
-/// <para>The incarnation's <see cref="NodeGuard"/> vets each request. <c>Admits</c> refuses it after a crash, or if it comes from a thread
-/// outside the simulation. <c>FailIfInspected</c> fails the run if it comes during an <i>inspection</i>, in which the scenario is only
-/// reading the node's state, so the node must have no side effects.</para>
+/// <para>The incarnation's <see cref="NodeGuard"/> also refuses events from a thread outside the simulation. And it fails the run if an
+/// event is queued during an <i>inspection</i>, in which the scenario is only reading the node's state.</para>
 /// <para>Each queued event takes the next number from the node's sequence of random priorities, which order events at the same virtual
 /// time. So queuing one event more or less shifts all later priorities of the node, and old seeds would no longer reproduce their
 /// runs.</para>
@@ -70,7 +69,7 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
         var done = new TaskCompletionSource();
         // Even a delay of zero or less takes a tick, so that a loop around it lets virtual time pass.
         long ticks = Math.Max(1, time.Ticks);
-        // If the run gets stuck, this lets the report say what the task is waiting for. Waits is null in an untraced run.
+        // If the run gets stuck, this lets the report say what the task is waiting for.
         Kernel.Waits?.Targets.Describe(done.Task, EventVariant.ForDelay, $"a delay of {time.TotalSeconds:0.###} s");
         if (cancel.CanBeCanceled)
             StartCancelableDelay(done, ticks, cancel);

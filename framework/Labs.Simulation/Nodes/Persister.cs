@@ -59,7 +59,7 @@ internal sealed class Persister(Incarnation owner) : IPersister
         owner.EndEffect(EffectKind.Save);
     }
 
-    // Adds the save to the trace, from which a failure report is made. Saving the same snapshot bytes again is not a new snapshot.
+    // Saving the same snapshot bytes again is not a new snapshot.
     private void Record<T>(T state, byte[]? snapshot, bool hasNewSnapshot)
         where T : class
     {

@@ -10,7 +10,7 @@ namespace Labs.Simulation;
 /// request counts as <i>open</i> from when it reaches its handler until the reply is sent, and a crash ends the calls of all open requests.
 /// A change must not close a request any earlier, unless the run has failed.</para>
 /// <para>The kernel's <c>Lines</c>, <c>Waits</c> and <c>Fields</c> only collect details for a failure report, and are null in an ordinary
-/// run. An <see cref="Origin"/> is a line of the student's source code, or null if that line is unknown.</para>
+/// run.</para>
 /// </remarks>
 internal sealed class RequestHandlers(Incarnation owner)
 {
@@ -24,7 +24,6 @@ internal sealed class RequestHandlers(Incarnation owner)
 
     private Network Network => owner.Node.World.Network;
 
-    /// <summary>Registers a synchronous handler.</summary>
     public void Add<TRequest, TReply>(Func<TRequest, TReply> handler)
         where TRequest : IRequest<TReply>
         where TReply : class
