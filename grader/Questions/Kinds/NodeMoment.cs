@@ -7,7 +7,7 @@ namespace Labs.Grader.Questions;
 /// <summary>A point in a run at which a quiz can ask the student to predict a node's behavior: what the node replies, or which state it has
 /// on disk when it crashes.</summary>
 /// <remarks>The question shows a table of the node's events up to this point (its <see cref="NodeHistory"/>). Each subclass recognizes one
-/// kind of moment and words its question. <see cref="NodeQuestions"/> chooses among the moments, and checks that they are fair.</remarks>
+/// kind of moment and words its question.</remarks>
 /// <param name="Last">The last event that the table shows.</param>
 /// <param name="Answer">The reply or the save whose content the student must predict.</param>
 /// <param name="End">The event that a replay must reach for the whole moment to occur again.</param>
@@ -57,7 +57,6 @@ internal abstract record NodeMoment(Run Run, TraceEvent Last, TraceEvent Answer,
     /// <summary>Lists the excerpts of the student's code that determine the answer, the most important first. They may overlap.</summary>
     public abstract IEnumerable<CodeLines> LinesIn(SourceIndex code);
 
-    // Returns a suffix such as ", in Raft.cs:42", or "" if the line is unknown.
     protected static string PlaceOf(SourceLine? source) =>
         source is { } line ? $", in {PlainText.Line(Path.GetFileName(line.File))}:{line.Line}" : "";
 
@@ -68,7 +67,8 @@ internal abstract record NodeMoment(Run Run, TraceEvent Last, TraceEvent Answer,
 
 /// <summary>A moment at which a node sends a reply with no virtual time passing since its last input. The question is what the reply
 /// contains.</summary>
-/// <param name="Input">The message that arrived last: usually the request itself, or else the reply to one of the node's own calls.</param>
+/// <param name="Input">The message that arrived last. It is usually the request itself, but may be another request, or the reply to one of
+/// the node's own calls.</param>
 internal sealed record ReplyMoment(Run Run, TraceEvent Input, TraceEvent Reply) : NodeMoment(Run, Last: Input, Answer: Reply, End: Reply)
 {
     /// <summary>Returns the moment if a node's events since its start end with such a reply, and otherwise null.</summary>

@@ -47,8 +47,8 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         return null;
     }
 
-    // Shuffles the shapes, and not the moments, so that a rare kind of answer is as likely to be asked about as a common kind. Shapes from
-    // the labs that this lab builds on get a penalty that sorts them last.
+    // Shuffles the shapes first, and then the moments within each shape, so that a rare kind of answer is as likely to be asked about as a
+    // common kind. Shapes from the labs that this lab builds on get a penalty that sorts them last.
     private IEnumerable<NodeMoment> Candidates(QuestionKind kind) => runs.Where(run => !_askedRuns.Contains(run))
         .SelectMany(run => NodeMoment.In(run, kind))
         .GroupBy(moment => FieldOptions.ShapeOf(moment.Record))

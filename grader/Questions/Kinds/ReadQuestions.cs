@@ -81,8 +81,8 @@ internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         return new Draft(run, history, question, options);
     }
 
-    // The answer key offers a replay of the run, cut off after the get. That replay only has to show the same table, because the answer
-    // depends on nothing else.
+    // The answer key offers a replay of the run without the steps and faults that follow the get. That replay only has to show the same
+    // table, because the answer depends on nothing else.
     private bool IsConfirmedByReplay(Question question) => KeyHistory.In(runner.Repeat(runner.Code.Job, question.Run, keepTrace: true))
         .Any(history => history.Events.Select(history.Describe).SequenceEqual(question.Rows.Select(row => row.Text)));
 

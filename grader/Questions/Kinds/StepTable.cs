@@ -33,7 +33,6 @@ internal sealed partial class StepTable
 
     public IReadOnlyList<Row> Rows { get; }
 
-    /// <summary>Whether the last row is the one that ends all faults.</summary>
     public bool EndsWithRepair { get; }
 
     /// <summary>Returns the number of a step's row, counting from 1, or 0 if the run did not take the step.</summary>

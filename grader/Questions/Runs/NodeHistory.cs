@@ -14,7 +14,7 @@ namespace Labs.Grader.Questions;
 /// </remarks>
 internal sealed class NodeHistory
 {
-    /// <summary>The maximum number of events that a question may show. This class doesn't enforce the limit.</summary>
+    /// <summary>The maximum number of events that a question may show.</summary>
     public const int EventsMax = 20;
 
     private readonly Wording _wording;

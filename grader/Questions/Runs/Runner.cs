@@ -14,8 +14,8 @@ namespace Labs.Grader.Questions;
 /// the student's unchanged code.</remarks>
 internal sealed class Runner(StudentCode code, CancellationToken cancel) : IDisposable
 {
-    // Once this many trials have had their worker killed or die, as after a hang or with the memory full, nothing more is compiled or run
-    // until Renew is called.
+    // A trial's worker may be killed or die, for example if the code hangs or fills the memory. After this many such trials, nothing more
+    // is compiled or run until Renew is called.
     private const int KilledTrialsMax = 3;
 
     private const int ShrinkAttemptsMax = 200;

@@ -97,7 +97,8 @@ internal sealed partial class Wording
 
     private static string IdOf(string node) => node.Split('/')[^1];
 
-    // Matches an address such as "raft/1". Some suites write "server raft/1", so the match includes that word, lest Named double it.
+    // Matches an address such as "raft/1". Some suites write "server raft/1", so the match includes that word. Otherwise, Named would
+    // produce "server server 1".
     [GeneratedRegex(@"(?:\bserver )?(?<node>[a-z][\w-]*/\d+)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Address();
 

@@ -69,7 +69,7 @@ internal sealed class ClassQuiz
         }
     }
 
-    // Makes and writes one student's sheet. Returns null if the folder already has an up-to-date sheet.
+    // Returns null if the folder already has an up-to-date sheet.
     private Sheet? Make(CompilerClient compiler, QuizFolder folder, Examinee student, CancellationToken cancel)
     {
         var submission = student.Submission;
