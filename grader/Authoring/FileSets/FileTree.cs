@@ -1,6 +1,7 @@
 namespace Labs.Grader.Authoring;
 
-/// <summary>Reads files for a handout or a package. All paths are relative to one folder, with slashes.</summary>
+/// <summary>Reads the files that go into a handout (the students' repository) or a NuGet package from a folder on disk.</summary>
+/// <remarks>All paths are relative to <c>root</c>, and use forward slashes on every system.</remarks>
 internal sealed class FileTree(string root)
 {
     public bool Has(string path) => File.Exists(Path.Combine(root, path));
@@ -10,8 +11,9 @@ internal sealed class FileTree(string root)
     public SourceFile Read(string path) =>
         new(path, InputException.OnFileError($"{path} can't be handed out", () => File.ReadAllBytes(Path.Combine(root, path))));
 
-    /// <summary>Reads the wanted files in a folder and below it, without litter and the output of builds.</summary>
-    /// <exception cref="InputException">There are none, or one can't be read.</exception>
+    /// <summary>Recursively reads the files of a folder whose paths <paramref name="isWanted"/> accepts, sorted by path.</summary>
+    /// <remarks>It skips the output folders of builds, and <see cref="Litter"/> such as <c>.DS_Store</c> and editors' backups.</remarks>
+    /// <exception cref="InputException">No file is found, a file can't be read, or the folder contains a symbolic link.</exception>
     public IReadOnlyList<SourceFile> Walk(string folder, Func<string, bool> isWanted)
     {
         bool exists = Directory.Exists(Path.Combine(root, folder));
@@ -21,7 +23,7 @@ internal sealed class FileTree(string root)
             : throw new InputException($"{Path.Combine(root, folder)} lacks its files, so the handout would be incomplete; restore the folder");
     }
 
-    /// <summary>Reads all files in a folder and below it, with paths that begin at that folder.</summary>
+    /// <summary>Recursively reads all files of a folder, and returns them with paths relative to that folder instead of the root.</summary>
     /// <inheritdoc cref="Walk"/>
     public IEnumerable<SourceFile> ContentOf(string folder) =>
         Walk(folder, _ => true).Select(file => file with { Path = file.Path[(folder.Length + 1)..] });

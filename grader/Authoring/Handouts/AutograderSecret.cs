@@ -6,68 +6,78 @@ using Labs.Grader.Updating;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The secret from which Gradescope's autograders derive their seeds.</summary>
-/// <remarks>An autograder is rebuilt for each update of the course. If the instructor then forgot the secret, it would grade with the seeds
-/// that students know. So the course remembers the secret's path, in the folder that Git ignores.</remarks>
+/// <summary>Puts the instructor's seed secret into the autograders for Gradescope, and keeps it from being forgotten or leaked.</summary>
+/// <remarks>An autograder derives its seeds from the secret, so that students can't tune a solution to the graded trials. Without a secret,
+/// it uses the seeds that students know. Autograders are rebuilt for each update of the course, and omitting <c>--seed-secret</c> once
+/// would bring those public seeds back. So the path of the secret is saved in a folder that Git ignores, and later builds reuse
+/// it.</remarks>
 internal sealed class AutograderSecret
 {
     // The script run_autograder looks for this name.
     private const string NameInBundle = "seed-secret";
 
-    private readonly UserPath _record;
-    private readonly UserPath? _path;
+    // The file in which the path of the secret is saved between builds.
+    private readonly UserPath _savedPathFile;
 
-    /// <param name="given">The file that the command line names; null to use the remembered one, if there is one.</param>
+    // The file that holds the secret; null if the course uses none.
+    private readonly UserPath? _secretFile;
+
+    /// <param name="given">The file named by <c>--seed-secret</c>; null to use the path that an earlier build saved, if any.</param>
     public AutograderSecret(LabCatalog catalog, UserPath? given)
     {
-        _record = Path.Combine(catalog.Root, HandoutPath.LocalFolder, "gradescope-secret.txt");
-        _path = given ?? (File.Exists(_record) ? Path.GetFullPath(InputFile.ReadText(_record).Trim(), catalog.Root) : null);
+        _savedPathFile = Path.Combine(catalog.Root, HandoutPath.LocalFolder, "gradescope-secret.txt");
+        _secretFile = given
+            ?? (File.Exists(_savedPathFile) ? Path.GetFullPath(InputFile.ReadText(_savedPathFile).Trim(), catalog.Root) : null);
     }
 
     /// <summary>Says which seeds the autograders use.</summary>
-    public string Description => _path is null
+    public string Description => _secretFile is null
         ? "It uses the seeds that students know. For secret seeds, add --seed-secret FILE."
-        : $"It derives its seeds from {_path}, and contains that secret, so keep it from students.";
+        : $"It derives its seeds from {_secretFile}, and contains that secret, so keep it from students.";
 
     /// <summary>The files to add to each autograder: the secret, or none.</summary>
-    public SourceFile[] Files => _path is null ? [] : [new SourceFile(NameInBundle, InputFile.Read(_path))];
+    public SourceFile[] Files => _secretFile is null ? [] : [new SourceFile(NameInBundle, InputFile.Read(_secretFile))];
 
-    /// <summary>Checks the secret before any autograder is written, and remembers it for the next build.</summary>
-    /// <param name="archives">The archives that will be written.</param>
-    /// <exception cref="InputException">The secret is gone or too short, or an archive would lose the secret that it has.</exception>
+    /// <summary>Validates the secret and saves its path for the next build. Call this before writing any autograder.</summary>
+    /// <param name="archives">The paths to which the autograders' zip archives will be written. Earlier builds may still be there.</param>
+    /// <exception cref="InputException">The secret is missing or invalid, or an archive with a secret would be replaced by an archive
+    /// without.</exception>
     public void Prepare(IEnumerable<UserPath> archives)
     {
-        if (_path is null)
+        if (_secretFile is null)
         {
-            if (archives.FirstOrDefault(HasSecret) is not { } archive) return;
+            if (archives.FirstOrDefault(ContainsSecret) is not { } archive) return;
             throw new InputException($"{archive} has a {NameInBundle}, which the new autograder would lack; add --seed-secret FILE, or delete the archive to use the seeds that students know");
         }
 
-        if (!File.Exists(_path) && File.Exists(_record))
-            throw new InputException($"the course's autograders use secret seeds, but {_path} doesn't exist; name the secret with --seed-secret FILE, or delete {_record} to use the seeds that students know");
+        if (!File.Exists(_secretFile) && File.Exists(_savedPathFile))
+            throw new InputException($"the course's autograders use secret seeds, but {_secretFile} doesn't exist; name the secret with --seed-secret FILE, or delete {_savedPathFile} to use the seeds that students know");
 
-        _ = SeedSecret.Read(_path, lab: "");
-        OutputFile.CreateFolder(_record.Change(file => Path.GetDirectoryName(file)!));
-        OutputFile.Write(_record, Encoding.UTF8.GetBytes(_path.Full));
+        // This only validates the file, so the name of the lab is irrelevant.
+        _ = SeedSecret.Read(_secretFile, lab: "");
+        OutputFile.CreateFolder(_savedPathFile.Change(file => Path.GetDirectoryName(file)!));
+        OutputFile.Write(_savedPathFile, Encoding.UTF8.GetBytes(_secretFile.Full));
     }
 
     /// <summary>Checks that the secret doesn't reach students, as it would if the instructor kept it in a lab's folder.</summary>
-    /// <param name="students">The folder of the students' repository.</param>
-    /// <param name="files">The files for that folder.</param>
-    /// <param name="bundles">The folder for the autograders; null if there is none.</param>
+    /// <param name="students">The folder to which the students' repository will be written.</param>
+    /// <param name="files">The files of that repository.</param>
+    /// <param name="bundles">The folder to which the autograders will be written; null if none are being built.</param>
     /// <exception cref="InputException">Students would get the secret.</exception>
     public void KeepFrom(UserPath students, IReadOnlyList<SourceFile> files, UserPath? bundles)
     {
-        if (_path is null || !File.Exists(_path)) return;
-        byte[] secret = InputFile.Read(_path);
+        if (_secretFile is null || !File.Exists(_secretFile)) return;
+        byte[] secret = InputFile.Read(_secretFile);
         if (files.FirstOrDefault(file => file.Content.AsSpan().SequenceEqual(secret)) is { } copy)
             throw new InputException($"students would get the secret of the seeds as {copy.Path}; move that file out of the course");
 
-        if (bundles?.RelativeTo(students) is { } inside && inside.Split('/', '\\')[0] != ".." && !Path.IsPathRooted(inside))
+        // Each autograder contains the secret, so it must not be written inside the students' repository. The relative path of a folder
+        // outside starts with "..", or is absolute if the folder is on another drive.
+        if (bundles?.RelativeTo(students) is { } relative && relative.Split('/', '\\')[0] != ".." && !Path.IsPathRooted(relative))
             throw new InputException($"students would get the secret of the seeds, because {bundles} is in {students}; name another folder with --gradescope");
     }
 
-    private static bool HasSecret(UserPath archive)
+    private static bool ContainsSecret(UserPath archive)
     {
         try
         {

@@ -5,39 +5,43 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Collects the files of a course's labs for a handout: the sources, the built suites, and the files for editors.</summary>
-/// <remarks>A path begins at the course's root, as in <c>labs/LAB/src/Server.cs</c>.</remarks>
+/// <summary>Collects the labs' share of a handout (the students' repository) or an autograder: their sources, their prebuilt test suites,
+/// and the solution files for IDEs.</summary>
+/// <remarks>The instructor's repository also holds things that students must not see, such as hidden scenarios. So <see cref="Of"/> removes
+/// these from the students' files, and then checks the result for leaks. Any new generated file must be added before that check. Paths are
+/// relative to the course's root, as in <c>labs/LAB/src/Server.cs</c>.</remarks>
 internal sealed class CourseFiles(LabCatalog catalog)
 {
     private static readonly JsonSerializerOptions SettingsFormat =
         new(JsonSerializerDefaults.Web) { WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
-    /// <summary>The course's settings, after the options have overridden them.</summary>
+    /// <summary>The settings from <c>labs/course.json</c>, with any overrides from the command line applied.</summary>
     public CourseSettings Settings { get; init; } = new();
 
-    /// <summary>What the instructor should check in the files. Each call of <see cref="Of"/> adds to it.</summary>
+    /// <summary>Doubtful findings for the instructor to review before publishing. Each call of <see cref="Of"/> adds to them.</summary>
     public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Lists the labs that the settings name; if they name none, the standard ones.</summary>
-    /// <param name="withOptIn">Whether the standard ones include those that a course must ask for.</param>
-    /// <exception cref="InputException">One of the names is not a lab's.</exception>
+    /// <summary>Chooses the labs to hand out: those that the settings list, or else a default selection.</summary>
+    /// <param name="withOptIn">Whether the default also includes the opt-in labs, which a course normally gets only by listing
+    /// them.</param>
+    /// <exception cref="InputException">The course has no labs, or the settings list an unknown lab.</exception>
     public IReadOnlyList<string> Choose(bool withOptIn)
     {
         var all = catalog.Labs();
         if (all.Count == 0) throw new InputException($"{catalog.LabsFolder} contains no lab; create one with 'labs new NAME'");
         if (Settings.Labs is { } names) return names is ["all"] ? all : [.. all.Intersect(names.Select(catalog.Require))];
-        // A course that began as a handout has asked for its labs already.
+        // A manifest means that this course was itself created from a handout, so its labs have already been chosen once.
         if (withOptIn || File.Exists(Path.Combine(catalog.Course, CourseRelease.ManifestName))) return all;
-        // A lab that a new release adds is opt-in, or it would appear in running courses: this command can't know whether a course has
-        // begun, and students update with their old tool.
+        // Labs added by a new release are marked opt-in, so that they don't suddenly appear in a running course. This command can't tell
+        // whether a course has begun, and the students' update can't filter them either, because it runs with their old tool.
         string[] standard = [.. all.Where(lab => !catalog.LabOf(lab).IsOptIn)];
         return standard.Length > 0 ? standard : all;
     }
 
-    /// <summary>Lists the files of some labs.</summary>
-    /// <param name="isForStudents">Whether students get the files. If not, they include the hidden scenarios.</param>
-    /// <exception cref="InputException">A lab is incomplete or needs a dropped part, or a file gives away a solution or a hidden
-    /// scenario.</exception>
+    /// <summary>Builds the suites of the given labs, and returns all files for those labs.</summary>
+    /// <param name="isForStudents">False for an autograder, which gets the hidden scenarios and the uncut pages.</param>
+    /// <exception cref="InputException">A lab is incomplete or depends on a part that the course has dropped, or a file gives away a
+    /// solution or a hidden scenario.</exception>
     public IReadOnlyList<SourceFile> Of(IReadOnlyList<string> labs, bool isForStudents = true)
     {
         var sources = new LabSourceFiles(catalog).Read(labs);
@@ -46,22 +50,25 @@ internal sealed class CourseFiles(LabCatalog catalog)
         SourceFile[] files = [.. handedOut, .. GeneratedFiles(labs, suites, [.. handedOut.Select(file => file.Path)])];
         // This check comes last, because a generated file can name a hidden scenario, too.
         foreach (var hidden in suites.Values.Select(suite => suite.Withheld))
-            Warnings.UnionWith(HiddenLeak.Refuse(files, hidden, LabsShowing));
+            Warnings.UnionWith(HiddenLeak.Refuse(files, hidden, LabsWithVisibleScenario));
         return files;
 
-        IEnumerable<string> LabsShowing(string name) => labs.Where(lab => suites[lab].Built.Suite.Find(name) is { IsHidden: false });
+        IEnumerable<string> LabsWithVisibleScenario(string name) =>
+            labs.Where(lab => suites[lab].Built.Suite.Find(name) is { IsHidden: false });
     }
 
     private Dictionary<string, SuiteCopy> BuildSuites(IReadOnlyList<string> labs, bool isForStudents)
     {
         SuiteBuild.BuildTogether(catalog, labs);
         var suites = labs.ToDictionary(lab => lab, lab => new SuiteCopy(catalog, lab, isForStudents));
-        var gaps = suites.Values.SelectMany(suite => DroppedParts.Gaps(catalog, suite.Built.Suite, labs)).ToList();
-        return gaps.Count == 0 ? suites : throw new InputException(string.Join('\n', gaps));
+        // A course can drop parts of a lab, but not a part on which a remaining part depends.
+        var unmetNeeds = suites.Values.SelectMany(suite => DroppedParts.Gaps(catalog, suite.Built.Suite, labs)).ToList();
+        return unmetNeeds.Count == 0 ? suites : throw new InputException(string.Join('\n', unmetNeeds));
     }
 
     private SourceFile[] GeneratedFiles(IReadOnlyList<string> labs, Dictionary<string, SuiteCopy> suites, string[] sourcePaths) =>
     [
+        // The hashes of the starter code, from which the tools tell whether a student has begun the lab.
         .. labs.Select(lab =>
             SourceFile.OfText($"labs/{lab}/{Skeleton.FileName}", Skeleton.Listing(Path.Combine(catalog.LabsFolder, lab)))),
         .. labs.SelectMany(lab => suites[lab].Files()),
@@ -70,14 +77,16 @@ internal sealed class CourseFiles(LabCatalog catalog)
         .. SettingsFiles(labs),
     ];
 
-    // The students' workflow and the autograder read this copy of the course's settings. It lacks the instructor's comments.
+    // The students' GitHub workflow and the autograder read this copy of labs/course.json. It is serialized anew, so it contains neither
+    // the instructor's comments nor the names of labs that are left out.
     private IEnumerable<SourceFile> SettingsFiles(IReadOnlyList<string> labs)
     {
         if (!File.Exists(Path.Combine(catalog.Course, CourseSettings.FilePath))) yield break;
         var settings = Settings.For(labs);
         yield return SourceFile.OfText(CourseSettings.FilePath, JsonSerializer.Serialize(settings, SettingsFormat));
 
-        // The workflow sees which files a push has changed, but not their old contents. This file makes it grade that lab again.
+        // When the parts that are due change, the workflow must grade that lab again. It sees only which files a push changed, and not
+        // their old contents, so course.json can't tell it which lab is affected. A separate file for each lab can.
         foreach (var (lab, parts) in settings.DueParts ?? new Dictionary<string, string[]>())
             yield return SourceFile.OfText(CourseLayout.DuePartsOf(lab), string.Join(',', parts));
     }

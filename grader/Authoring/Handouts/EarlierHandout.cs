@@ -4,7 +4,11 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The handout that a folder already has when <c>labs handout</c> is asked to write into it.</summary>
+/// <summary>Protects a handout (a students' repository) that already exists in the folder to which <c>labs handout</c> should
+/// write.</summary>
+/// <remarks>Someone may have worked in that folder, so the only thing that may be written over it is an identical handout. The comparison
+/// uses the handout's manifest, which lists each file's hash. It has two stages, because building a handout is slow: <see cref="MayEqual"/>
+/// before the build, and <see cref="IsSameAs"/> after it.</remarks>
 internal sealed class EarlierHandout
 {
     private readonly UserPath _folder;
@@ -34,7 +38,10 @@ internal sealed class EarlierHandout
         }
     }
 
-    /// <summary>Whether a handout of some labs may equal this one. It is false if someone has worked in the folder.</summary>
+    /// <summary>Whether a new handout of these labs could be identical to this handout, as far as can be told without building
+    /// it.</summary>
+    /// <remarks>It is false if the labs or the release of Labs differ, or if a file in the folder was edited or added. Deleted files don't
+    /// count.</remarks>
     public bool MayEqual(IReadOnlyList<string> labs)
     {
         if (_manifest.Framework != Release.Current || !Labs.ToHashSet().SetEquals(labs)) return false;
@@ -47,31 +54,33 @@ internal sealed class EarlierHandout
             hashes.GetValueOrDefault(path) is { } hash && hash == FileContent.Hash(File.ReadAllBytes(_folder.Combine(path)));
     }
 
+    /// <summary>Whether a newly built handout is identical. Comparing the manifests is enough, since they hold the files' hashes.</summary>
     public bool IsSameAs(IReadOnlyList<SourceFile> files) =>
         files.Single(file => file.Path == CourseRelease.ManifestName).Content.AsSpan().SequenceEqual(ManifestFile.Write(_manifest));
 
-    /// <summary>Creates the refusal, with the commands that bring another handout into the folder.</summary>
-    /// <param name="launcher">The word that starts a command.</param>
-    /// <param name="options">The options of the new handout, as a user types them.</param>
+    /// <summary>Creates the error that refuses to overwrite the handout, and suggests commands that update it safely instead.</summary>
+    /// <param name="launcher">How the user starts the tool, such as <c>./lab</c> or <c>labs</c>.</param>
+    /// <param name="options">The command-line options for the new handout, ready to paste into a shell.</param>
     public InputException Refusal(string launcher, string options)
     {
-        string next = ShellWord.Quote(FreeFolder().Shown);
+        string newFolder = ShellWord.Quote(UnusedSiblingFolder().Shown);
         return new InputException(
             $"""
             {_folder} already has a handout, so nothing was written.
             To add a lab or get a newer release, hand out into a new folder, and update
             from there. An update keeps your code. Afterwards, you can delete the new folder.
-              {launcher} handout {next} {options}
-              {launcher} update {next} --into {ShellWord.Quote(_folder.Shown)}
+              {launcher} handout {newFolder} {options}
+              {launcher} update {newFolder} --into {ShellWord.Quote(_folder.Shown)}
             """);
     }
 
-    // Returns a name beside the folder. A path that ends in a dot has no name to extend.
-    private UserPath FreeFolder()
+    // Returns an unused path next to the folder: "course-new", or else "course-new-2", and so on. A path such as "." or ".." has no name to
+    // which a suffix could be added, so it is made absolute first.
+    private UserPath UnusedSiblingFolder()
     {
-        var named = _folder.Change(Path.TrimEndingDirectorySeparator);
-        if (named.Shown.EndsWith('.')) named = Path.TrimEndingDirectorySeparator(Path.GetFullPath(_folder));
-        var names = Enumerable.Range(1, int.MaxValue - 1).Select(number => number == 1 ? "-new" : $"-new-{number}");
-        return names.Select(ending => named.Change(path => path + ending)).First(folder => !Path.Exists(folder));
+        var basePath = _folder.Change(Path.TrimEndingDirectorySeparator);
+        if (basePath.Shown.EndsWith('.')) basePath = Path.TrimEndingDirectorySeparator(Path.GetFullPath(_folder));
+        var suffixes = Enumerable.Range(1, int.MaxValue - 1).Select(number => number == 1 ? "-new" : $"-new-{number}");
+        return suffixes.Select(suffix => basePath.Change(path => path + suffix)).First(folder => !Path.Exists(folder));
     }
 }

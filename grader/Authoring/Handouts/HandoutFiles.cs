@@ -6,30 +6,33 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Collects the files of a <i>handout</i>, which is the repository that students get.</summary>
+/// <summary>Assembles the files of a <i>handout</i>, which is the repository that students get, or of an autograder for
+/// Gradescope.</summary>
 /// <remarks>
-/// <para>A change must preserve this: no solution and no hidden scenario gets to students. So a handout takes only listed folders and kinds
-/// of file; with a list of files to exclude, any new private file would be handed out. <see cref="CourseFiles"/> collects the labs' files,
-/// and has them checked for leaks: <see cref="SolutionLeak"/> for solutions, <see cref="HiddenLeak"/> for the names of hidden scenarios,
-/// <see cref="HiddenCopies"/> for their content, and <see cref="StrayFiles"/> for files that don't belong. <c>HandoutSlipTests</c> has
-/// their cases.</para>
-/// <para>Hints, and the parts that a course has dropped, are cut only when the handout is written (<see cref="LabPages"/>,
-/// <see cref="StudentsLabFile"/>; see <c>CutPagesTests</c>). So the course's own pages don't change, and still merge with a newer
-/// Labs.</para>
+/// <para>Both consist of the labs (<see cref="CourseFiles"/>), the build setup with the NuGet feed for the Labs packages
+/// (<see cref="CourseSetup"/>), fixed files that ship with the tool (<see cref="Kit"/>), and a manifest of hashes for later updates.</para>
+/// <para>No solution and no hidden scenario may ever reach students. So files are chosen by an allowlist of folders and file types; with a
+/// denylist, any new private file would be handed out. The labs' files are also checked for leaks: by <see cref="SolutionLeak"/> for
+/// solutions, <see cref="HiddenLeak"/> for the names of hidden scenarios, <see cref="HiddenCopies"/> for their content, and
+/// <see cref="StrayFiles"/> for files that don't belong. <c>HandoutSlipTests</c> tests these checks.</para>
+/// <para>Hints, and the parts of a lab that a course has dropped, are removed only from the handout's copies (<see cref="LabPages"/>,
+/// <see cref="StudentsLabFile"/>; see <c>CutPagesTests</c>). The course's own pages stay unchanged, so they still merge with a newer
+/// release of Labs.</para>
 /// <para>To hand out a new file, put it into <c>Handouts/students</c>. If every repository that uses the packages needs it, put it into
-/// <c>Packages/course</c> instead. If the installed tool needs a file from the clone, list that file in <see cref="Kit"/>.</para>
-/// <para>The students' workflow asks GitHub for the last graded commit (<c>students/.github/last-graded</c>), because the commit before a
-/// push may never have been graded. A cache would expire after a week, and a tag would need write access.</para>
-/// <para><c>Authoring</c> also has other tools for a lab's author. <c>Scaffolding</c> makes a new lab, and <c>Packages</c> writes the NuGet
-/// packages. <c>Mutants</c> checks that a suite fails wrong solutions, <c>Soaks</c> that it passes correct ones, and <c>Rules</c> that its
-/// checks match the lab's stated rules.</para>
+/// <c>Packages/course</c> instead. If the installed tool needs a file from the Labs repository, list that file in <see cref="Kit"/>.</para>
+/// <para>One of the students' files is a GitHub workflow that grades what has changed since the last graded commit. It asks GitHub for that
+/// commit (<c>students/.github/last-graded</c>), because the commit before a push may never have been graded. Remembering the commit in a
+/// cache would last only a week, and a tag would need write access.</para>
+/// <para>The neighbouring folders hold the other tools for lab authors. <c>Scaffolding</c> creates a new lab, and <c>Packages</c> writes
+/// the NuGet packages. <c>Mutants</c> checks that a suite fails wrong solutions, <c>Soaks</c> that it passes correct ones, and <c>Rules</c>
+/// that its checks match the lab's stated rules.</para>
 /// </remarks>
 internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed feed)
 {
-    private const string Agents = "AGENTS.md";
-    private const string OwnAgents = $"labs/{Agents}";
+    private const string AgentsPath = "AGENTS.md";
+    private const string CustomAgentsPath = $"labs/{AgentsPath}";
 
-    // Messages link to these pages, so a course that lacks one hands out the page of a new course.
+    // The tool's messages link to these pages, so if a course lacks one, students get the version from the template for new courses.
     private static readonly string[] LinkedPages = ["labs/DEBUGGING.md", "labs/REFERENCE.md"];
 
     /// <summary>Lists the files of the students' repository, sorted by path.</summary>
@@ -38,30 +41,32 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
     {
         var files = course.Of(labs);
         CheckExamples(labs);
-        var more = Kit.Files.ContentOf(Kit.Students).Select(file => file.Path == Agents ? OwnOr(file) : file);
+        var extras = Kit.Files.ContentOf(Kit.Students).Select(file => file.Path == AgentsPath ? ChooseAgentsFile(file) : file);
         var command = new FirstCommand(files, [.. labs.Select(catalog.LabOf)]);
         var withPages = files.UnionBy(LinkedPages.Select(StandardPage), file => file.Path, StringComparer.OrdinalIgnoreCase);
-        return Complete(withPages.Select(command.WriteInto), more.OfType<SourceFile>().Select(command.WriteInto));
+        return Complete(withPages.Select(command.WriteInto), extras.OfType<SourceFile>().Select(command.WriteInto));
     }
 
     /// <summary>Lists the files that Gradescope needs to grade a lab, including its hidden scenarios.</summary>
     /// <inheritdoc cref="CourseFiles.Of" path="/exception"/>
     public IReadOnlyList<SourceFile> ForGradescope(string lab)
     {
-        List<SourceFile> more = [.. Kit.Files.ContentOf(Kit.Gradescope), SourceFile.OfText("lab.txt", lab)];
-        int missing = catalog.LabOf(lab).Parts.Sum(part => part.HiddenPoints);
-        if (missing > 0)
+        List<SourceFile> extras = [.. Kit.Files.ContentOf(Kit.Gradescope), SourceFile.OfText("lab.txt", lab)];
+        // Only a lab.json that was written for students has HiddenPoints. They stand for the hidden scenarios that were removed.
+        int missingPoints = catalog.LabOf(lab).Parts.Sum(part => part.HiddenPoints);
+        if (missingPoints > 0)
         {
-            string warning = $"The autograder for {lab} is incomplete: it lacks the hidden scenarios, which are worth {missing} of the points. "
+            string warning = $"The autograder for {lab} is incomplete: it lacks the hidden scenarios, which are worth {missingPoints} of the points. "
                 + "A handout and the packed tool don't have them, so make the autograder in your own course.";
             course.Warnings.Add(warning);
-            more.Add(SourceFile.OfText("INCOMPLETE.txt", warning));
+            extras.Add(SourceFile.OfText("INCOMPLETE.txt", warning));
         }
 
-        return Complete(course.Of(new LabSourceFiles(catalog).WithNeeded(lab), isForStudents: false), more);
+        return Complete(course.Of(new LabSourceFiles(catalog).WithNeeded(lab), isForStudents: false), extras);
     }
 
-    // Compiles the examples in my-tests with the students' suites, which no other command of an instructor does.
+    // Each lab comes with examples in my-tests, the folder for the students' own tests. No other command that an instructor runs compiles
+    // them, so compile them here, against the suite as students will get it.
     private void CheckExamples(IReadOnlyList<string> labs)
     {
         using var compiler = new CompilerClient(ProcessLimits.Default, catalog.Cache);
@@ -70,6 +75,7 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
             var built = suite.Built with { Files = suite.Build };
             try
             {
+                // Outside a repository, Root is just the current folder. Redirect it, so that the course's own examples are read.
                 MyTestsBuild.Load(compiler, catalog with { Root = catalog.Course, BuiltIn = null }, built, catalog.Cancel);
             }
             catch (InputException error)
@@ -81,25 +87,30 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
 
     private static SourceFile StandardPage(string path) => Kit.Files.Read($"{Kit.Scaffolding}/course/{path}.template") with { Path = path };
 
-    // The file in the root of a clone is for the instructor's own assistant. Only in a course that began as a handout is it the students'.
-    private SourceFile? OwnOr(SourceFile standard)
+    // Chooses the students' AGENTS.md, which instructs coding assistants; null means that they get none. The instructor's labs/AGENTS.md
+    // replaces the standard file, and a blank file turns it off.
+    // The AGENTS.md in the course's root is normally for the instructor's own assistant, and is ignored. But if the course was itself
+    // created from a handout that had this file, it is the students' version, and any edit or deletion of it is respected.
+    private SourceFile? ChooseAgentsFile(SourceFile standard)
     {
-        var own = new FileTree(catalog.Course);
-        if (own.Has(OwnAgents)) return NotBlank(own.Read(OwnAgents) with { Path = Agents });
-        bool wasHandedOut = own.Has(CourseRelease.ManifestName)
-            && RepositoryState.Read(catalog.Course, force: true).Current.Files.Any(file => file.Path == Agents);
+        var courseTree = new FileTree(catalog.Course);
+        if (courseTree.Has(CustomAgentsPath)) return NotBlank(courseTree.Read(CustomAgentsPath) with { Path = AgentsPath });
+        bool wasHandedOut = courseTree.Has(CourseRelease.ManifestName)
+            && RepositoryState.Read(catalog.Course, force: true).Current.Files.Any(file => file.Path == AgentsPath);
         if (!wasHandedOut) return standard;
-        return own.Has(Agents) ? NotBlank(own.Read(Agents)) : null;
+        return courseTree.Has(AgentsPath) ? NotBlank(courseTree.Read(AgentsPath)) : null;
 
         static SourceFile? NotBlank(SourceFile file) => string.IsNullOrWhiteSpace(file.Text()) ? null : file;
     }
 
-    private List<SourceFile> Complete(IEnumerable<SourceFile> labs, IEnumerable<SourceFile> more)
+    // Adds the build setup, and removes the instructors' documents and the links to them. The manifest comes last, because it holds the
+    // hashes of the final contents.
+    private List<SourceFile> Complete(IEnumerable<SourceFile> labFiles, IEnumerable<SourceFile> extras)
     {
         List<SourceFile> files =
         [
-            .. labs.Concat(CourseSetup.Files(feed, catalog.Course)).Concat(more)
-                .Where(file => !Kit.IsForInstructors(file.Path) && file.Path != OwnAgents)
+            .. labFiles.Concat(CourseSetup.Files(feed, catalog.Course)).Concat(extras)
+                .Where(file => !Kit.IsForInstructors(file.Path) && file.Path != CustomAgentsPath)
                 .Select(file => PageLinks.Without(file, Kit.IsForInstructors)),
         ];
         return [.. files.Concat(Manifest.FilesFor(files)).OrderBy(file => file.Path, StringComparer.Ordinal)];

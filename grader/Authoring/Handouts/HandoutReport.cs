@@ -5,17 +5,20 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Tells the instructor what students get, and what they don't.</summary>
+/// <summary>Writes the lines that <c>labs handout</c> prints to tell the instructor what students get, and what they don't.</summary>
+/// <remarks>A forgotten option or setting could publish hints or hidden scenarios, or grade the wrong parts of a lab. These lines let the
+/// instructor notice that before publishing the handout (the students' repository) or a Gradescope autograder.</remarks>
 internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
 {
-    /// <summary>Describes what a students' repository has of a lab.</summary>
+    /// <summary>Describes how the course has customized a lab for students: its dropped parts, the earlier labs that a supplied model
+    /// replaces, the parts that are due, and its hidden scenarios.</summary>
     public IEnumerable<string> ForStudents(string lab)
     {
         var suite = catalog.Open(lab).Suite;
         foreach (string line in DroppedParts.Name(suite)) yield return line;
-        foreach (string lower in suite.Lab.WithModel) yield return $"{lab} runs on the model of {lower}.";
+        foreach (string earlierLab in suite.Lab.WithModel) yield return $"{lab} runs on the model of {earlierLab}.";
         if (Due(lab) is { } due) yield return $"A push to {lab} grades {due.Text}";
-        if (HiddenOf(suite) is not { } hidden) yield break;
+        if (DescribeHidden(suite) is not { } hidden) yield break;
         yield return suite.Lab.HandsOutHidden
             ? $"Students get {hidden}, because of \"releaseHidden\" in its lab.json."
             : $"Students don't get {hidden}.";
@@ -26,26 +29,28 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
     {
         var suite = catalog.Open(lab).Suite;
         if (Due(lab) is { } due) yield return $"It grades {due.Text} On Gradescope, enter {due.Points} as the Autograder Points.";
-        if (HiddenOf(suite) is { } hidden) yield return $"It has {hidden}. {WhatStudentsSee(suite.Lab)}";
+        if (DescribeHidden(suite) is { } hidden) yield return $"It has {hidden}. {WhatStudentsSee(suite.Lab)}";
     }
 
-    /// <summary>Lists what the previous handout from this repository lacked, and records the new one for the next time.</summary>
+    /// <summary>Lists what this handout reveals that the previous handout from this repository didn't, such as "the hints of raft", and
+    /// records what it reveals for the next comparison.</summary>
+    /// <returns>An empty list for the first handout, and outside an instructor's repository.</returns>
     public IReadOnlyList<string> RecordNews(IReadOnlyList<string> labs, IReadOnlyList<SourceFile> files)
     {
         if (!catalog.IsInstructors) return [];
         var contents = files.ToDictionary(file => file.Path, file => file.Content);
-        string[] given = [.. labs.Select(lab => $"the lab {lab}"), .. Disclosures.In(contents.Keys, path => contents[path])];
-        string record = Path.Combine(catalog.Root, HandoutPath.LocalFolder, "last-handout.txt");
+        string[] revealed = [.. labs.Select(lab => $"the lab {lab}"), .. Disclosures.In(contents.Keys, path => contents[path])];
+        string recordPath = Path.Combine(catalog.Root, HandoutPath.LocalFolder, "last-handout.txt");
         try
         {
-            string[] before = File.Exists(record) ? File.ReadAllLines(record) : given;
-            Directory.CreateDirectory(Path.GetDirectoryName(record)!);
-            File.WriteAllLines(record, given);
-            return [.. given.Except(before)];
+            string[] before = File.Exists(recordPath) ? File.ReadAllLines(recordPath) : revealed;
+            Directory.CreateDirectory(Path.GetDirectoryName(recordPath)!);
+            File.WriteAllLines(recordPath, revealed);
+            return [.. revealed.Except(before)];
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // The repository may be read-only. The other lines still say all that students get.
+            // The repository may be read-only. The comparison is only a convenience: the rest of the report says what students get.
             return [];
         }
     }
@@ -58,19 +63,22 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
             : $"Students see these points after each upload, unless {CourseSettings.FilePath} has \"withholdHidden\": true.";
     }
 
-    // Returns the end of a sentence about the parts that are due, and their points; null if the whole lab is.
+    // A course can have only some parts of a lab graded ("dueParts"). Returns their points, and a text that continues "It grades ...", such
+    // as "only part A, with 3 of the lab's 5 points, because of ...". Returns null if the whole lab is graded.
     private (string Text, int Points)? Due(string lab)
     {
         if (settings.DueParts?.GetValueOrDefault(lab) is not { } parts) return null;
         var built = catalog.Open(lab);
         Scenario[] due = [.. built.Suite.Scenarios.Where(scenario => parts.Contains(scenario.Part))];
         if (built.CoverageOf(due) is not { } coverage) return null;
+        // If this copy of the lab lacks its hidden scenarios, their points still belong to the total.
         int points = due.Sum(scenario => scenario.Points) + built.Suite.HiddenPointsBeside(due);
         string warning = points == 0 ? " So no submission can lose a point." : "";
         return ($"{coverage.Describe(points)}, because of \"dueParts\" in {CourseSettings.FilePath}.{warning}", points);
     }
 
-    private static string? HiddenOf(Suite suite)
+    // Returns a phrase such as "2 hidden scenarios of raft, with 20 points"; null if the suite has no hidden scenarios.
+    private static string? DescribeHidden(Suite suite)
     {
         var hidden = suite.Scenarios.Where(scenario => scenario.IsHidden).ToList();
         string points = Count(hidden.Sum(scenario => scenario.Points), "point");

@@ -3,7 +3,10 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Reads the files in <c>labs/</c> that a handout may contain. Only the kinds of files that are listed here are read.</summary>
+/// <summary>Reads the files in <c>labs/</c> from which a handout (the students' repository) or an autograder is made, and checks that the
+/// chosen labs are complete and contain no solution.</summary>
+/// <remarks>Only an allowlist of file types is read, so that an instructor's private file of another type is never handed out. The result
+/// still includes the hidden scenarios, which <see cref="StudentsCut"/> removes for students.</remarks>
 internal sealed class LabSourceFiles(LabCatalog catalog)
 {
     private static readonly string[] SourceExtensions =
@@ -12,9 +15,11 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
     /// <summary>Whether a file is in the folder of its lab's hidden scenarios.</summary>
     public static bool IsHidden(SourceFile file) => file.Path.Split('/', 3) is [_, _, var inLab] && SuiteInputs.IsHidden(inLab);
 
-    /// <summary>Lists a lab, and the labs that must be handed out with it. A lab that a model replaces is not among them.</summary>
+    /// <summary>Lists a lab together with the labs that it depends on, and that must therefore be handed out with it.</summary>
+    /// <remarks>A course can supply a <i>model</i> in place of the student's solution to an earlier lab. That earlier lab is then not
+    /// required.</remarks>
     public IReadOnlyList<string> WithNeeded(string lab) =>
-        [.. catalog.Labs().Intersect(FoldersOf(lab)).Except(new LabsEntry(catalog.LabsFolder, lab).ReplacedByModels())];
+        [.. catalog.Labs().Intersect(DependenciesOf(lab)).Except(new LabsEntry(catalog.LabsFolder, lab).ReplacedByModels())];
 
     /// <summary>Reads the files of some labs, including the hidden ones, and the files that belong to no lab.</summary>
     /// <exception cref="InputException">A lab is incomplete, or a file is misplaced or gives away a solution.</exception>
@@ -28,7 +33,8 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
         return sources;
     }
 
-    // The lists of labs lose those that are left out. Other links to such labs become plain text.
+    // Reads the files, except those of the labs that are left out. Such labs are also removed from the pages that list labs, and any other
+    // links to them become plain text.
     private List<SourceFile> Select(IReadOnlyList<string> labs)
     {
         string[] leftOut =
@@ -36,9 +42,10 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
             .. Directory.GetDirectories(catalog.LabsFolder).Where(folder => File.Exists(Path.Combine(folder, Lab.FileName)))
                 .Select(folder => Path.GetFileName(folder)).Except(labs),
         ];
-        // A suite that has a model of a lab still needs that lab's contract, even if the lab is left out.
+        // A suite that uses a model of a lab is still compiled against that lab's API, so those files stay even if the lab is left out.
         var neededBySuites = labs.SelectMany(lab => SuiteInputs.FilesOf(catalog.LabsFolder, lab, withHidden: false))
             .Select(path => Path.GetRelativePath(catalog.Course, path).Replace(Path.DirectorySeparatorChar, '/')).ToHashSet();
+        // The shared build files reach students in the package Labs.Sdk, and CourseFiles generates their copy of course.json.
         var sources = new FileTree(catalog.Course)
             .Walk("labs", path => IsSource(path) && !Kit.IsBuildFile(path) && !IsLeftOut(path) && path != CourseSettings.FilePath);
         return [.. sources.Select(new LeftOutLabs(leftOut, labs).RemoveFrom).Select(file => PageLinks.Without(file, IsLeftOut))];
@@ -46,34 +53,35 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
         bool IsLeftOut(string path) => path.Split('/') is ["labs", var lab, ..] && leftOut.Contains(lab) && !neededBySuites.Contains(path);
     }
 
-    // A lab needs the labs that it builds on, its README and its projects, and all folders that these projects need.
+    // Throws if the handout would lack a lab that this lab builds on, its README, one of its projects, or a folder that they refer to.
     private void RefuseIncomplete(string lab, IReadOnlyList<string> labs, string[] paths)
     {
         if (WithNeeded(lab).Except(labs).ToList() is [_, ..] needed)
         {
             string all = string.Join(',', needed.Concat(labs));
-            string instead = string.Concat(needed.Intersect(catalog.LabOf(lab).Models).Select(name =>
+            string modelAdvice = string.Concat(needed.Intersect(catalog.LabOf(lab).Models).Select(name =>
                 $", or add \"withModel\": [\"{name}\"] to the {Lab.FileName} of each lab that builds on {name}"));
-            throw new InputException($"{lab} can't be built without {string.Join(" and ", needed)}; write --labs {all}, or list these labs in {CourseSettings.FilePath}{instead}");
+            throw new InputException($"{lab} can't be built without {string.Join(" and ", needed)}; write --labs {all}, or list these labs in {CourseSettings.FilePath}{modelAdvice}");
         }
 
-        foreach (string part in (string[])["README.md", "api/*.csproj", "src/*.csproj", "tests/*.csproj"])
+        foreach (string required in (string[])["README.md", "api/*.csproj", "src/*.csproj", "tests/*.csproj"])
         {
-            // The texts before and after the star; without a star, both are the whole path.
-            string[] ends = $"labs/{lab}/{part}".Split('*');
+            // A minimal glob: a path must start with the text before the "*", and end with the text after it. Without a "*", both texts are
+            // the whole path.
+            string[] ends = $"labs/{lab}/{required}".Split('*');
             if (!paths.Any(path => path.StartsWith(ends[0], StringComparison.Ordinal) && path.EndsWith(ends[^1], StringComparison.Ordinal)))
-                throw new InputException($"labs/{lab}/{part} is missing, so the handout would be incomplete; restore it, or leave the lab out with --labs");
+                throw new InputException($"labs/{lab}/{required} is missing, so the handout would be incomplete; restore it, or leave the lab out with --labs");
         }
 
-        foreach (string folder in FoldersOf(lab))
+        foreach (string folder in DependenciesOf(lab))
         {
             if (!Path.Exists(Path.Combine(catalog.LabsFolder, folder)))
                 throw new InputException($"{lab} needs labs/{folder}, which is missing; restore it, or leave {lab} out with --labs");
         }
     }
 
-    // The names of the folders in labs/ that a lab's projects need.
-    private IReadOnlyList<string> FoldersOf(string lab) => new LabsEntry(catalog.LabsFolder, lab).NeededNames();
+    // Lists the names of the entries of labs/ that a lab needs, directly or not: the lab itself, other labs, and shared code.
+    private IReadOnlyList<string> DependenciesOf(string lab) => new LabsEntry(catalog.LabsFolder, lab).NeededNames();
 
     private static bool IsSource(string path) =>
         SourceExtensions.Contains(Path.GetExtension(path)) && !path.Split('/').Any(part => part.StartsWith('.'));

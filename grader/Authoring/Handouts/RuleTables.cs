@@ -4,9 +4,16 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The tables of rules in a lab's pages. Each follows a line <c>&lt;!-- rules: NAME --&gt;</c>, and is written from the
-/// suite.</summary>
-/// <remarks>If the same page has a line <c>&lt;!-- limits: NAME --&gt;</c>, the rules with a time or a number go there instead.</remarks>
+/// <summary>Generates the tables of rules in a lab's Markdown pages from its test suite, so that the pages state exactly what is
+/// checked.</summary>
+/// <remarks>
+/// <para>Each <see cref="Rule"/> of the suite names the table that it belongs to, usually after a part of the lab, such as <c>A</c>. The
+/// author places that table with a <i>mark</i>, the line <c>&lt;!-- rules: A --&gt;</c>, and this class replaces the table below the mark.
+/// Each row links to the rule's section in the page of hints, <see cref="Rule.HintsFile"/>.</para>
+/// <para>A long table can be split. If the same page also has the mark <c>&lt;!-- limits: A --&gt;</c>, the rules that limit a time or an
+/// amount go there instead. With <c>&lt;!-- limits: A except ID, ID --&gt;</c>, the listed rules stay in the main table.</para>
+/// </remarks>
+/// <param name="folder">The lab's folder.</param>
 internal sealed partial class RuleTables(string folder, Suite suite)
 {
     private const string Header = "| rule | what must hold |";
@@ -15,21 +22,26 @@ internal sealed partial class RuleTables(string folder, Suite suite)
 
     private IEnumerable<TableMark> Marks => Pages.SelectMany(page => MarksIn(TextOf(page)));
 
-    private HashSet<string?> Anchors =>
+    // The anchors of the headings in the page of hints. Like the two properties above, this reads the disk on each access.
+    private HashSet<string?> HintAnchors =>
     [
         .. Pages.Where(page => Path.GetFileName(page) == Rule.HintsFile)
             .SelectMany(page => TextOf(page).ReplaceLineEndings("\n").Split('\n')).Select(Handout.AnchorOf),
     ];
 
-    /// <summary>Returns the name of the table that a line marks; <see langword="null"/> for any other line.</summary>
+    /// <summary>Returns the name of the table if the line is a mark, and otherwise <see langword="null"/>.</summary>
     public static string? NameIn(string line) => MarksIn(line.Trim() + "\n").FirstOrDefault()?.Name;
 
-    /// <summary>Writes the tables again, and adds the general hints of a declared service that the lab has not replaced.</summary>
+    /// <summary>Regenerates the tables in the lab's pages on disk.</summary>
+    /// <remarks>The rules that the framework generates come with default hints. These are appended to the page of hints, unless it already
+    /// has a section for the rule.</remarks>
     /// <exception cref="InputException">A page can't be written, or is not valid Unicode.</exception>
     public void Write()
     {
-        foreach (var rule in suite.Rules.Where(rule => rule.GeneralHints is not null && !Anchors.Contains(rule.Hints)))
+        // Rules can share a section. The filter is lazy and rereads the anchors for each rule, so such a section is added only once.
+        foreach (var rule in suite.Rules.Where(rule => rule.GeneralHints is not null && !HintAnchors.Contains(rule.Hints)))
         {
+            // Rule.Hints is an anchor: "no-answer" gets the heading "No answer".
             string heading = char.ToUpperInvariant(rule.Hints[0]) + rule.Hints[1..].Replace('-', ' ');
             var hints = EditedText.Read(Path.Combine(folder, Rule.HintsFile));
             string section = $"\n## {heading}\n\n{rule.GeneralHints}\n";
@@ -39,22 +51,23 @@ internal sealed partial class RuleTables(string folder, Suite suite)
         foreach (string path in Pages)
         {
             var page = EditedText.Read(path);
-            page.Write(WithTables(page.Text));
+            page.Write(WithFreshTables(page.Text));
         }
     }
 
-    /// <summary>Returns a page for students, whose tables state the rules as they are checked. A current page stays as it is.</summary>
-    /// <exception cref="InputException">A table has lost its mark, so it can't be written again.</exception>
+    /// <summary>Returns a page with regenerated tables, without writing to disk. A page that is up to date is returned unchanged.</summary>
+    /// <exception cref="InputException">A table of rules has no mark, so it can't be regenerated.</exception>
     public SourceFile Current(SourceFile page)
     {
         string text = page.Text();
         if (suite.Rules.Count > 0 && Table().Replace(text, "").Contains(Header, StringComparison.Ordinal))
             throw new InputException($"{page.Path} has a table of rules without a line <!-- rules: NAME --> or <!-- limits: NAME --> above it, so it may differ from what is checked; restore that line, or delete the table");
-        string current = WithTables(text);
+        string current = WithFreshTables(text);
         return current == text ? page : page.WithText(current);
     }
 
-    /// <summary>Lists the tables that no page has.</summary>
+    /// <summary>Returns a message for each table with a rule that no page states. Rules of parts that the course dropped are
+    /// ignored.</summary>
     public IEnumerable<string> Missing()
     {
         var marks = Marks.ToList();
@@ -71,20 +84,20 @@ internal sealed partial class RuleTables(string folder, Suite suite)
         foreach (var (page, text) in texts)
         {
             foreach (string problem in MarksIn(text).SelectMany(ProblemsOf)) yield return $"{page}: {problem}";
-            if (WithTables(text) != text)
+            if (WithFreshTables(text) != text)
                 yield return $"{page} differs from the suite's rules; run 'labs rules {suite.Lab.Name} --write'";
             foreach (string name in FoldedTables(text))
                 yield return $"{page}: the rules of '{name}' are inside a <details> block; move them out, so that every student sees them";
         }
 
-        var anchors = Anchors;
+        var anchors = HintAnchors;
         foreach (var rule in suite.KeptRules.Where(rule => !anchors.Contains(rule.Hints)))
             yield return $"the rule {rule.Id} links to {rule.See}, but there is no such heading; add it, with the usual causes";
     }
 
     private static string TextOf(string page) => EditedText.Read(page).Text;
 
-    // Lists the names of the tables that a handout without hints would lack.
+    // Lists the names of the tables inside <details> blocks. These blocks count as hints, which a course may remove from its handout.
     private static IEnumerable<string> FoldedTables(string text)
     {
         var withoutHints = new MarkdownText(text);
@@ -108,6 +121,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
         return mark.Exceptions.Except(ids).Select(id => $"the table '{mark.Name}' has no rule '{id}'; correct the line {mark.Line}");
     }
 
+    // Lists the rules for the table below a mark. A main table omits the rules that a table of limits on the same page takes.
     private IEnumerable<Rule> RulesBelow(TableMark mark, string text)
     {
         var rules = suite.Rules.Where(mark.Accepts);
@@ -118,19 +132,21 @@ internal sealed partial class RuleTables(string folder, Suite suite)
 
     private string Name(string page) => $"labs/{suite.Lab.Name}/{Path.GetFileName(page)}";
 
-    private string WithTables(string text) => Table().Replace(text, table =>
+    private string WithFreshTables(string text) => Table().Replace(text, table =>
     {
         var mark = MarkOf(table);
         var rows = RulesBelow(mark, text).Select(rule =>
             $"| [{rule.Id}]({Rule.HintsFile}#{rule.Hints}) | {rule.Sentence.Replace("|", "\\|", StringComparison.Ordinal)}{Note(rule)} |");
-        string end = EditedText.LineBreakOf(text);
-        return string.Join(end, [mark.Line, Header, "|---|---|", .. rows]) + end;
+        string lineBreak = EditedText.LineBreakOf(text);
+        return string.Join(lineBreak, [mark.Line, Header, "|---|---|", .. rows]) + lineBreak;
     });
 
+    // Breaking an advisory rule only causes a warning, unless the course enforces the rule under "demands" in lab.json.
     private string Note(Rule rule) =>
         rule.IsAdvice && !suite.Lab.Demands.Contains(rule.Id) ? " *This is advice, and costs no points.*" : "";
 
-    // A formatter of Markdown puts a blank line above a table, and pads its cells.
+    // Matches a mark (the first line of the pattern), and the rows of the table below it, if any (the second line). Markdown formatters put
+    // a blank line above a table and pad its cells, so blank lines are skipped if the header "| rule |" follows them.
     [GeneratedRegex(
         @"^(?<line><!-- (?:rules: (?<name>[^\r\n]+)|(?<limits>limits): (?<name>[^\r\n]+?)(?: except (?<except>[^\r\n]+))?) -->)"
             + @" *\r?\n(?:\s*(?=\| *rule *\|))?(?:\|[^\n]*(?:\n|\z))*",
@@ -138,7 +154,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Table();
 
-    // The line above a table. Its exceptions are the ids of rules that have a limit, but stay in the first table.
+    // A parsed mark. Exceptions are the rule ids after "except", which stay in the main table although they are limits.
     private sealed record TableMark(string Line, string Name, bool IsOfLimits, IReadOnlyList<string> Exceptions)
     {
         public bool Accepts(Rule rule) => rule.Table == Name && (!IsOfLimits || IsLimit(rule));

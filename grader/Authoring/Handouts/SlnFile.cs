@@ -4,15 +4,20 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Writes a solution file, with a folder for each lab, and one for the students' API.</summary>
+/// <summary>Generates the Visual Studio solution (<c>Labs.sln</c>) of a course's repository.</summary>
+/// <remarks>Each lab gets a solution folder with its projects and Markdown pages, and another folder shows the sources of the API that
+/// students program against. The text is written by hand instead of with a library, because the same input must always give the same
+/// bytes.</remarks>
 internal static class SlnFile
 {
-    private const string FolderKind = "{2150E333-8FDC-42A3-9474-1A3956D46DE8}";
-    private const string ProjectKind = "{FAE04EC0-301F-11D3-BF4B-00C04F79EFBC}";
+    // Visual Studio's fixed project type GUIDs for a solution folder and a C# project.
+    private const string FolderGuid = "{2150E333-8FDC-42A3-9474-1A3956D46DE8}";
+    private const string CSharpGuid = "{FAE04EC0-301F-11D3-BF4B-00C04F79EFBC}";
 
     private static readonly string[] Configurations = ["Debug|Any CPU", "Release|Any CPU"];
 
-    /// <summary>Creates the solution file for all projects, pages of labs and sources of the students' API among some paths.</summary>
+    /// <summary>Creates the solution from the paths of a repository's files, which are relative to its root. Each project must be below
+    /// <c>labs/LAB/</c>.</summary>
     public static SourceFile Of(IReadOnlyList<string> paths)
     {
         string[] projects = [.. paths.Where(path => path.EndsWith(".csproj", StringComparison.Ordinal)).Order(StringComparer.Ordinal)];
@@ -23,7 +28,7 @@ internal static class SlnFile
             "# Visual Studio Version 18",
             .. projects.Select(LabOf).Distinct().Select(lab => Folder(lab, FilesIn($"labs/{lab}", ".md"))),
             .. api.Length == 0 ? [] : new[] { Folder("Labs API", api) },
-            .. projects.Select(path => Entry(ProjectKind, Path.GetFileNameWithoutExtension(path), path)),
+            .. projects.Select(path => Entry(CSharpGuid, Path.GetFileNameWithoutExtension(path), path)),
             "Global",
             .. Section("SolutionConfigurationPlatforms) = preSolution", Configurations.Select(name => $"{name} = {name}")),
             .. Section(
@@ -37,6 +42,7 @@ internal static class SlnFile
         ];
         return SourceFile.OfText(CourseLayout.Solution, string.Join('\n', lines));
 
+        // Lists the files directly in a folder, and not those in its subfolders.
         string[] FilesIn(string folder, string extension) =>
         [
             .. paths.Where(path => path == $"{folder}/{Path.GetFileNameWithoutExtension(path)}{extension}").Order(StringComparer.Ordinal),
@@ -46,18 +52,19 @@ internal static class SlnFile
     private static string Folder(string name, string[] files)
     {
         var items = files.Select(path => path.Replace('/', '\\')).Select(path => $"\t\t{path} = {path}\n");
-        return Entry(FolderKind, name, name, $"\tProjectSection(SolutionItems) = preProject\n{string.Concat(items)}\tEndProjectSection\n");
+        return Entry(FolderGuid, name, name, $"\tProjectSection(SolutionItems) = preProject\n{string.Concat(items)}\tEndProjectSection\n");
     }
 
     private static string LabOf(string project) => project.Split('/')[1];
 
-    private static string Entry(string kind, string name, string path, string sections = "") =>
-        $"Project(\"{kind}\") = \"{name}\", \"{path.Replace('/', '\\')}\", \"{Id(path)}\"\n{sections}EndProject";
+    private static string Entry(string typeGuid, string name, string path, string sections = "") =>
+        $"Project(\"{typeGuid}\") = \"{name}\", \"{path.Replace('/', '\\')}\", \"{Id(path)}\"\n{sections}EndProject";
 
+    // The head includes the parenthesis that closes the section's name, as in "NestedProjects) = preSolution".
     private static IEnumerable<string> Section(string head, IEnumerable<string> lines) =>
         [$"\tGlobalSection({head}", .. lines.Select(line => $"\t\t{line}"), "\tEndGlobalSection"];
 
-    // An id depends only on the path, so the next handout has the same one.
+    // The GUID of a project or a solution folder is a hash of its path or name, so regenerating the solution doesn't change it.
     private static string Id(string path) =>
         new Guid(SHA256.HashData(Encoding.UTF8.GetBytes(path)).AsSpan(0, 16)).ToString("B").ToUpperInvariant();
 }

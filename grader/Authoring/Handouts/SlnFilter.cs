@@ -3,17 +3,18 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Writes a solution filter for a lab, with which an editor loads only this lab instead of the whole course.</summary>
+/// <summary>Generates a lab's solution filter, with which an IDE loads only the projects for that lab instead of the whole
+/// course.</summary>
 internal static class SlnFilter
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, NewLine = "\n" };
 
     /// <summary>Creates the file <c>labs/LAB/LAB.slnf</c>.</summary>
-    /// <param name="needed">The labs that its projects need, including itself.</param>
-    /// <param name="paths">The paths of the handout's files.</param>
+    /// <param name="needed">The names of the folders in <c>labs/</c> that the lab depends on, including its own.</param>
+    /// <param name="paths">The paths of the files in the students' repository, relative to its root.</param>
     public static SourceFile Of(string lab, IEnumerable<string> needed, IEnumerable<string> paths)
     {
-        // Visual Studio doesn't build a project that isn't loaded, even if others refer to it.
+        // The dependencies must be listed too: Visual Studio doesn't build an unloaded project, even if a loaded project refers to it.
         string[] folders = [.. needed.Select(name => $"labs/{name}/")];
         string[] projects =
         [

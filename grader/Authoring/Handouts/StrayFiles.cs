@@ -3,19 +3,21 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Finds the files in <c>labs/</c> that an instructor may not have meant to hand out.</summary>
+/// <summary>Catches files in <c>labs/</c> that an instructor probably didn't mean to give to students, such as private notes.</summary>
+/// <remarks>Each method is an independent check. A file that is merely unusual gets a warning, while a likely leak is an error.</remarks>
 internal static partial class StrayFiles
 {
-    /// <summary>Returns a warning for each file that is not a usual part of a course, and to which no usual page links.</summary>
+    /// <summary>Returns a warning for each file that is outside the standard layout of a course, unless a standard page links to
+    /// it.</summary>
     public static IEnumerable<string> Warnings(IReadOnlyList<SourceFile> files)
     {
-        var usual = files.Where(file => UsualPath().IsMatch(file.Path)).ToList();
+        var usual = files.Where(file => StandardPath().IsMatch(file.Path)).ToList();
         return files.Except(usual).Select(file => file.Path).Except(usual.SelectMany(PageLinks.TargetsOf))
             .Select(path => $"Students also get {path}, which is not one of a lab's usual files.");
     }
 
-    /// <summary>Leaves out the pictures to which only the text that was cut from the pages links.</summary>
-    /// <param name="uncut">The files before dropped parts and hints were cut.</param>
+    /// <summary>Removes the pictures that only deleted text linked to, such as the diagram of a hint that students don't get.</summary>
+    /// <param name="uncut">The files before the hints and the text about dropped parts were removed from the pages.</param>
     public static IReadOnlyList<SourceFile> WithoutCutPictures(IReadOnlyList<SourceFile> files, IEnumerable<SourceFile> uncut)
     {
         var unlinked = uncut.SelectMany(PageLinks.TargetsOf).Except(files.SelectMany(PageLinks.TargetsOf));
@@ -23,7 +25,8 @@ internal static partial class StrayFiles
         return [.. files.Where(file => !pictures.Contains(file.Path))];
     }
 
-    /// <summary>Refuses a file whose folder seems meant to be hidden, but has the wrong name or place.</summary>
+    /// <summary>Throws if a file is in a folder that looks as if it were meant to be hidden, such as <c>tests/hidden</c>.</summary>
+    /// <remarks>Only <c>labs/LAB/tests/Hidden</c> is withheld from students. The caller must skip the files in that folder.</remarks>
     public static void RefuseMisplaced(SourceFile file)
     {
         if (file.Path.Split('/') is [_, var lab, .. var folders, _]
@@ -31,8 +34,10 @@ internal static partial class StrayFiles
             throw new InputException($"{file.Path}: students would get this file, because only the folder labs/{lab}/{Lab.HiddenFolder} is hidden, spelled exactly like that; move the file there, or rename its folder");
     }
 
-    /// <summary>Refuses a plan with the path of a submission, which releases before 1.5.0 wrote into a comment.</summary>
-    /// <remarks>Cutting the comment would not be enough, because a built suite contains the text of its hidden plans.</remarks>
+    /// <summary>Throws if a plan (a file with the steps of a run) contains the path of a submission, which may identify a
+    /// student.</summary>
+    /// <remarks>Releases before 1.5.0 wrote that path into a comment in the plan. Stripping the comment from the students' copy would not
+    /// be enough, because the compiled suite also embeds the text of its hidden plans.</remarks>
     public static void RefuseSubmissionPath(SourceFile file)
     {
         if (Path.GetExtension(file.Path) != PlanFile.Extension) return;
@@ -42,6 +47,8 @@ internal static partial class StrayFiles
             throw new InputException($"{file.Path}, line {index + 1}: students would see the path of a submission, which may name its author; delete this line");
     }
 
+    // The standard layout: the course's pages directly in labs/, and each lab's pages, settings, sources and example tests. A source with
+    // "hidden" in its path is standard only in tests/Hidden, which students get if the course releases its hidden scenarios.
     [GeneratedRegex(
         """
         ^labs/( (README|CSHARP|DEBUGGING|REFERENCE|SCENARIOS|RELEASES|AGENTS)\.md
@@ -51,5 +58,5 @@ internal static partial class StrayFiles
         """,
         RegexOptions.ExplicitCapture | RegexOptions.IgnorePatternWhitespace,
         matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex UsualPath();
+    private static partial Regex StandardPath();
 }

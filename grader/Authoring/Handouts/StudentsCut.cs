@@ -3,10 +3,13 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Removes from a course's sources what students don't get: hidden scenarios, the text on dropped parts, and the hints if the
-/// course leaves them out.</summary>
-/// <param name="suites">The suites of the handout, by the lab's name.</param>
-/// <param name="warnings">Receives what the instructor should check.</param>
+/// <summary>Turns the instructor's sources of the labs into the students' version, and checks that version for leaks.</summary>
+/// <remarks>It removes the hidden scenarios, the text about parts of a lab that the course has dropped, and optionally the hints. The
+/// checks run last, so that they see exactly what is left. Paths are relative to the course's root, as in
+/// <c>labs/LAB/README.md</c>.</remarks>
+/// <param name="suites">The test suite of each lab that is handed out, by the lab's name.</param>
+/// <param name="hasHints">Whether the pages keep their hints.</param>
+/// <param name="warnings">Receives doubtful findings for the instructor to review.</param>
 internal sealed class StudentsCut(IReadOnlyDictionary<string, SuiteCopy> suites, bool hasHints, ISet<string> warnings)
 {
     /// <summary>Returns the files for students.</summary>
@@ -24,15 +27,18 @@ internal sealed class StudentsCut(IReadOnlyDictionary<string, SuiteCopy> suites,
         return files;
     }
 
-    // Even if a course releases its hidden scenarios, students get only those files of their folder from which the suite is built.
+    // A course can release its hidden scenarios. Even then, students get only the suite's sources from the hidden folder, and not, for
+    // example, the instructor's notes.
     private bool IsGiven(SourceFile file) => !LabSourceFiles.IsHidden(file) || (!IsWithheld(file) && SuiteInputs.IsSource(file.Path));
 
-    // The hidden folder of a lab that has no suite here is withheld, too.
+    // A file in a hidden folder is withheld unless its lab has released the hidden scenarios. If the lab isn't handed out, there is no
+    // suite to ask, and the file is withheld.
     private bool IsWithheld(SourceFile file) => LabSourceFiles.IsHidden(file) && SuiteOf(file)?.HasHidden != true;
 
     private SuiteCopy? SuiteOf(SourceFile file) => suites.GetValueOrDefault(file.Path.Split('/')[1]);
 
-    // Only two kinds of files, both at the top of a lab's folder, differ: its settings, and pages with outdated tables of rules.
+    // Rewrites two kinds of files directly in a lab's folder: lab.json loses its hidden and dropped scenarios, and a page gets its tables
+    // of rules regenerated from the suite.
     private SourceFile StudentsVersionOf(SourceFile file)
     {
         if (file.Path.Split('/') is not [_, var lab, var name] || SuiteOf(file) is not { } suite) return file;

@@ -5,10 +5,13 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Writes the students' <c>lab.json</c>. It lists no dropped or hidden scenario, but has each part's hidden points.</summary>
+/// <summary>Produces the students' version of a lab's <c>lab.json</c>, which lists the lab's parts and scenarios.</summary>
+/// <remarks>That version must not name the hidden scenarios, or those of parts that the course has dropped. A student's grade should still
+/// show how many points it couldn't cover, so each part gets the total of its hidden scenarios as <c>hiddenPoints</c>.</remarks>
 internal static class StudentsLabFile
 {
-    private static readonly JsonDocumentOptions Edited = new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
+    private static readonly JsonDocumentOptions LenientParsing =
+        new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
     private static readonly JsonSerializerOptions Readable = new()
     {
@@ -16,29 +19,33 @@ internal static class StudentsLabFile
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <summary>Returns the file for students. If it is changed, it loses its comments, which may be about hidden scenarios.</summary>
+    /// <summary>Returns the students' version of the file, which is the original if no scenario has to be removed.</summary>
+    /// <remarks>A rewritten file loses its comments. That is intended, because they may be about hidden scenarios.</remarks>
+    /// <param name="suite">The instructor's suite, which includes the hidden scenarios but not those of dropped parts.</param>
     /// <param name="hidden">The scenarios that students don't get.</param>
     public static SourceFile Of(SourceFile file, Suite suite, IReadOnlyList<Scenario> hidden)
     {
-        var root = JsonNode.Parse(file.Text(), documentOptions: Edited)!.AsObject();
-        var kept = suite.Scenarios.Except(hidden).SelectMany(scenario => scenario.Names).ToHashSet();
-        if (root["scenarios"]!.AsArray().RemoveAll(scenario => !kept.Contains((string)scenario!["name"]!)) == 0) return file;
+        var root = JsonNode.Parse(file.Text(), documentOptions: LenientParsing)!.AsObject();
+        var keptNames = suite.Scenarios.Except(hidden).SelectMany(scenario => scenario.Names).ToHashSet();
+        if (root["scenarios"]!.AsArray().RemoveAll(scenario => !keptNames.Contains((string)scenario!["name"]!)) == 0) return file;
+        // "retiredNames" has the form { RELEASE: { OLD_NAME: CURRENT_NAME } }. keptNames has the old names of the kept scenarios, too.
         foreach (var names in root["retiredNames"]?.AsObject().Select(release => release.Value!.AsObject()) ?? [])
         {
-            foreach (string name in names.Select(old => old.Key).Except(kept).ToList()) names.Remove(name);
+            foreach (string name in names.Select(entry => entry.Key).Except(keptNames).ToList()) names.Remove(name);
         }
 
-        foreach (var (part, written) in suite.Lab.Parts.Zip(root["parts"]!.AsArray()))
+        foreach (var (part, partJson) in suite.Lab.Parts.Zip(root["parts"]!.AsArray()))
         {
+            // HiddenPoints is nonzero only if the input is itself a students' version.
             int points = part.HiddenPoints + hidden.Where(scenario => scenario.Part == part.Name).Sum(scenario => scenario.Points);
-            if (points > 0) written!["hiddenPoints"] = points;
+            if (points > 0) partJson!["hiddenPoints"] = points;
         }
 
         var members = root.Select(member => $"  \"{member.Key}\": {Write(member.Value!)}");
         return file.WithText($"{{\n{string.Join(",\n", members)}\n}}");
     }
 
-    // As in a file that people write, each part and each scenario has one line.
+    // Formats the value of a top-level member like a handwritten lab.json, with one line for each part and each scenario.
     private static string Write(JsonNode value) => value switch
     {
         JsonArray and [JsonObject, ..] => $"[\n    {string.Join(",\n    ", value.AsArray().Select(OneLine))}\n  ]",

@@ -3,12 +3,16 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The command with which students begin. It names a lab that their handout has, so that they can paste it.</summary>
+/// <summary>Makes sure that the first command which students are told to run names a lab that they actually have.</summary>
+/// <remarks>The READMEs begin with an example of the form <c>./lab grade LAB --part A --trials 1</c>. If a course leaves that lab out,
+/// pasting the example would fail, so it is rewritten for the course's first lab.</remarks>
+/// <param name="files">The students' files, among which <c>labs/README.md</c> gives the order of the labs.</param>
+/// <param name="labs">The labs that students get; at least one.</param>
 internal sealed partial class FirstCommand(IReadOnlyList<SourceFile> files, IReadOnlyList<Lab> labs)
 {
     private const string LabsPage = "labs/README.md";
 
-    /// <summary>Returns the command, without the launcher.</summary>
+    /// <summary>Returns the command without the leading <c>./lab</c>.</summary>
     public string Arguments()
     {
         var lab = FirstLab();
@@ -16,7 +20,8 @@ internal sealed partial class FirstCommand(IReadOnlyList<SourceFile> files, IRea
         return $"grade {lab.Name} --part {part} --trials 1";
     }
 
-    /// <summary>Returns a file with the command filled in, if it is a front page whose first command names none of the labs.</summary>
+    /// <summary>Replaces the first example command in either of the two top-level READMEs, if it names a lab that students lack. Any other
+    /// file is returned unchanged.</summary>
     public SourceFile WriteInto(SourceFile file)
     {
         if (file.Path is not ("README.md" or LabsPage)) return file;
@@ -26,7 +31,7 @@ internal sealed partial class FirstCommand(IReadOnlyList<SourceFile> files, IRea
         return file.WithText(Command().Replace(text, Arguments(), count: 1));
     }
 
-    // The page lists the labs in the recommended order.
+    // labs/README.md links to the labs in the recommended order, so take the first link to a lab that students get.
     private Lab FirstLab()
     {
         var links = files.Where(file => file.Path == LabsPage).SelectMany(PageLinks.TargetsOf);

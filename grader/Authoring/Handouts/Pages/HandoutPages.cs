@@ -1,13 +1,18 @@
 namespace Labs.Grader.Authoring;
 
-/// <summary>Cuts the pages of all labs, so that no link leads to something that was cut.</summary>
+/// <summary>Removes what a course withholds from the Markdown pages of all labs, without leaving broken links behind.</summary>
+/// <remarks><see cref="LabPages"/> cuts the hints and the dropped parts from a single page. But any page, even of another lab, may link to
+/// a section that was cut. So this class first cuts every page, and then removes the dead links from all of them. Its dictionaries of
+/// strings map a page's path to its text.</remarks>
 internal static class HandoutPages
 {
-    /// <summary>Returns the files for students. A page from which nothing was cut keeps its bytes.</summary>
-    /// <param name="labs">The pages of each lab, by its name.</param>
+    /// <summary>Returns the files with their pages cut. Other files, and pages from which nothing was cut, keep their exact
+    /// bytes.</summary>
+    /// <param name="labs">The editor for each lab's pages, by the lab's name.</param>
     public static IReadOnlyList<SourceFile> Cut(IReadOnlyList<SourceFile> files, IReadOnlyDictionary<string, LabPages> labs)
     {
         if (!labs.Values.Any(lab => lab.AreCut)) return files;
+        // The round trip through MarkdownText normalizes line breaks, so that a later comparison shows only real cuts.
         var originals = files.Where(file => file.Path.EndsWith(".md", StringComparison.Ordinal))
             .ToDictionary(file => file.Path, file => new MarkdownText(file.Text()).ToString());
         var pages = RemoveDeadLinks(CutEach(originals, labs), originals, labs);
@@ -24,7 +29,7 @@ internal static class HandoutPages
         return result;
     }
 
-    // Returns the texts by their paths. A page that was only about dropped parts is missing.
+    // A page that was only about dropped parts is omitted from the result.
     private static Dictionary<string, string> CutEach(Dictionary<string, string> originals, IReadOnlyDictionary<string, LabPages> labs)
     {
         Dictionary<string, string> pages = [];
@@ -37,7 +42,8 @@ internal static class HandoutPages
         return pages;
     }
 
-    // Removing a link can remove an anchor, or empty a section. Other links may lead there, so this repeats until nothing changes.
+    // Removing a link can also remove an anchor next to it, or leave a section empty, which Tidy then deletes. That can break further
+    // links, so repeat until nothing changes.
     private static Dictionary<string, string> RemoveDeadLinks(
         Dictionary<string, string> pages, Dictionary<string, string> originals, IReadOnlyDictionary<string, LabPages> labs)
     {
@@ -54,10 +60,11 @@ internal static class HandoutPages
         string Tidy(string path, string text) => Locate(path, labs) is { } page ? page.Lab.Tidy(page.Name, originals[path], text) : text;
     }
 
-    // Splits a path such as labs/raft/README.md; returns null if it is in none of the labs.
+    // Splits "labs/raft/README.md" into the editor for raft and "README.md". Returns null for a page outside the given labs.
     private static (LabPages Lab, string Name)? Locate(string path, IReadOnlyDictionary<string, LabPages> labs) =>
         path.Split('/', 3) is [_, var folder, var name] && labs.TryGetValue(folder, out var lab) ? (lab, name) : null;
 
+    // Lists everything that a link can point to: each page as "PATH", and each of its anchors as "PATH#ANCHOR".
     private static IEnumerable<string> TargetsIn(Dictionary<string, string> pages) =>
         pages.SelectMany(page => new MarkdownText(page.Value).Anchors.Select(anchor => $"{page.Key}#{anchor}").Append(page.Key));
 }

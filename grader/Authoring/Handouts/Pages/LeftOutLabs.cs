@@ -2,10 +2,11 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Removes the labs that a handout leaves out from the pages that list labs.</summary>
-/// <remarks>Even a lab's name or title can be a secret, for example that of an exam. The page <c>labs/README.md</c> lists all labs of the
-/// course, and an instructor may have written further lists on the pages beside it. The pages inside a lab's folder are not changed,
-/// because a list there may state a requirement.</remarks>
+/// <summary>Removes the labs that students don't get from the course's overview pages.</summary>
+/// <remarks>Even a lab's name or title can be a secret, for example that of an exam. <c>labs/README.md</c> lists all labs of the course,
+/// and an instructor may have written further lists in the other pages directly in <c>labs/</c>. A section, list item or table row is
+/// removed if its heading or text links to a left-out lab, and to no lab that students get. The pages inside a lab's folder are not
+/// changed, because a list there may state a requirement.</remarks>
 /// <param name="leftOut">The names of the labs that students don't get.</param>
 /// <param name="given">The names of the labs that students get.</param>
 internal sealed partial class LeftOutLabs(IReadOnlyList<string> leftOut, IReadOnlyList<string> given)
@@ -19,8 +20,9 @@ internal sealed partial class LeftOutLabs(IReadOnlyList<string> leftOut, IReadOn
 
         page.RemoveSections(LinksOnlyToLeftOut);
         page.RemoveEntries(LinksOnlyToLeftOut);
-        // On the other pages, a sentence with such a link may explain something that all labs need, and a word in backticks may be
-        // a command that happens to have a lab's name.
+        // The README also loses the entries that start with a left-out lab's name in backticks, and single sentences that link to such a
+        // lab. That would be unsafe on other pages, where the word may be a command that happens to share a lab's name, and the sentence
+        // may explain something that all labs need.
         if (name == "README.md")
         {
             page.RemoveEntries(entry => leftOut.Contains(FirstWordInBackticks().Match(entry).Groups["word"].Value));
@@ -38,7 +40,8 @@ internal sealed partial class LeftOutLabs(IReadOnlyList<string> leftOut, IReadOn
 
     private static string FolderInLabs(string path) => path.Split('/') is ["labs", var folder, ..] ? folder : "";
 
-    // Only the mark of an item or a row, and marks of emphasis, may stand before the word.
+    // Matches the name at the start of an entry such as "1. **`raft`**: ..." or "| `raft` | ...". Only list markers, table bars and
+    // emphasis may precede it.
     [GeneratedRegex(@"^[\s0-9.|*+-]*`(?<word>[^`]+)`", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex FirstWordInBackticks();
 }
