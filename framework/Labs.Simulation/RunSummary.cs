@@ -2,12 +2,13 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Labs.Simulation;
 
-/// <summary>Collects the result of a finished run from the parts of the simulator.</summary>
-/// <remarks>This class decides nothing: the <see cref="RunJudge"/> has already decided how the run has ended. The members that only
-/// reports need are empty unless the run was traced.</remarks>
+/// <summary>Assembles the <see cref="RunResult"/> of a finished run from the simulator's counters and recorders.</summary>
+/// <remarks>This class decides nothing, because <see cref="RunJudge"/> has already decided how the run ended. The recorders behind
+/// <c>?.</c> are optional, and most of them exist only in a <i>traced</i> run, which repeats a seed to collect the details for a
+/// report.</remarks>
 internal static class RunSummary
 {
-    /// <summary>Returns the result, or throws if the lab's own code has thrown an exception.</summary>
+    /// <summary>Returns the result, or throws if the run was aborted by a setup error or by an exception in the lab's test code.</summary>
     public static RunResult Of(World world)
     {
         var kernel = world.Kernel;
@@ -37,24 +38,27 @@ internal static class RunSummary
             Explanation = kernel.Checks.Explanation,
             Advice = kernel.Judge.Advice,
             Search = NotesOfSearch(world),
-            // A run that has skipped the probes is worth repeating with them.
+            // Reading the probes (see WithCause) takes time, so most runs skip it. If such a run fails, it is worth repeating with them.
             CanBeExplained = kernel.Checks.HasSkippedProbes && NeedsCause(failure),
             // This is a mistake of the lab's author: if the run ended early, nobody would check the clients' operations.
             HasUncheckedHistory = world.HasHistory && !kernel.Judge.HasFinalChecks,
         };
     }
 
-    // A server can show its state through an optional interface, its probe. If that showed a wrong state, the reason names it first.
+    // A student's server can expose its state through an optional interface, its probe. If a probe showed a wrong state, that state is the
+    // likely cause of the failure, so the failure's reason names it first.
     private static Failure? WithCause(Failure? failure, Explanation? wrongState) => wrongState is not null && NeedsCause(failure)
         ? failure with { Violation = failure.Violation with { Cause = wrongState.Violation } }
         : failure;
 
-    // The other kinds, such as an exception or an endless loop, already lead to a line of the student's code.
+    // A failed check shows only a symptom. The other kinds, such as an exception or an endless loop, already point to a line of the
+    // student's code.
     private static bool NeedsCause([NotNullWhen(true)] Failure? failure) =>
         failure is { Kind: FailureKind.Safety or FailureKind.Liveness or FailureKind.Budget };
 
-    // A search is a scenario with random steps. The kernel knows two of its notes: whether the trial became a stress test, and after how
-    // many events the submission was so slow that it got no more load.
+    // A search, which is a scenario with random steps, writes most of its notes to world.Search. Two facts are kept by the kernel instead,
+    // and are merged in here: whether the trial became a stress test (it is then called large), and the number of events after which the
+    // submission was found to be so slow that it got no more load.
     private static SearchNotes? NotesOfSearch(World world)
     {
         bool isLarge = world.Kernel.Judge.Rules.IsLarge;

@@ -2,20 +2,26 @@ using System.Reflection;
 
 namespace Labs.Simulation;
 
-/// <summary>The options of a run: its seed, its limits, and whether it is traced.</summary>
-/// <remarks>Two of the limits count <i>steps</i> of the student's code. A <i>plan's step</i> is something else: one random action of a
-/// search, such as a crash. The options about plans and the host are only carried here, for the searches in Labs.Testing.</remarks>
+/// <summary>Configures one run of a <see cref="World"/>: its seed, its limits, and what it records.</summary>
+/// <remarks>
+/// <para>The word <i>step</i> has two meanings here. In the limits, a step is a method call or a loop iteration in the student's code,
+/// which measures computation independently of the machine. In a <i>search</i>, a scenario that generates a <i>plan</i> of random actions,
+/// a step is one such action, for example a crash.</para>
+/// <para>The simulator doesn't act on the options about plans and about the <i>host</i> (the process that runs the trial). It only carries
+/// them for the searches in Labs.Testing.</para>
+/// </remarks>
 public sealed record WorldOptions
 {
     /// <summary>The seed, which decides everything random in the run.</summary>
     public required ulong Seed { get; init; }
 
     /// <summary>Whether the run is traced, which means that it records its events and log lines.</summary>
-    /// <remarks>The trace hash doesn't depend on it.</remarks>
+    /// <remarks>Tracing must not change the run, so <see cref="RunResult.TraceHash"/> is the same either way.</remarks>
     public bool KeepTrace { get; init; }
 
-    /// <summary>Whether the checks of <see cref="World.AddExplanation"/> run.</summary>
-    /// <remarks>Verdict and trace hash don't depend on it.</remarks>
+    /// <summary>Whether the checks of <see cref="World.AddExplanation"/> run, which look for the cause of a failure in the servers'
+    /// state.</summary>
+    /// <remarks>These checks cost time, but change neither the verdict nor the trace hash.</remarks>
     public bool Explains { get; init; }
 
     /// <summary>The order of events that are ready at the same instant; <see langword="null"/> lets the seed choose.</summary>
@@ -24,7 +30,10 @@ public sealed record WorldOptions
     /// <summary>The distribution of message delays within their ranges; <see langword="null"/> lets the seed choose.</summary>
     public Timing? Timing { get; init; }
 
-    /// <summary>The faults, delays and orders that can happen; <see langword="null"/> for all, without recording them.</summary>
+    /// <summary>Restricts which of the seed's faults, delays and event orders may happen, so that a failure can be reduced to its
+    /// causes.</summary>
+    /// <remarks>With <see langword="null"/>, all of them may happen, and the run doesn't list them in
+    /// <see cref="RunResult.Deviations"/>.</remarks>
     public Schedule? Schedule { get; init; }
 
     /// <summary>The place at which a debugger stops; <see langword="null"/> for none.</summary>
@@ -41,10 +50,10 @@ public sealed record WorldOptions
     public int EventLimitPerInstant { get; init; } = 200_000;
 
     /// <summary>The largest number of steps at one instant of virtual time.</summary>
-    /// <remarks>A step is a backward branch or a call in the student's code.</remarks>
+    /// <remarks>A step is a backward branch or a call in the student's code. A run with more fails as a busy loop.</remarks>
     public long StepLimitPerInstant { get; init; } = 50_000_000;
 
-    /// <summary>The largest number of steps in a run.</summary>
+    /// <summary>The largest number of steps of the student's code in the whole run.</summary>
     public long StepLimit { get; init; } = 20_000_000_000;
 
     /// <summary>The largest number of log lines of all nodes together. Later lines are dropped.</summary>
@@ -54,29 +63,34 @@ public sealed record WorldOptions
     /// <remarks>If there are more, a long series of repeated messages is dropped, or else the oldest events.</remarks>
     public int TraceLimit { get; init; } = 200_000;
 
-    /// <summary>The assemblies whose objects' fields a traced run records, that of the tested lab first.</summary>
+    /// <summary>The assemblies whose objects have their fields recorded in a traced run. The assembly of the lab under test comes
+    /// first.</summary>
     internal IReadOnlyList<Assembly> FieldsOf { get; init; } = [];
 
-    /// <summary>The ids of the rules that only give advice. A run that breaks one may still have a failure that counts.</summary>
+    /// <summary>The ids of the lab's advisory rules. Breaking such a rule only gives a warning, though the run may still fail for another
+    /// reason.</summary>
     internal IReadOnlyList<string> AdviceRules { get; init; } = [];
 
-    /// <summary>The <see cref="WorkLimits.LoadCutoff"/> of an earlier run, after which a large trial stops growing; null to decide that by
-    /// the submission's steps.</summary>
+    /// <summary>The number of events after which a stress test stops adding load; null to stop once the submission has used too many
+    /// steps.</summary>
+    /// <remarks>A replay may count slightly more steps than the original run, but must stop the load at the same event. So the replay is
+    /// given the original's <see cref="WorkLimits.LoadCutoff"/>.</remarks>
     internal long? LoadCutoff { get; init; }
 
-    /// <summary>Whether the host will soon end the run for its time or its memory; null if it never does.</summary>
+    /// <summary>Returns whether the host is about to end the run for using too much real time or memory; null if the host has no such
+    /// limits.</summary>
     internal Func<bool>? IsNearHostLimit { get; init; }
 
-    /// <summary>Whether a plan's steps do all that they say, and ignore the limits that keep random trials cheap.</summary>
+    /// <summary>Whether a plan's steps run in full, instead of being cut short by the limits that keep random trials cheap.</summary>
     internal bool IsFullSize { get; init; }
 
-    /// <summary>Whether a search checks that each of its plan's steps could be read back from a file.</summary>
+    /// <summary>Whether a search checks that each step that it generates could be read back from a saved plan.</summary>
     internal bool ChecksSteps { get; init; }
 
-    /// <summary>The number by which the limits that find endless loops are divided.</summary>
-    /// <remarks>The first try of a traced run sets it, because tracing an endless loop up to the real limits is very slow.</remarks>
+    /// <summary>The number by which the limits that detect endless loops are divided.</summary>
+    /// <remarks>Tracing an endless loop up to the real limits is very slow, so a traced run is first tried with lower limits.</remarks>
     internal int LoopLimitDivisor { get; init; } = 1;
 
-    /// <summary>Ends the run after its current event, as undecided.</summary>
+    /// <summary>Cancels the run, which then ends as inconclusive after its current event.</summary>
     internal CancellationToken Cancel { get; init; }
 }

@@ -1,11 +1,13 @@
 namespace Labs.Simulation;
 
-/// <summary>Stops a debugger once, just before the code that a student has chosen in the report of a failed trial.</summary>
+/// <summary>Lets a student debug a failed trial from an event in its report, by breaking once when the replay reaches that event.</summary>
+/// <remarks>This class only detects the moment. The callback <see cref="StopPoint.Reached"/> does the actual break.</remarks>
 internal sealed class Breakpoint(StopPoint point)
 {
     private bool _hasStopped;
 
-    /// <summary>Stops if the run has reached the point. The kernel calls this whenever a node's code is about to run.</summary>
+    /// <summary>Invokes the callback if the run has just reached the stop point. Call it whenever a node's code is about to run.</summary>
+    /// <param name="owner">The node whose code is about to run.</param>
     public void StopIfDue(Incarnation owner)
     {
         if (_hasStopped || !point.IsDue(owner.Kernel.Events, owner.Node.Address, owner.Kernel.Now))

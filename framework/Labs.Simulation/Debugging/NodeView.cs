@@ -2,12 +2,15 @@ using Labs.Framework;
 
 namespace Labs.Simulation;
 
-/// <summary>The members that a debugger shows for a node, instead of the simulation's own.</summary>
+/// <summary>What a student sees when inspecting an <c>INode</c> in a debugger: a few useful properties instead of the simulator's
+/// internals.</summary>
+/// <remarks>This is the debugger type proxy of <see cref="Incarnation"/>, which is a node from one start until its crash.</remarks>
 internal sealed class NodeView(Incarnation node)
 {
     public string Address => node.Node.Address;
 
-    /// <summary>The virtual time of reports and pictures. The node's own clock has another start, and may drift.</summary>
+    /// <summary>The simulation's global time, as reports show it. The node's own clock starts at a different value, and may
+    /// drift.</summary>
     public TimeSpan VirtualTime => TimeSpan.FromTicks(node.Kernel.Now);
 
     public bool HasCrashed => !node.IsAlive;

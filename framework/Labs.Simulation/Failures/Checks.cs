@@ -1,13 +1,18 @@
 namespace Labs.Simulation;
 
-/// <summary>Runs the suite's code that looks at a node after each of its turns.</summary>
-/// <remarks>An <i>invariant</i> can fail the run. A <i>probe</i> is an optional interface through which a student's server shows its state.
-/// Code that reads probes only looks for the cause of a failure, or for values to show, and must never change the verdict.</remarks>
+/// <summary>Runs the test suite's checks after each event in which a node's code ran, to catch a wrong state as it arises.</summary>
+/// <remarks>
+/// <para>There are two kinds of check. An <i>invariant</i> always runs, and can fail the run. A check added with
+/// <see cref="AddExplanation"/> reads a <i>probe</i>, an optional interface through which a student's server exposes its state, and only
+/// looks for the cause of a failure.</para>
+/// <para>Probes are optional and may be buggy, and most runs don't read them. So code that reads probes must never change the verdict: it
+/// runs with <see cref="IsObserving"/> set, and its exceptions are caught here.</para>
+/// </remarks>
 /// <param name="isProbed">Whether this run looks for wrong states in the probes. Most runs don't, because that takes time.</param>
 internal sealed class Checks(Kernel kernel, bool isProbed)
 {
     private readonly List<Action<SimulatedNode>> _invariants = [];
-    private readonly List<Action<SimulatedNode>> _explanations = [];
+    private readonly List<Action<SimulatedNode>> _probeChecks = [];
 
     /// <summary>The first wrong state that a probe showed; null if there was none.</summary>
     public Explanation? Explanation { get; private set; }
@@ -22,10 +27,11 @@ internal sealed class Checks(Kernel kernel, bool isProbed)
 
     public void AddInvariant(Action<SimulatedNode> check) => _invariants.Add(check);
 
+    /// <summary>Adds a check that reads probes, and throws if it sees a wrong state. A run that is not probed drops the check.</summary>
     public void AddExplanation(Action<SimulatedNode> check)
     {
         if (isProbed)
-            _explanations.Add(check);
+            _probeChecks.Add(check);
         else
             HasSkippedProbes = true;
     }
@@ -53,11 +59,12 @@ internal sealed class Checks(Kernel kernel, bool isProbed)
         }
     }
 
-    /// <summary>Records changes of a node's state in the trace.</summary>
+    /// <summary>Records the changes of a node's fields and displayed state values in the trace.</summary>
     /// <remarks>Errors in the node's probe can't fail the run.</remarks>
     public void RecordState(SimulatedNode node)
     {
-        // This comes first, because a change of state may become an event, and then replaces the cause of the turn.
+        // The fields come first. Recording a changed state value may add a trace event, which then replaces the event that the trace
+        // regards as the cause of the node's current work.
         kernel.Fields?.Record(node);
         IsObserving = true;
         try
@@ -90,28 +97,30 @@ internal sealed class Checks(Kernel kernel, bool isProbed)
         }
     }
 
-    /// <summary>Looks for a wrong state. The first one explains the failure, so this method looks for no others.</summary>
+    /// <summary>Runs the checks that read probes, and keeps the first wrong state as the <see cref="Explanation"/>.</summary>
     public void Probe(SimulatedNode node)
     {
         IsObserving = true;
-        for (var i = 0; i < _explanations.Count; i++)
+        for (var i = 0; i < _probeChecks.Count; i++)
         {
             try
             {
-                _explanations[i](node);
+                _probeChecks[i](node);
             }
             catch (NotImplementedException)
             {
                 // The student has not written this probe yet.
-                _explanations.RemoveAt(i--);
+                _probeChecks.RemoveAt(i--);
             }
-            catch (Exception found)
+            catch (Exception error)
             {
-                var violation = (found as FailureException)?.Violation ?? Violation.Quoting(
-                    $"the probe of {node.Address} can't be read: {found.GetType().Name}: ", ExceptionText.Message(found));
+                // A FailureException describes a wrong state. Any other exception is reported as a broken probe.
+                var violation = (error as FailureException)?.Violation ?? Violation.Quoting(
+                    $"the probe of {node.Address} can't be read: {error.GetType().Name}: ", ExceptionText.Message(error));
                 Explanation = new Explanation("", node.World.Now) { Violation = violation.WithTexts(ExceptionText.Shorten) };
                 kernel.Trace.Record(kernel.Now, "world", EventKind.Explanation, violation.ToString());
-                _explanations.Clear();
+                // Only the first wrong state is wanted. Clearing the list ends this loop, and all probing for the rest of the run.
+                _probeChecks.Clear();
             }
         }
 

@@ -1,17 +1,20 @@
 namespace Labs.Simulation;
 
-/// <summary>The reason why a run failed.</summary>
+/// <summary>Describes why and when a run failed.</summary>
+/// <remarks>The reason is stored once, in structured form, as the <see cref="Violation"/>. The constructor has to parse it from a sentence,
+/// which can't recover every part. So use <see cref="Of"/> if you already have a violation.</remarks>
 /// <param name="Kind">The kind of the failure.</param>
 /// <param name="Reason">A sentence that describes the problem.</param>
-/// <param name="At">The virtual time at which it was seen.</param>
+/// <param name="At">The virtual time at which the problem was detected.</param>
 /// <param name="Details">More lines, such as the student's stack trace; can be empty.</param>
 public sealed record Failure(FailureKind Kind, string Reason, TimeSpan At, string Details = "")
 {
-    /// <summary>The parts of the reason.</summary>
-    /// <remarks>Files of earlier releases have only the sentence, so a missing value keeps what was read from it.</remarks>
+    /// <summary>The reason in structured form.</summary>
+    /// <remarks>Files saved by earlier releases contain only the sentence. So setting null is ignored, which keeps the violation that was
+    /// parsed from the sentence.</remarks>
     public Violation Violation { get; init => field = value ?? field; } = Violation.Read(Reason, Details);
 
-    /// <summary>A sentence that describes the problem.</summary>
+    /// <summary>The <see cref="Violation"/> as one sentence. Setting it replaces the violation with one parsed from the sentence.</summary>
     public string Reason { get => Violation.ToString(); init => Violation = Violation.Read(value, Details); }
 
     /// <inheritdoc cref="Violation.See"/>
@@ -26,7 +29,7 @@ public sealed record Failure(FailureKind Kind, string Reason, TimeSpan At, strin
     /// <summary>The submission's line that threw, looped or left the simulation; <see langword="null"/> if none is known.</summary>
     public CodePlace? Place => CodePlace.In(Details);
 
-    /// <summary>Creates a failure from the parts of its reason.</summary>
+    /// <summary>Creates a failure from a structured reason, without parsing any text.</summary>
     public static Failure Of(FailureKind kind, Violation violation, TimeSpan at, string details = "") =>
         new(kind, "", at, details) { Violation = violation };
 }

@@ -1,7 +1,9 @@
 namespace Labs.Simulation;
 
-/// <summary>The kind of a failure.</summary>
-/// <remarks>The host of the trial detects the last four, not the simulation.</remarks>
+/// <summary>Classifies a failure, which decides how it is graded and reported.</summary>
+/// <remarks>A correct solution can fail with <see cref="Liveness"/> or <see cref="Budget"/> by bad luck, so grading may tolerate a few such
+/// trials. The last four kinds are not detected by the simulator, but by the <i>host</i>, the code that runs the trial from
+/// outside.</remarks>
 public enum FailureKind
 {
     /// <summary>Something happened that must never happen.</summary>
@@ -14,7 +16,7 @@ public enum FailureKind
     /// <summary>The submission exceeded a limit, such as that for calls, bytes or saved state.</summary>
     Budget,
 
-    /// <summary>An exception escaped from a handler, an activity or a call.</summary>
+    /// <summary>An exception escaped from the submission's code, such as a request handler or a background task.</summary>
     Exception,
 
     /// <summary>The code used a thread, a clock, a timer or a pool that the simulation does not control, or blocked its thread.</summary>
@@ -26,7 +28,7 @@ public enum FailureKind
     /// <summary>Two runs with the same seed differed.</summary>
     Nondeterministic,
 
-    /// <summary>The host ended the trial, because it took too long.</summary>
+    /// <summary>The host ended the trial, because it took too much real time.</summary>
     Hang,
 
     /// <summary>The host ended the trial, because it used too much memory.</summary>

@@ -2,25 +2,27 @@ using Labs.Framework;
 
 namespace Labs.Simulation;
 
-/// <summary>Turns the exceptions in a node's code into the failure of the run, with a reason that a student understands.</summary>
+/// <summary>Turns an exception in a node's code into the failure of the run, with a reason that a student understands.</summary>
 /// <remarks>
-/// <para>An exception that the code doesn't catch arrives at <see cref="Report"/>. In addition, .NET announces each exception when it is
-/// thrown, before any catch block runs, and it then arrives at <see cref="NoteThrown"/>.</para>
-/// <para>One mistake is so common that it has its own reason: a call returns null if no reply came, and the code after the await uses that
-/// null. So this class watches the code that such a call resumes. The watching must add no event, or old seeds would give other
-/// runs.</para>
+/// <para>An uncaught exception arrives at <see cref="Report"/>. In addition, <see cref="NoteThrown"/> sees each exception at the moment it
+/// is thrown, before any catch block runs (a first-chance exception).</para>
+/// <para>One mistake is so common that it gets its own reason: a remote call returns null if no reply came, and the code after the await
+/// dereferences that null. To recognize the mistake, this class tracks which code such a call resumes. The tracking must not add events to
+/// the queue, or existing seeds would give different runs.</para>
 /// <para>Two kinds of exception fail the run even if they are caught. They reveal state that the whole process shares, through which
-/// servers could talk without the network.</para>
+/// servers could communicate without the network.</para>
 /// </remarks>
+/// <param name="owner">The node, from one start until its crash.</param>
 internal sealed class NodeExceptions(Incarnation owner)
 {
-    // These three follow a missing reply through its stages. First, its call is being completed with null, which queues the waiting code.
-    private Envelope? _callBeingEnded;
+    // The next three fields follow a call without a reply through three stages, and are null otherwise. An Envelope is the call's request.
+    // Stage 1: the call's task is being completed with null, which queues the code that awaits it.
+    private Envelope? _callBeingCompletedWithNull;
 
-    // Then, in a later event, that code runs.
-    private Envelope? _callOfRunningCode;
+    // Stage 2: in a later event, that code is running.
+    private Envelope? _callThatResumedCode;
 
-    // Finally, that code may throw an exception about null.
+    // Stage 3: that code has thrown an exception about a null value.
     private (Exception Error, Envelope Call)? _causedByMissingReply;
 
     private Kernel Kernel => owner.Kernel;
@@ -28,13 +30,14 @@ internal sealed class NodeExceptions(Incarnation owner)
     private string Address => owner.Node.Address;
 
     /// <summary>Ends the run because of an exception that the node's code didn't catch, unless the node has crashed.</summary>
-    /// <param name="from">The code that it came from, for the reason: 'its constructor', 'an activity', and so on.</param>
+    /// <param name="from">Where the exception came from, as the reason words it, such as 'its constructor'.</param>
     public void Report(Exception error, string from)
     {
         if (!owner.IsAlive || Kernel.IsOver)
             return;
         var suiteCode = owner.Node.World.SuiteCode;
-        // The lab's test suite has code on nodes, too, above all the scenario on the tester node. Its exceptions are not the student's.
+        // The lab's test suite also runs code on nodes, above all the scenario, which runs on the tester node. The suite's exceptions,
+        // including its failed checks, must not be reported as exceptions of the student's code.
         if (owner.IsTester || error is SetupException or FailureException or InconclusiveException || suiteCode.IsLabError(error))
             suiteCode.EndRunBy(error, isScenario: owner.IsTester);
         else if (error is NotImplementedException or MessageException)
@@ -43,54 +46,59 @@ internal sealed class NodeExceptions(Incarnation owner)
             Kernel.Judge.Fail(FailureKind.Exception, Describe(error, from), ExceptionText.WithStackTrace(error));
     }
 
-    /// <summary>Looks at an exception at the moment when it is thrown, even if the node's code will catch it.</summary>
+    /// <summary>Inspects an exception at the moment it is thrown, even if the node's code will catch it.</summary>
+    /// <remarks>A failure that is noted here is reported after the current event, unless the run has ended by then.</remarks>
     public void NoteThrown(Exception error)
     {
         // .NET remembers a failed static initializer, and throws the same exception to every server that uses the type.
         if (error is TypeInitializationException)
             Kernel.PendingFailures.NoteCaught($"{Address} used a type whose static initializer had failed, and caught the exception; correct the initializer: {MessageOf(error)}");
-        // All empty arrays and lists of a type share one enumerator, and the exception's text tells whether any server has moved it.
+        // All empty arrays and lists of a type share one enumerator. Reading its Current throws with one of these two messages, depending
+        // on whether any server has called MoveNext on it. So the message would leak one bit between servers.
         if (error.GetType() == typeof(InvalidOperationException)
             && error.Message is "Enumeration already finished." or "Enumeration has not started. Call MoveNext.")
             Kernel.PendingFailures.NoteCaught($"{Address} read Current without an element, and caught the exception; read it only after MoveNext has returned true");
-        // This is a guess: the null could have another source.
-        if (_callOfRunningCode is { } call && error is NullReferenceException or ArgumentNullException)
+        // Blame the missing reply if the code that it resumed trips over a null. This is a guess: the null could have another source.
+        if (_callThatResumedCode is { } call && error is NullReferenceException or ArgumentNullException)
             _causedByMissingReply = (error, call);
     }
 
-    /// <summary>Runs the action that completes a call with null, and watches the code that this resumes.</summary>
+    /// <summary>Runs the action that completes an unanswered call with null, so that the code that it resumes gets tracked.</summary>
     public void WatchMissingReply(Envelope call, Action completeWithNull)
     {
-        _callBeingEnded = call;
+        _callBeingCompletedWithNull = call;
         completeWithNull();
-        _callBeingEnded = null;
+        _callBeingCompletedWithNull = null;
     }
 
-    /// <summary>Takes code that is about to be queued. If a missing reply resumes it, the result is a version that is watched.</summary>
-    public Work WatchIfReplyIsMissing(in Work work) => _callBeingEnded is { } call ? Watched(work, call) : work;
+    /// <summary>Returns the work item to queue for a continuation: a tracking wrapper if an unanswered call is resuming it, and otherwise
+    /// the item itself.</summary>
+    public Work WatchIfReplyIsMissing(in Work work) =>
+        _callBeingCompletedWithNull is { } call ? WrapWithCallTracking(work, call) : work;
 
     private static string MessageOf(Exception error) =>
         ExceptionText.Message(error is TypeInitializationException { InnerException: { } cause } ? cause : error);
 
-    private Work Watched(Work work, Envelope call)
+    private Work WrapWithCallTracking(Work work, Envelope call)
     {
         return work with { Run = Run };
 
         void Run(object? state)
         {
-            _callOfRunningCode = call;
+            _callThatResumedCode = call;
             try
             {
                 work.Run(state);
             }
             finally
             {
-                _callOfRunningCode = null;
+                _callThatResumedCode = null;
             }
         }
     }
 
-    // The messages of these exceptions were written for students: a method is not written yet, or a value can't be sent or saved.
+    // These exceptions carry messages that were written for students, so the reason is just the message. A NotImplementedException says
+    // that a method is not written yet, and a MessageException that a value can't be sent or saved.
     private void FailWithOwnMessage(Exception error)
     {
         var topic = error is MessageException ? default : ViolationTopic.MissingMethod;

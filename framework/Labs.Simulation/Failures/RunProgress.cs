@@ -1,8 +1,9 @@
 namespace Labs.Simulation;
 
-/// <summary>Knows what the scenario is waiting for, and fails the run if the wait can't end.</summary>
-/// <remarks>Most waits have their own time limit. This class is the last resort: it reports that no event is left, or that the whole
-/// run has reached its limit of virtual time. Both messages name the wait, so that a student sees where the scenario is stuck.</remarks>
+/// <summary>Tracks what the scenario is waiting for, so that the failure of a stuck run can tell the student where the scenario got
+/// stuck.</summary>
+/// <remarks>Most waits have their own time limit. The two failures here are the last resort: the event queue is empty, or the whole run has
+/// reached its limit of virtual time. <c>kernel.Waits</c> records waits for the report, and exists only in a traced run.</remarks>
 internal sealed class RunProgress(Kernel kernel)
 {
     /// <summary>A description of the current wait, such as 'a leader'. Setting it to null says that the wait has ended.</summary>
@@ -18,24 +19,26 @@ internal sealed class RunProgress(Kernel kernel)
         }
     }
 
-    /// <summary>A description of the last wait that has ended in time; null if there is none.</summary>
+    /// <summary>A description of the last wait that ended within its time limit; null if there is none.</summary>
     public string? LastWait { get; set; }
 
     /// <summary>The number of waits and operations that have ended.</summary>
-    /// <remarks>While it grows, a run whose virtual time moves only in tiny amounts isn't taken for an endless loop.</remarks>
+    /// <remarks><see cref="LoopLimits"/> takes a growing count as progress, so that a busy run in which virtual time barely moves isn't
+    /// mistaken for an endless loop.</remarks>
     public long Completions { get; set; }
 
-    private string CurrentWait => WaitingFor is null ? "" : $" for {WaitingFor}";
+    private string CurrentWaitSuffix => WaitingFor is null ? "" : $" for {WaitingFor}";
 
     // If the current wait has no description, the one before it shows where the scenario is.
-    private string EarlierWait => WaitingFor is null && LastWait is not null ? $"; its last successful wait was for {LastWait}" : "";
+    private string LastWaitSuffix => WaitingFor is null && LastWait is not null ? $"; its last successful wait was for {LastWait}" : "";
 
-    public void FailAtDeadlock() => Fail($"deadlock: no event is left, but the scenario is still waiting{CurrentWait}{EarlierWait}");
+    public void FailAtDeadlock() =>
+        Fail($"deadlock: no event is left, but the scenario is still waiting{CurrentWaitSuffix}{LastWaitSuffix}");
 
     public void FailAtTimeLimit()
     {
         double seconds = TimeSpan.FromTicks(kernel.Now).TotalSeconds;
-        Fail($"the scenario was still waiting{CurrentWait} after {seconds} s, the limit of a run{EarlierWait}");
+        Fail($"the scenario was still waiting{CurrentWaitSuffix} after {seconds} s, the limit of a run{LastWaitSuffix}");
     }
 
     private void Fail(string reason)

@@ -1,12 +1,14 @@
 namespace Labs.Simulation;
 
-/// <summary>The topic of a <see cref="Violation"/>, as far as reports and pictures treat it differently.</summary>
+/// <summary>Marks the few sorts of <see cref="Violation"/> that reports treat specially, so that reports don't have to search the
+/// text.</summary>
 public enum ViolationTopic
 {
     /// <summary>Anything else.</summary>
     Other,
 
-    /// <summary>No order of the clients' operations explains their results. Reports show other failures first.</summary>
+    /// <summary>No order of the clients' operations explains their results, as in a history that is not linearizable. Reports show other
+    /// failures first.</summary>
     Order,
 
     /// <summary>The nodes have sent too many requests in the whole run. The report counts them by sender.</summary>
@@ -18,9 +20,9 @@ public enum ViolationTopic
     /// <summary>A method throws <see cref="NotImplementedException"/>, or a handler is missing.</summary>
     MissingMethod,
 
-    /// <summary>No class implements the lab's contract.</summary>
+    /// <summary>No class of the submission implements the interface that the lab requires.</summary>
     MissingClass,
 
-    /// <summary>No class implements the interface of an optional part, so no trial of it is run.</summary>
+    /// <summary>No class implements the interface of an optional part of the lab, so that part's trials are not run.</summary>
     MissingPart,
 }

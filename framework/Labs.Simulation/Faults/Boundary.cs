@@ -1,6 +1,7 @@
 namespace Labs.Simulation;
 
-/// <summary>The moment of a planned crash, relative to an effect.</summary>
+/// <summary>Whether a planned crash comes just before or just after an <i>effect</i>, an action of the node such as a send or a
+/// save.</summary>
 public enum Boundary
 {
     /// <summary>The crash comes first, so the effect doesn't happen.</summary>

@@ -1,7 +1,7 @@
 namespace Labs.Simulation;
 
 /// <summary>The kind of an effect, which is an action with consequences beyond the running code, such as a send or a save.</summary>
-/// <remarks>A planned crash happens just before or after an effect.</remarks>
+/// <remarks>A scenario can plan a crash just before or just after an effect, for example between a save and the reply.</remarks>
 public enum EffectKind
 {
     /// <summary>A request was sent.</summary>
@@ -13,10 +13,10 @@ public enum EffectKind
     /// <summary>State was saved.</summary>
     Save,
 
-    /// <summary>A callback of the lab's contract was called, such as an apply.</summary>
+    /// <summary>The node called back into the lab's tests, for example to apply a command.</summary>
     Callback,
 
-    /// <summary>An activity was started.</summary>
+    /// <summary>A background task was started with <c>INode.Start</c>.</summary>
     Start,
 
     /// <summary>A part of a file, or the rest of it, was written to a <see cref="SharedFolder"/>.</summary>
