@@ -5,40 +5,50 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Records the files that a gradebook was computed from, so that no total is older than they are.</summary>
+/// <summary>Writes and checks <c>inputs.csv</c>, which has hashes of the files that a lab's gradebook was computed from.</summary>
 /// <remarks>
-/// <para>The record is a table. Most files have one row. A grade file is exported again before each upload, so its columns are compared
-/// one by one (see <see cref="GradeFileCells"/>). For example:</para>
+/// <para>A <i>batch</i> grades one lab for the whole class. If the instructor then edits, say, an extension in the roster, the gradebook is
+/// out of date, and <c>labs course</c> must not add it to the term's totals.</para>
+/// <para>In the table, <c>file</c> is an input's path relative to the results folder, and <c>hash</c> covers the content that can change a
+/// score. Most files have one row, with an empty <c>column</c>. The <i>grade file</i>, the table of grades from the learning platform, is
+/// different: it is exported again before each upload, so harmless changes are normal. It has a row for each relevant column, with that
+/// column's heading in <c>column</c> (see <see cref="GradeFileCells"/>). For example:</para>
 /// <code>
 /// file        hash   column
-/// roster.csv  3f...              a file that counts as a whole
-/// export.csv  9a...  Raft (7)    always first: the column that got the scores, of which only the excuses are hashed
-/// export.csv  c4...  Extension   a column that the batch has read, or doesn't know
-/// export.csv         Team        a column that the batch has passed over, which may change
-/// export.csv  e3...  **          always last: what a batch would read in all other columns
+/// roster.csv  3f...              a file that is compared as a whole
+/// export.csv  9a...  Raft (7)    always first: the column that got the scores; only who is excused in it is hashed
+/// export.csv  c4...  Extension   a column that the batch read, or didn't recognize
+/// export.csv         Team        no hash: a column that the batch ignored, and that may therefore change
+/// export.csv  e3...  **          always last: whatever a batch would read in all other columns, such as new ones
 /// </code>
-/// <para>If a record has columns of a grade file, but neither a row '**' nor '*', it is from a release before 1.18.0 (see
-/// <see cref="FormerGradeFileCells"/>).</para>
+/// <para>Stored hashes must stay valid across releases, so don't change what goes into them. Release 1.18.0 wrote '*' instead of '**', with
+/// slightly different rules. Earlier releases wrote neither row (see <see cref="FormerGradeFileCells"/>).</para>
 /// </remarks>
 internal static class BatchInputs
 {
-    /// <summary>The record while a batch runs: it has no files.</summary>
+    /// <summary>The file's content while a batch is running. A table without rows marks the batch as unfinished.</summary>
     public const string Unfinished = Header;
 
     private const string Header = "file,hash,column\r\n";
 
-    /// <summary>Makes the record of a results folder's decisions and adjustments, of other files, and of a grade file, if any.</summary>
+    /// <summary>Returns the text of <c>inputs.csv</c> for the current state of the inputs.</summary>
+    /// <param name="folder">The results folder. Its <c>decisions.csv</c> and adjustments are always included.</param>
+    /// <param name="files">The other inputs, such as the roster.</param>
+    /// <param name="gradeFile">Null if the batch has no grade file.</param>
     public static string Of(UserPath folder, IEnumerable<UserPath> files, GradeFileUse? gradeFile)
     {
         string[] names = [Decisions.FileName, ResultsLayout.Adjustments, .. files.Select(file => file.RelativeTo(folder))];
-        var ofColumns = gradeFile is null ? [] : InputsOfColumns(folder, gradeFile);
-        // A grade file may also be the roster. It counts as a whole only if the roster is another sheet of it.
-        string[] onlyByColumns = gradeFile?.Columns is null ? [] : [gradeFile.Path.RelativeTo(folder)];
-        var ofFiles = names.Except(onlyByColumns).Select(name => new Input(name, HashOfFile(folder, name) ?? "", Column: ""));
-        return Header + CsvFile.Write(ofFiles.Concat(ofColumns).Select(input => input.Cells));
+        var columnInputs = gradeFile is null ? [] : InputsOfColumns(folder, gradeFile);
+        // The grade file may double as the roster, and so be among the files. It is still compared only by columns, unless the roster is
+        // another sheet of the same workbook.
+        string[] comparedOnlyByColumns = gradeFile?.Columns is null ? [] : [gradeFile.Path.RelativeTo(folder)];
+        var fileInputs = names.Except(comparedOnlyByColumns)
+            .Select(name => new Input(name, HashOfFile(folder, name) ?? "", Column: ""));
+        return Header + CsvFile.Write(fileInputs.Concat(columnInputs).Select(input => input.Cells));
     }
 
-    /// <summary>Says why a folder's gradebook is out of date; null if it isn't, or if a release before 1.4.0 wrote it.</summary>
+    /// <summary>Says why a results folder's gradebook is out of date, or returns null if no change is found. Releases before 1.4.0 wrote no
+    /// <c>inputs.csv</c>, so their gradebooks always pass.</summary>
     public static string? ChangeIn(UserPath folder)
     {
         var path = ResultsLayout.Find(folder, ResultsLayout.Inputs);
@@ -47,7 +57,7 @@ internal static class BatchInputs
         if (inputs.Count == 0) return "its last batch has not finished";
 
         var changedFiles = inputs.Where(input => input.IsWholeFile)
-            .Where(input => HashOfFile(folder, input.Name) is { } now && now != input.Hash);
+            .Where(input => HashOfFile(folder, input.Name) is { } currentHash && currentHash != input.Hash);
         var changedColumns = inputs.Where(input => !input.IsWholeFile).GroupBy(input => input.Name)
             .SelectMany(file => ChangedColumns(folder.Combine(file.Key), [.. file]));
         return changedFiles.Concat(changedColumns)
@@ -75,6 +85,7 @@ internal static class BatchInputs
         Input InputIn(TableRow row) => new(columns.Text(row, "file"), columns.Cell(row, "hash"), columns.Text(row, "column"), row.Line);
     }
 
+    // Makes the grade file's rows. Their order matters, because the filled column is later recognized by being first.
     private static List<Input> InputsOfColumns(UserPath folder, GradeFileUse use)
     {
         var cells = new GradeFileCells(use.Sheet);
@@ -87,21 +98,23 @@ internal static class BatchInputs
         Input InputOf(string heading, int row) => new(name, ignored.Contains(heading) ? "" : HashOfRow(cells, headings, row), heading);
     }
 
-    // A file that is gone can't be compared. If the file is no grade file any more, all of its columns have changed.
+    // A missing file can't be compared, so it counts as unchanged. If the file is no longer recognizable as a grade file, all of its
+    // columns count as changed.
     private static IEnumerable<Input> ChangedColumns(UserPath gradeFile, Input[] inputs)
     {
-        if (IsGone(gradeFile)) return [];
+        if (IsMissingOrEmpty(gradeFile)) return [];
         if (GradeSheet.Of(Table.Read(gradeFile)) is not { } sheet) return inputs;
 
         string[] headings = [.. inputs.Select(input => input.Column)];
-        bool isOfOlderRelease = !headings.Any(heading => heading is GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns);
-        if (isOfOlderRelease)
+        bool hasOldFormat = !headings.Any(heading => heading is GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns);
+        if (hasOldFormat)
             return inputs.Where(input => input.Hash != HashOf(FormerGradeFileCells.In(sheet, input.Column)));
 
         var cells = new GradeFileCells(sheet);
         return inputs.Where((input, row) => !input.IsPassedOver && input.Hash != HashOfRow(cells, headings, row));
     }
 
+    // Computes the hash for one of the grade file's rows in inputs.csv. 'headings' has the 'column' cells of all those rows.
     private static string HashOfRow(GradeFileCells cells, string[] headings, int row) => headings[row] switch
     {
         GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns => HashOf(cells.Outside(headings)),
@@ -109,8 +122,8 @@ internal static class BatchInputs
         var read => HashOf(cells.In(read)),
     };
 
-    // Of the decisions and adjustments, only what the instructor has filled in counts, and of a lab's file, only the points and parts.
-    // Any other file counts byte for byte. Returns null for a file that is gone, and so can't be compared.
+    // Hashes only what can change a score: in the decisions and adjustments, what the instructor has filled in, and in lab.json, the points
+    // and parts. Any other file is hashed byte for byte. Returns null for a missing file, which can't be compared.
     private static string? HashOfFile(UserPath folder, string name)
     {
         var file = folder.Combine(name);
@@ -119,36 +132,38 @@ internal static class BatchInputs
             Decisions.FileName => HashOf(Decisions.ReadToCompare(folder).All.SelectMany(RowsOf)),
             ResultsLayout.Adjustments => HashOf(AdjustmentFile.In(folder).Rows
                 .Select(one => $"{one.Student}|{one.Scenario}|{one.IsOverride}|{one.Excuses}|{one.Points}")),
-            _ when IsGone(file) => null,
+            _ when IsMissingOrEmpty(file) => null,
             _ when Path.GetFileName(name) == Lab.FileName => HashOf(PointsIn(Lab.Load(file))),
             _ => HashOf(File.ReadAllBytes(file)),
         };
     }
 
-    private static bool IsGone(UserPath file) => new FileInfo(file) is not { Exists: true, Length: > 0 };
+    private static bool IsMissingOrEmpty(UserPath file) => new FileInfo(file) is not { Exists: true, Length: > 0 };
 
     private static string HashOf(IEnumerable<string> rows) => HashOf(Encoding.UTF8.GetBytes(string.Join('\n', rows)));
 
     private static string HashOf(byte[] content) => SourceHash.Of([new SourceFile("", content)]);
 
+    // Repeating a row in decisions.csv confirms a choice, so the number of rows must affect the hash.
     private static IEnumerable<string> RowsOf(Decision decision) =>
         Enumerable.Repeat($"{decision.Submission}|{decision.StudentCell}|{decision.At}", decision.ChoiceRows);
 
     private static IEnumerable<string> PointsIn(Lab lab) => lab.Scenarios.Select(scenario => $"{scenario.Name}|{scenario.Points}")
         .Concat(lab.Parts.Select(part => part.Name)).Order(StringComparer.Ordinal);
 
-    /// <summary>A row of the record. Only one that was read from the file has a line.</summary>
+    /// <summary>A row of <c>inputs.csv</c>. <paramref name="Line"/> is its line number, or 0 if it wasn't read from the file.</summary>
     private sealed record Input(string Name, string Hash, string Column, int Line = 0)
     {
         public bool IsWholeFile => Column.Length == 0;
 
+        // Whether the row is for a column that the batch ignored.
         public bool IsPassedOver => !IsWholeFile && Hash.Length == 0;
 
         public string[] Cells => [CsvFile.Plain(Name), Hash, CsvFile.Plain(Column)];
     }
 }
 
-/// <summary>How a batch has used a grade file.</summary>
+/// <summary>Which columns of a grade file a batch has read and filled in.</summary>
 /// <param name="Filled">The heading of the column that gets the scores.</param>
-/// <param name="Columns">The columns as the batch has read them; null if it read the students from another sheet of the file.</param>
+/// <param name="Columns">How the batch interpreted the columns; null if it read the students from another sheet of the file.</param>
 internal sealed record GradeFileUse(UserPath Path, GradeSheet Sheet, string Filled, RosterColumns? Columns);

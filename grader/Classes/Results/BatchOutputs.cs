@@ -3,17 +3,23 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Records the feedback folders and totals that were made from a batch, so that a later run can name the old ones.</summary>
+/// <summary>Keeps <c>outputs.csv</c>, the list of what was made from a lab's results outside the results folder, so that a later run can
+/// warn the instructor about outputs that it makes stale.</summary>
+/// <remarks>The column <c>file</c> has the path of a feedback folder or of a table of the term's totals, relative to the results folder.
+/// For totals, <c>gradebook_hash</c> is the hash of the gradebook from which they were computed. For a feedback folder it is empty, which
+/// is how the two kinds of rows are told apart.</remarks>
 internal sealed class BatchOutputs(ResultsFolder results)
 {
-    /// <summary>Records a feedback folder.</summary>
+    /// <summary>Records a folder with reports for the students.</summary>
     public void AddFeedback(UserPath folder) => Add(folder, hash: "");
 
     /// <summary>Records a file of totals, which were computed from the current gradebook.</summary>
     public void AddTotals(UserPath file) => Add(file, HashOf(results.LastGradebook() ?? ""));
 
-    /// <summary>Names the outputs that are out of date, one message each.</summary>
-    /// <param name="gradebook">The new gradebook.</param>
+    /// <summary>Returns a warning for each recorded output that still exists and is out of date.</summary>
+    /// <remarks>Totals are out of date if the gradebook has changed. A feedback folder is out of date unless this run rewrites
+    /// it.</remarks>
+    /// <param name="gradebook">The text of the new gradebook.</param>
     /// <param name="feedback">The feedback folder that this run writes; null for none.</param>
     public IEnumerable<string> Outdated(string gradebook, UserPath? feedback)
     {

@@ -2,29 +2,38 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The settings with which results were graded. They are stored as one line of the results folder's <c>batch.txt</c>.</summary>
-/// <param name="Suite">The hash of the suite.</param>
-/// <param name="Seeds">The base seed, or the id of the set of secret seeds, with the words that say which it is.</param>
-/// <param name="Trials">The number of trials of each scenario, or <c>own</c>.</param>
-/// <param name="Scenarios">The number of scenarios, and their hash.</param>
-/// <param name="References">The labs that models replace, those whose reference solutions are used, and the hash of these.</param>
+/// <summary>The settings with which a batch (one lab for a whole class) was graded, stored so that a later run can refuse to mix in results
+/// that aren't comparable.</summary>
+/// <remarks>
+/// <para>The settings are one line of <c>batch.txt</c> in the results folder. A run with a new release or a changed suite adds a line.
+/// Lines from all earlier releases must remain readable. For example, with shortened hashes:</para>
+/// <code>raft suite 9c1e framework 1.19.0 seed 0x1 trials own scenarios 12 4b7d with kv-server,e05a limit 30 code 77f2</code>
+/// </remarks>
+/// <param name="Suite">The hash of the suite, including its points.</param>
+/// <param name="Release">The release of Labs, which follows the word <c>framework</c>.</param>
+/// <param name="Seeds">Either <c>seed</c> and the base seed, or <c>secret seed set</c> and the id of that set.</param>
+/// <param name="Trials">The number of trials of each scenario, or <c>own</c> if each scenario uses its own number.</param>
+/// <param name="Scenarios">The number of scenarios, and a hash of them and their numbers of trials.</param>
+/// <param name="References">What replaces the student's code for the labs that this lab builds on, separated by commas: <c>model:LAB</c>
+/// for each model, the name of each lab whose reference solution is used, and last the hash of those solutions, which may be empty.</param>
 /// <param name="Limit">A trial's time limit in seconds; empty before release 1.1.0.</param>
-/// <param name="Code">The hash of the suite without its points; empty before release 1.2.0.</param>
+/// <param name="Code">The hash of the suite without its points, which stays the same if only points change; empty before release
+/// 1.2.0.</param>
 internal sealed partial record BatchSettings(
     string Lab, string Suite, string Release, string Seeds, string Trials, string Scenarios, string References, string Limit, string Code)
 {
     /// <summary>The base seed, or the id of the set of secret seeds.</summary>
     public ulong BaseSeed => Testing.Seeds.Parse(Seeds.Split(' ')[^1]);
 
-    // Release 1.0.0 wrote no hash after the names.
+    // The names in References, without the hash at the end. Release 1.0.0 wrote no such hash.
     private string ReferenceLabs => ReferenceHash().Replace(References, "").Trim(',');
 
     private IEnumerable<string> Models => References.Split(',').Where(name => name.StartsWith(ModelOf(""), StringComparison.Ordinal));
 
-    /// <summary>Returns the word in <see cref="References"/> for a lab that a model replaces.</summary>
+    /// <summary>Returns the item in <see cref="References"/> for a lab that a model replaces.</summary>
     public static string ModelOf(string lab) => $"model:{lab}";
 
-    /// <summary>Parses a line of any release; returns null if it has another form.</summary>
+    /// <summary>Parses a line of <c>batch.txt</c> from any release; returns null if it is malformed.</summary>
     public static BatchSettings? Parse(string line)
     {
         var match = Form().Match(line.TrimEnd('\r'));
@@ -39,9 +48,10 @@ internal sealed partial record BatchSettings(
     /// <summary>Whether other settings have the same release and the same suite, except for its points.</summary>
     public bool HasSameReleaseAndCode(BatchSettings other) => Release == other.Release && (Suite == other.Suite || Code == other.Code);
 
-    /// <summary>Names the option in which earlier settings differ so much that their results belong to another batch; null if there is
-    /// none.</summary>
-    /// <remarks>Another release or suite has other scenarios and reference solutions, so their hashes can't be compared.</remarks>
+    /// <summary>Describes, for an error message, the option that makes results with earlier settings incompatible with these; returns null
+    /// if they are compatible.</summary>
+    /// <remarks>A different release or suite is not reported here. It changes the hashes of the scenarios and reference solutions even if
+    /// the options are the same, so the last three comparisons are skipped in that case.</remarks>
     public string? DifferenceFrom(BatchSettings earlier) =>
         Lab != earlier.Lab ? "another lab"
         : Seeds != earlier.Seeds ? "other seeds (--seed, --seed-secret)"
@@ -54,7 +64,7 @@ internal sealed partial record BatchSettings(
         : Limit != earlier.Limit ? "another time limit (--time-limit)"
         : null;
 
-    /// <summary>Writes the line.</summary>
+    /// <summary>Formats the line for <c>batch.txt</c>, which <see cref="Parse"/> reads back.</summary>
     public override string ToString() =>
         $"{Lab} suite {Suite} framework {Release} {Seeds} trials {Trials} scenarios {Scenarios} with {References}"
         + (Limit.Length == 0 ? "" : $" limit {Limit}") + (Code.Length == 0 ? "" : $" code {Code}");

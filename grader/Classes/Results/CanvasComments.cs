@@ -1,47 +1,55 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Addresses the reports of a class for Canvas, which gives each one to the account or group that uploaded a file.</summary>
+/// <summary>Chooses the file name under which each report is uploaded to Canvas, so that it reaches the right students and nobody
+/// else.</summary>
+/// <remarks>Canvas accepts an archive of files that are named exactly like those in its download of the submissions. It attaches each file,
+/// as a comment, to the account or group that uploaded the original. That is not always who gets the points, for example if a student
+/// uploaded someone else's work. If no name is safe, the report is left out, and the instructor must send it.</remarks>
 /// <param name="rows">The submissions that have a report.</param>
 internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roster roster)
 {
-    // If the members of a group are graded individually, the download repeats the group's file for each of them.
+    // The submissions by Canvas's file number and the hash of the sources. If the members of a group are graded individually, the download
+    // repeats the group's file for each member, so several submissions share a key.
     private readonly ILookup<(long Number, string Hash), ClassSubmission> _byFile = rows
         .SelectMany(FilesOf, (row, file) => (row.Submission, file.Number))
         .ToLookup(one => (one.Number, one.Submission.First.Hash), one => one.Submission);
 
-    /// <summary>Lists the other submissions that have the same upload of a Canvas group.</summary>
+    /// <summary>Lists the other submissions that are copies of the same upload by a Canvas group.</summary>
     public IEnumerable<ClassSubmission> CopiesOf(GradedSubmission row) =>
         FilesOf(row).SelectMany(file => _byFile[(file.Number, row.Submission.First.Hash)]).Where(copy => copy.Name != row.Submission.Name);
 
-    /// <summary>Returns the file whose name takes a report to its own students; null if there is none.</summary>
+    /// <summary>Returns the downloaded file whose name the submission's report should take; null if there is no safe one.</summary>
     public CanvasDownload? AddressOf(GradedSubmission row) =>
-        WouldShowTeammates(row) ? null : FilesOf(row).Where(file => Reached(row, file).Count > 0).MinBy(RankOf);
+        WouldExposePrivateChange(row) ? null : FilesOf(row).Where(file => RecipientsOf(row, file).Count > 0).MinBy(PreferenceOf);
 
-    /// <summary>Names the students whom no comment reaches, each with the submission; none if the download is not from Canvas.</summary>
+    /// <summary>Lists the students who will get no report through Canvas, each with their submission's name. The list is empty if the
+    /// download is not from Canvas.</summary>
     public IEnumerable<string> Unreached()
     {
         bool isCanvas = rows.SelectMany(row => row.Submission.First.Uploads).Any(upload => upload.Canvas is not null);
-        return isCanvas ? rows.SelectMany(row => row.NamesExcept(AddressOf(row) is { } file ? Reached(row, file) : [])) : [];
+        return isCanvas ? rows.SelectMany(row => row.NamesExcept(AddressOf(row) is { } file ? RecipientsOf(row, file) : [])) : [];
     }
 
-    // A text or a link has no file that a comment could answer.
+    // The number 0 marks a submitted text or link, which has no file that a comment could be named after.
     private static IEnumerable<CanvasDownload> FilesOf(GradedSubmission row) =>
         row.Submission.First.Uploads.Select(upload => upload.Canvas).OfType<CanvasDownload>().Where(file => file.Number > 0);
 
-    // The comment gets the name of one of the student's files, and a text that is called 'report.pdf' can't be opened.
-    private static int RankOf(CanvasDownload download) => Path.GetExtension(download.FileName).ToLowerInvariant() switch
+    // Lower is better. The report inherits the file's extension. A zip archive can hold the whole report, and a '.cs' file at least opens
+    // as text, but a text that is called 'report.pdf' can't be opened.
+    private static int PreferenceOf(CanvasDownload download) => Path.GetExtension(download.FileName).ToLowerInvariant() switch
     {
         ".zip" => 0,
         ".cs" => 1,
         _ => 2,
     };
 
-    // Lists the students who would get a comment on a file; none if somebody else would get it, too.
-    private List<Recipient> Reached(GradedSubmission row, CanvasDownload file)
+    // Lists the submission's authors who would get a comment on the file. The list is empty if anybody else would get the comment, too.
+    private List<Recipient> RecipientsOf(GradedSubmission row, CanvasDownload file)
     {
         var students = row.Grades.Select(grade => grade.Recipient).ToList();
-        bool isOfGroup = roster.Index.Find(file.Person with { Ids = [] }).Rows.Count == 0;
-        var group = isOfGroup ? roster.Group(file.Author) : [];
+        // The file's name doesn't say whether a student or a group uploaded it. Look for a group only if no student has that name.
+        bool isNotStudentName = roster.Index.Find(file.Person with { Ids = [] }).Rows.Count == 0;
+        var group = isNotStudentName ? roster.Group(file.Author) : [];
         if (group.Count == 0) return students.FindAll(student => IsUploader(student, file));
 
         var members = students.FindAll(student => group.Any(member => member.Login == student.Member?.Login));
@@ -54,7 +62,8 @@ internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roste
         return roster.Index.Find(file.Person) is { IsCertain: true } match && match.Rows[0].Login == student.Member?.Login;
     }
 
-    // Canvas shows a comment on a group's file to all members, but an adjustment or an excuse is private.
-    private bool WouldShowTeammates(GradedSubmission row) =>
+    // Canvas shows a comment on a group's file to all members. But if they are graded individually, a member's report may mention an
+    // adjustment of the score or an excuse, which is private.
+    private bool WouldExposePrivateChange(GradedSubmission row) =>
         CopiesOf(row).Any() && row.Grades.Any(grade => grade.Recipient.Adjustments.Count > 0 || grade.Recipient.Excuse is not null);
 }

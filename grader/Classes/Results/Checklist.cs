@@ -2,16 +2,21 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Lists each student whose score is not simply the points of their own work, handed in on time. It blocks nothing.</summary>
+/// <summary>Builds the list "Check before you upload", so that the instructor can review the unusual scores before publishing
+/// them.</summary>
+/// <remarks>Most students hand in their own work on time, and get exactly its points. The list shows everybody else, grouped by a reason
+/// such as a late penalty. It is only advice, and doesn't hold back any score.</remarks>
+/// <param name="others">The grades of the students without a submission.</param>
 internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others)
 {
-    /// <summary>Sentences that say where the scores go, and what the grader can't see.</summary>
+    /// <summary>Remarks for the end of the list, such as where the scores go and what the grader can't know.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>The message about trials that were not checked; there is none if all were.</summary>
+    /// <summary>A message about the trials that neither passed nor failed because they were not checked; empty if there are none.</summary>
     public IReadOnlyList<string> NotChecked { get; } = [.. DescribeNotChecked([.. rows.Where(row => row.Result?.NotChecked > 0)])];
 
-    /// <summary>The students by reason. Those with the same arithmetic share a line.</summary>
+    /// <summary>The students by reason, the most important reason first. Students share a line if their scores have the same
+    /// <c>Arithmetic</c>, an explanation such as "24 = 30 - 6 (2 days late)".</summary>
     public IReadOnlyList<Group> Groups { get; } =
     [
         .. from grade in rows.SelectMany(row => row.Grades).Concat(others)
@@ -21,7 +26,7 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
            select new Group($"{same.Key} ({same.Count()})", [.. same.GroupBy(grade => grade.Arithmetic).Select(LineOf)]),
     ];
 
-    /// <summary>Returns the list for a terminal.</summary>
+    /// <summary>Formats the list as lines for a terminal.</summary>
     public IEnumerable<string> Lines() =>
     [
         "Check before you upload:",
@@ -42,6 +47,7 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
     /// <summary>The students who are listed for one reason.</summary>
     internal sealed record Group(string Heading, IReadOnlyList<Line> Lines);
 
-    /// <summary>Students with their score, and the facts behind it.</summary>
+    /// <summary>Students whose scores have the same explanation. <paramref name="Grade"/> is the first student's, and stands for
+    /// all.</summary>
     internal sealed record Line(string Names, StudentGrade Grade);
 }

@@ -4,49 +4,56 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Lists the students whose sources or final scores differ between two gradebooks, or two tables of totals.</summary>
+/// <summary>Tells the instructor whose sources or final scores have changed since the last run, by comparing the old and the new
+/// gradebook.</summary>
+/// <remarks>It works on the text of the CSV files, and can also compare two tables of the term's totals. A column that a table lacks reads
+/// as empty.</remarks>
 internal static class ClassChanges
 {
+    // The rows of the two tables are matched by the first of these cells that isn't empty.
     private static readonly string[] NameColumns = ["login", "student", "email", "id"];
 
-    /// <summary>Describes the changes, one sentence for each student. Before the first gradebook, there are none.</summary>
-    /// <param name="before">The last table.</param>
-    /// <param name="now">The new one.</param>
-    /// <param name="scores">The heading of the scores.</param>
-    /// <param name="known">The submissions whose counted sources an earlier run has seen.</param>
+    /// <summary>Describes the changes, in one message for each student.</summary>
+    /// <param name="before">The text of the previous table; null on the first run, when no changes are reported.</param>
+    /// <param name="now">The text of the new table.</param>
+    /// <param name="scores">The heading of the column with the scores.</param>
+    /// <param name="known">The names of the submissions whose graded sources an earlier run had already seen. If their sources differ, the
+    /// student hasn't resubmitted; another of the known versions counts.</param>
     public static IEnumerable<string> Between(string? before, string now, string scores = "final_score", IReadOnlySet<string>? known = null)
     {
         if (before is null) yield break;
-        var old = Read(before, scores).DistinctBy(line => line.Name).ToDictionary(line => line.Name);
-        foreach (var line in Read(now, scores).DistinctBy(line => line.Name))
+        var unmatchedOldRows = Read(before, scores).DistinctBy(row => row.Name).ToDictionary(row => row.Name);
+        foreach (var current in Read(now, scores).DistinctBy(row => row.Name))
         {
-            old.Remove(line.Name, out var last);
-            string? change = last is null ? "is new" : ChangeOf(last, line, isKnown: known?.Contains(line.Submission) == true);
-            string current = line.Arithmetic.Length > 0 ? line.Arithmetic : line.Points;
-            if (change is not null) yield return $"{line.Name} {change}. Now: {current}.";
+            unmatchedOldRows.Remove(current.Name, out var previous);
+            string? change = previous is null
+                ? "is new"
+                : DescribeChange(previous, current, isKnown: known?.Contains(current.Submission) == true);
+            string explanation = current.Arithmetic.Length > 0 ? current.Arithmetic : current.Points;
+            if (change is not null) yield return $"{current.Name} {change}. Now: {explanation}.";
         }
 
-        foreach (var gone in old.Values.Where(line => line.Score.Length > 0))
+        foreach (var gone in unmatchedOldRows.Values.Where(row => row.Score.Length > 0))
             yield return $"{gone.Name} had {gone.Points}, and is no longer in the gradebook.";
     }
 
-    /// <summary>Lists the submissions whose students have another final score than in the last gradebook.</summary>
+    /// <summary>Lists the names of the submissions whose students' final scores differ from those in the previous gradebook.</summary>
     public static IEnumerable<string> Rescored(string? before, string now) => before is null ? [] :
-        from line in Read(now, "final_score")
-        join last in Read(before, "final_score") on line.Name equals last.Name
-        where last.Points != line.Points
-        select line.Submission;
+        from current in Read(now, "final_score")
+        join previous in Read(before, "final_score") on current.Name equals previous.Name
+        where previous.Points != current.Points
+        select current.Submission;
 
-    private static string? ChangeOf(Line last, Line line, bool isKnown)
+    // Returns the words that follow the student's name, or null if nothing worth reporting has changed.
+    private static string? DescribeChange(Line previous, Line current, bool isKnown)
     {
-        if (last.Sources != line.Sources && last.Sources.Length > 0 && line.Sources.Length > 0)
-            return isKnown ? $"had {last.Points} with another version" : $"resubmitted, and previously had {last.Points}";
+        if (previous.Sources != current.Sources && previous.Sources.Length > 0 && current.Sources.Length > 0)
+            return isKnown ? $"had {previous.Points} with another version" : $"resubmitted, and previously had {previous.Points}";
 
-        if (last.Points != line.Points) return $"had {last.Points}";
-        return line.Better > last.Better ? "has work that would get more points" : null;
+        if (previous.Points != current.Points) return $"had {previous.Points}";
+        return current.Better > previous.Better ? "has work that would get more points" : null;
     }
 
-    // A submission whose author is unknown has a line, too, but no student.
     private static IEnumerable<Line> Read(string gradebook, string scores)
     {
         NamedColumns? columns = null;
@@ -60,6 +67,7 @@ internal static class ClassChanges
         }
 
         if (columns is null) yield break;
+        // Skip the rows with neither a login nor a score, such as that of a submission whose author is unknown.
         foreach (var row in columns.Rows.Where(row => columns.Cell(row, "login").Length + columns.Cell(row, scores).Length > 0))
         {
             string name = NameColumns.Select(column => columns.Text(row, column)).FirstOrDefault(text => text.Length > 0, "");
@@ -69,6 +77,13 @@ internal static class ClassChanges
         }
     }
 
+    /// <summary>The cells of one student's row.</summary>
+    /// <param name="Sources">From <c>submission_hash</c>: the hash of the graded sources; empty if there are none.</param>
+    /// <param name="Score">The final score as written; empty if there is none.</param>
+    /// <param name="Arithmetic">From <c>arithmetic</c>: the explanation of the score, such as "24 = 30 - 6 (2 days late)".</param>
+    /// <param name="Submission">From <c>student</c>, which in a gradebook has the submission's name, despite its heading.</param>
+    /// <param name="Better">From <c>better_score</c>: the points of another graded version that would beat the final score; 0 if there is
+    /// none.</param>
     private sealed record Line(string Name, string Sources, string Score, string Arithmetic, string Submission, decimal Better)
     {
         public string Points => PointsText.Read(Score) is { } score ? $"{PointsText.Write(score)} point{(score == 1 ? "" : "s")}" : "no final score";

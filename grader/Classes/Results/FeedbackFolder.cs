@@ -3,9 +3,11 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>A folder with the reports for students, which contains nothing that only instructors may see.</summary>
-/// <remarks>It has a subfolder to push to each student's repository, and an archive that attaches the reports in Canvas.</remarks>
-/// <param name="results">The results, which have the pictures.</param>
+/// <summary>Writes the folder of reports that the instructor hands back to the students (<c>--feedback</c>).</summary>
+/// <remarks>Each submission gets a subfolder with its report and pictures, which can be pushed to the student's repository or uploaded to
+/// Moodle. For Canvas, the reports are also packed into one archive. Unlike the results folder, this folder must contain nothing that only
+/// instructors may see, and no report may be addressed to the wrong student.</remarks>
+/// <param name="results">The results folder, from which the pictures of failed trials are copied.</param>
 internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
 {
     /// <summary>The name of the archive for Canvas.</summary>
@@ -14,8 +16,8 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
     // A fixed date makes the archive reproducible.
     private static readonly DateTimeOffset Epoch = new(1980, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Writes the report of each submission, and returns the lines that say where they are.</summary>
-    /// <exception cref="InputException">A file can't be written, or the folder contains something else.</exception>
+    /// <summary>Writes the reports, and returns messages for the instructor: where the reports are, and whom they won't reach.</summary>
+    /// <exception cref="InputException">A file can't be written, or a subfolder contains something other than a report.</exception>
     public string[] Write(IReadOnlyList<(GradedSubmission Row, StudentReport Report)> reports, Roster roster) =>
         InputException.OnFileError<string[]>($"{folder} can't be written", () =>
         {
@@ -23,10 +25,11 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
             GradedSubmission[] rows = [.. reports.Select(one => one.Row)];
             var canvas = new CanvasComments(rows, roster);
             var comments = new List<(string, byte[])>();
+            // Moodle delivers a subfolder to the account in its name. If that may not be an author's account, write no report.
             var misaddressed = rows.Where(row => MoodleFeedback.MayReachOthers(row, roster)).ToList();
             foreach (var (row, report) in reports)
             {
-                DeleteOld(folder.Combine(row.Submission.Name));
+                DeleteOldReport(folder.Combine(row.Submission.Name));
                 if (misaddressed.Contains(row)) continue;
                 var files = Write(row.Submission, report, report.Visible(results.Of(row.Submission).PicturesOf(report.Result)));
                 if (canvas.AddressOf(row) is { } download) comments.Add((download.Name, CommentOf(download, files)));
@@ -47,52 +50,57 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
                     $"report.txt from their folders in {results.Folder}"),
                 .. NameList.Note(
                     "A team's report doesn't show a member's own adjustment or excuse, so tell these students yourself",
-                    rows.SelectMany(WithPrivateChanges)),
+                    rows.SelectMany(MembersWithPrivateChanges)),
             ];
         });
 
     /// <summary>Lists the names of the submissions that have a report in the folder, from this run or an earlier one.</summary>
-    public IEnumerable<string> Reported() => new DirectoryInfo(folder).EnumerateDirectories().Select(own => own.Name)
+    public IEnumerable<string> Reported() => new DirectoryInfo(folder).EnumerateDirectories().Select(child => child.Name)
         .Where(name => File.Exists(folder.Combine(name, "report.md"))).Order(StringComparer.Ordinal);
 
-    private static IEnumerable<string> WithPrivateChanges(GradedSubmission row) =>
+    // A team shares one report, which omits a member's own excuse or adjustment of the score. This lists the members who have one.
+    private static IEnumerable<string> MembersWithPrivateChanges(GradedSubmission row) =>
         from grade in row.Grades
         where row.TeamGrade is { } team
             && (grade.State != team.State || grade.Recipient.Adjustments.Count > team.Recipient.Adjustments.Count)
         select grade.Recipient.Name;
 
-    // The list is never shortened, because the instructor needs each name.
+    // Unlike NameList.Note, this never shortens the list, because the instructor must contact every one of these students.
     private static IEnumerable<string> NoteOnUnreached(string problem, IEnumerable<string> students, string what = "their folders")
     {
         string names = string.Join("; ", students.Select(name => PlainText.Line(name)));
         return names.Length == 0 ? [] : [$"{problem}, so send them {what} yourself: {names}."];
     }
 
+    // Writes one submission's subfolder, and returns the paths of its files. 'pictures' maps a scenario's name to its picture's path.
     private List<string> Write(ClassSubmission submission, StudentReport report, IReadOnlyDictionary<string, string> pictures)
     {
-        var own = folder.Combine(submission.Name);
-        Directory.CreateDirectory(own);
-        var named = report with { Pictures = pictures.ToDictionary(picture => picture.Key, picture => Path.GetFileName(picture.Value)) };
-        foreach (string picture in pictures.Values.Distinct()) File.Copy(picture, Path.Combine(own, Path.GetFileName(picture)));
-        using (var file = File.Create(Path.Combine(own, "report.md"))) MarkdownFile.Write(file, named);
-        using (var file = File.Create(Path.Combine(own, "report.html"))) HtmlFile.Write(file, named);
-        return [.. Directory.EnumerateFiles(own).Order(StringComparer.Ordinal)];
+        var subfolder = folder.Combine(submission.Name);
+        Directory.CreateDirectory(subfolder);
+        var withLocalPictures =
+            report with { Pictures = pictures.ToDictionary(picture => picture.Key, picture => Path.GetFileName(picture.Value)) };
+        foreach (string picture in pictures.Values.Distinct()) File.Copy(picture, Path.Combine(subfolder, Path.GetFileName(picture)));
+        using (var file = File.Create(Path.Combine(subfolder, "report.md"))) MarkdownFile.Write(file, withLocalPictures);
+        using (var file = File.Create(Path.Combine(subfolder, "report.html"))) HtmlFile.Write(file, withLocalPictures);
+        return [.. Directory.EnumerateFiles(subfolder).Order(StringComparer.Ordinal)];
     }
 
-    // The folder could be the one with the submissions or the results.
-    private static void DeleteOld(UserPath own)
+    // By mistake, --feedback may name the folder with the submissions or the results. So refuse to delete anything but a report.
+    private static void DeleteOldReport(UserPath subfolder)
     {
-        if (!Directory.Exists(own)) return;
-        var names = new DirectoryInfo(own).EnumerateFileSystemInfos().Select(entry => entry.Name).Order(StringComparer.Ordinal);
+        if (!Directory.Exists(subfolder)) return;
+        var names = new DirectoryInfo(subfolder).EnumerateFileSystemInfos().Select(entry => entry.Name).Order(StringComparer.Ordinal);
         if (names.FirstOrDefault(name => !IsFeedback(name)) is { } other)
-            throw new InputException($"{own} contains {PlainText.Line(other)}, which is not a report; choose another folder with --feedback");
-        Folders.Delete(own);
+            throw new InputException(
+                $"{subfolder} contains {PlainText.Line(other)}, which is not a report; choose another folder with --feedback");
+        Folders.Delete(subfolder);
     }
 
     private static bool IsFeedback(string name) =>
         name.StartsWith("picture-", StringComparison.Ordinal) || name is "report.md" or "report.html" || Litter.Is(name);
 
-    // Canvas matches a comment to the student's file by its name, so the comment on an archive must be an archive.
+    // Canvas matches a comment to the student's file by name, so the comment has that file's extension. A '.zip' must therefore really be
+    // an archive. Under any other name, the comment is just the Markdown report.
     private static byte[] CommentOf(CanvasDownload download, List<string> files) =>
         download.FileName.EndsWith(".zip", StringComparison.OrdinalIgnoreCase)
             ? Zip(files.Select(file => (Path.GetFileName(file), File.ReadAllBytes(file))))

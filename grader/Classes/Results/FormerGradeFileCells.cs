@@ -2,29 +2,35 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The cells of a grade file whose hashes the releases before 1.18.0 recorded.</summary>
-/// <remarks>A change to these texts would make the results of those releases look out of date.</remarks>
+/// <summary>Reproduces the text that releases before 1.18.0 hashed for a grade file (the table of grades from the learning
+/// platform).</summary>
+/// <remarks><see cref="BatchInputs"/> compares those stored hashes with the current file, to see whether a gradebook is out of date. The
+/// text and its order must therefore stay exactly as they are, quirks included, or all results of those releases would look out of
+/// date.</remarks>
 internal static class FormerGradeFileCells
 {
-    /// <summary>Lists the cells for a row of the record, which names the column of the scores or that of Moodle's times.</summary>
+    /// <summary>Lists the lines to hash for one row of an old <c>inputs.csv</c>.</summary>
+    /// <param name="heading">The row's <c>column</c> cell. It is the heading of either the column with Moodle's submission times, or the
+    /// column that got the scores. The latter row also covers all columns of extensions.</param>
     public static IEnumerable<string> In(GradeSheet sheet, string heading)
     {
-        int? times = sheet.Fields.FirstOrDefault(one => one.Field == RosterField.Submitted).Column;
-        return times is { } column && PlainText.Line(sheet.Columns.Head[column]) == heading
+        int? timesColumn = sheet.Fields.FirstOrDefault(one => one.Field == RosterField.Submitted).Column;
+        return timesColumn is { } column && PlainText.Line(sheet.Columns.Head[column]) == heading
             ? sheet.Columns.Rows.Select(row => $"{row[0]}|{row[column]}").Order(StringComparer.Ordinal)
-            : GrantsIn(sheet, heading);
+            : ExtensionsAndExcusesIn(sheet, heading);
     }
 
-    // Lists the extensions, and who is excused in the lab's column.
-    private static IEnumerable<string> GrantsIn(GradeSheet sheet, string gradeColumn) =>
+    // Lists the non-empty cells in the columns of extensions, and the excuses in the lab's own column. 'assignment' is null for a column
+    // that doesn't take scores. The first two cells of a row identify the student.
+    private static IEnumerable<string> ExtensionsAndExcusesIn(GradeSheet sheet, string gradeColumn) =>
         from column in sheet.Columns.Head.Cells.Index()
-        let scores = sheet.Assignments.FirstOrDefault(one => one.Index == column.Index)
-        where scores is null ? WasTakenForExtensions(column.Item) : PlainText.Line(scores.Heading) == gradeColumn
+        let assignment = sheet.Assignments.FirstOrDefault(one => one.Index == column.Index)
+        where assignment is null ? WasTakenForExtensions(column.Item) : PlainText.Line(assignment.Heading) == gradeColumn
         from row in sheet.Columns.Rows
-        where scores is null ? row[column.Index].Trim().Length > 0 : GradeSheet.IsExcused(row[column.Index])
+        where assignment is null ? row[column.Index].Trim().Length > 0 : GradeSheet.IsExcused(row[column.Index])
         select $"{row[0]}|{row[1]}|{column.Item}|{row[column.Index]}";
 
-    // Those releases found 'due' also inside a word, as in 'Purdue ID'.
+    // Those releases matched 'due' even inside a word, as in 'Purdue ID'. Inserting a space makes the current matcher do the same.
     private static bool WasTakenForExtensions(string heading) =>
         RosterWords.SuggestsExtension(heading.Replace("due", " due", StringComparison.OrdinalIgnoreCase));
 }

@@ -2,49 +2,57 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Reconstructs which versions a results folder had seen before release 1.12.0, which began to keep a record.</summary>
-/// <remarks>An answer covers only the versions that were seen, so it must not pass to work that has arrived since. Such a folder has two
-/// clues: <c>matching.csv</c> lists the entries of its last download, and its results have the hashes of what it graded.</remarks>
+/// <summary>Reconstructs which versions of the students' work an old results folder had seen. Releases before 1.12.0 didn't record that in
+/// <see cref="SeenWork"/>.</summary>
+/// <remarks>
+/// <para>When the instructor chooses in <c>decisions.csv</c> which version counts, the choice is only among the versions that existed then.
+/// It must not silently extend to work that arrives later, so the grader needs to know which versions are new.</para>
+/// <para>An old folder offers two clues. The column <c>item</c> of its <c>matching.csv</c> lists the files and folders of the last
+/// download, and its stored results have the hashes of the sources that were graded.</para>
+/// </remarks>
 internal static class FormerlySeen
 {
     private const string RecordedSince = "1.12.0";
 
-    /// <summary>Makes the record for a folder that lacks one. It covers only the submissions that an answer is about.</summary>
+    /// <summary>Builds the record for a folder that lacks one. It covers only the submissions for which the instructor made a
+    /// choice.</summary>
     public static SeenWork In(ResultsFolder results, ClassImport import)
     {
         var path = results.Folder.Combine(MatchingTable.FileName);
-        var answered = import.Listing.Submissions.Where(submission => IsAnswered(submission, import)).ToList();
-        if (answered.Count == 0 || !File.Exists(path)) return SeenWork.None;
+        var withChoice = import.Listing.Submissions.Where(submission => HasChoice(submission, import)).ToList();
+        if (withChoice.Count == 0 || !File.Exists(path)) return SeenWork.None;
 
         var columns = NamedColumns.Find(Table.Read(path), head => head.IndexOf("item") is not null);
         HashSet<string> listedEntries = [.. columns?.Rows.Select(row => columns.Text(row, "item")) ?? []];
         return SeenWork.Of(
-            from submission in answered
+            from submission in withChoice
             from fingerprint in SeenFingerprints(submission, results.Of(submission), listedEntries)
             select (submission.Name, fingerprint));
     }
 
-    // An answer chooses an attempt or a folder, or one of a student's submissions, or it is in a commit's row such as 'ana~3f2a91c'.
-    private static bool IsAnswered(ClassSubmission submission, ClassImport import) =>
+    // The instructor may have chosen an attempt or a folder of this submission, chosen another submission of the same student instead, or
+    // filled in a row for one of its commits, such as 'ana~3f2a91c'.
+    private static bool HasChoice(ClassSubmission submission, ClassImport import) =>
         submission.Choice is not null
         || import.Authorship.Replaced.ContainsKey(submission.Name)
         || import.Settings.Decisions.All.Any(row => row.Submission.StartsWith($"{submission.Name}~", StringComparison.Ordinal));
 
+    // Lists the fingerprints (the ids that SeenWork uses) of the submission's versions and commits that the old folder had seen.
     private static IEnumerable<string> SeenFingerprints(ClassSubmission submission, SubmissionFolder folder, HashSet<string> listedEntries)
     {
         var gradedHashes = HashesGradedBeforeRecord(folder);
         var listed = submission.Versions.Where(version => version.Entries.All(entry => listedEntries.Contains(entry.Trim())));
 
-        // An attempt's name tells it from the others, so the list is enough. And without results, the list is the only clue.
+        // If there are several attempts, their file names differ, so matching.csv is enough. Without results, it is the only clue anyway.
         bool hasSeveralAttempts = submission.Versions.DistinctBy(version => version.AttemptsAgo).Count() > 1;
         if (hasSeveralAttempts || gradedHashes.Count == 0)
             return listed.SelectMany(version => version.ListFingerprints());
 
-        // A student's own folder or clone changes under the same name, so only the results show what it had.
+        // A student's folder or clone keeps its name when its content changes, so only the results show what it contained.
         return listed.SelectMany(version => FingerprintsShownByResults(version, gradedHashes));
     }
 
-    // Later releases are left out: a run with --shard may have graded newer work, and such a run doesn't write the record.
+    // Results from later releases are left out: a run with --shard may have graded newer work, and such a run doesn't write the record.
     private static HashSet<string> HashesGradedBeforeRecord(SubmissionFolder folder) =>
     [
         .. folder.FindAll()
@@ -58,7 +66,7 @@ internal static class FormerlySeen
         if (gradedHashes.Contains(version.Hash)) yield return version.Fingerprint;
         if (version.Git?.Value.Commits is not { } commits) yield break;
 
-        // The clone then had the latest commit that was graded, and so it is taken to have had all older ones.
+        // Find the latest commit that was graded. The clone had that commit at the time, so assume that it had all older ones, too.
         var latestFirst = commits.History.AllSnapshots.OrderByDescending(snapshot => snapshot.First.At);
         foreach (var snapshot in latestFirst.SkipWhile(later => !gradedHashes.Contains(commits.Open(later).Hash)))
             yield return snapshot.Fingerprint;

@@ -6,18 +6,28 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>A grade file from a learning platform, in which one assignment's column is filled in.</summary>
+/// <summary>Fills in a lab's scores in the <i>grade file</i>, the table of grades that the instructor exports from a learning platform such
+/// as Canvas, and produces a copy that can be imported there again.</summary>
+/// <remarks>
+/// <para>An import overwrites real grades, so this class never guesses. It refuses to continue if the assignment's column is unclear, and
+/// enters a score only if the student's row is certain. Every other student keeps the exported value, and messages say why.</para>
+/// <para><see cref="GradeSheet"/> knows each platform's format. The copy has only the columns that the platform needs, typically those that
+/// identify a student and the assignment's column.</para>
+/// </remarks>
 internal sealed partial class GradeFile
 {
-    private readonly RosterColumns _people;
+    private readonly RosterColumns _studentColumns;
     private readonly GradeColumn _column;
-    private readonly decimal? _possible;
+
+    // The assignment's maximum on the platform. It is null if the file gives none above 0, and then scores are not scaled.
+    private readonly decimal? _maxPoints;
+
     private readonly Enrolled[] _students;
 
     private GradeFile(string path, GradeSheet sheet, GradeColumn column)
     {
-        (Sheet, _people, _column) = (sheet, RosterColumns.Of(sheet, new RosterOptions()), column);
-        _possible = column.Possible.Length == 0 ? null : PointsText.Read(column.Possible) switch
+        (Sheet, _studentColumns, _column) = (sheet, RosterColumns.Of(sheet, new RosterOptions()), column);
+        _maxPoints = column.Possible.Length == 0 ? null : PointsText.Read(column.Possible) switch
         {
             null => throw new InputException(
                 $"{path}: the maximum points of '{Heading}' are '{PlainText.Line(column.Possible)}'; write a number such as 1000 or 1000.00"),
@@ -27,7 +37,8 @@ internal sealed partial class GradeFile
         // A student of several sections may have several rows.
         _students =
         [
-            .. sheet.Columns.Rows.Where(sheet.IsStudent).Select(row => (Row: row, Person: new RosterRow(path, row, _people).Person()))
+            .. sheet.Columns.Rows.Where(sheet.IsStudent)
+                .Select(row => (Row: row, Person: new RosterRow(path, row, _studentColumns).Person()))
                 .Where(one => one.Person.Ids.Count > 0)
                 .GroupBy(one => one.Person.Ids[0])
                 .Select(same => new Enrolled(same.First().Person, [.. same.Select(one => one.Row)])),
@@ -44,17 +55,18 @@ internal sealed partial class GradeFile
     /// <summary>The file's content.</summary>
     public GradeSheet Sheet { get; }
 
-    /// <summary>The warning if the column may be for other parts than the graded ones; otherwise there is none.</summary>
+    /// <summary>A warning if only some parts of the lab are graded, and the column may be meant for other parts; otherwise empty.</summary>
     public IReadOnlyList<string> Warnings { get; private init; } = [];
 
     private PersonIndex<Enrolled> Index => field ??= new(_students, student => student.Person);
 
+    // The file name of the filled copy, such as 'canvas.csv'.
     private string Name => $"{Sheet.Platform.ToLowerInvariant()}.csv";
 
-    /// <summary>Reads a grade file of any platform; returns null if the instructor has named none.</summary>
-    /// <param name="path">The file, or null.</param>
-    /// <param name="labs">The lab whose column to find, and the others.</param>
-    /// <param name="column">The assignment's name or number; null to look for exactly the lab's name.</param>
+    /// <summary>Reads a grade file of any platform, and chooses the column to fill.</summary>
+    /// <param name="path">The file. If it is null, because the instructor has named none, so is the result.</param>
+    /// <param name="labs">The names of the graded lab and its parts, and of the course's other labs.</param>
+    /// <param name="column">The assignment's name or number from <c>--grade-column</c>; null to look for exactly the lab's name.</param>
     /// <exception cref="InputException">The file is not a grade file, or it is not clear which column to fill.</exception>
     public static GradeFile? Read(UserPath? path, LabNames labs, string? column)
     {
@@ -65,6 +77,7 @@ internal sealed partial class GradeFile
             + "export it again, and keep the headings of its columns");
         var chosen = Choose(path, sheet, labs, column);
         sheet.Check(path.Shown, chosen);
+        // Moodle exports a worksheet for a single assignment, so by exporting it, the instructor has already chosen the column.
         bool mayBeForOtherParts = column is null && !labs.Parts.IsWhole && sheet is not MoodleSheet;
         string warning = $"Warning: the scores for {labs.Title} go into the column '{PlainText.Line(chosen.Heading)}', which may be for "
             + "other work. Confirm it or choose another with --grade-column.";
@@ -78,21 +91,22 @@ internal sealed partial class GradeFile
         return ([.. match.Rows.SelectMany(student => student.Rows)], match.IsCertain);
     }
 
-    /// <summary>Enters scores in the assignment's column, but only where it is certain whose row it is.</summary>
-    /// <param name="scores">The final scores.</param>
-    /// <param name="teams">The students who share a submission, for each submission; null for none.</param>
+    /// <summary>Makes the copy with the scores entered, scaled to the assignment's maximum on the platform.</summary>
+    /// <param name="teams">The members of each team, to warn if Canvas would give one member's score to the others; null for no
+    /// teams.</param>
     public FilledGradeFile Fill(IReadOnlyList<FinalScore> scores, IEnumerable<Person[]>? teams = null)
     {
         var found = scores.Select(score => (Score: score, Match: Index.Find(score.Person))).ToList();
-        var owned = found.Where(one => one.Match.IsCertain).ToLookup(one => one.Match.Rows[0], one => one.Score);
-        var locks = owned.ToLookup(own => Sheet.LockOf(own.Key.Rows[0], _column), own => own.Key);
-        var entered = locks[null].Where(student => owned[student].Count() == 1)
-            .ToDictionary(student => student, student => Scaled(owned[student].Single()));
-        var capped = entered.Keys.Where(student => Sheet.IsCapped && entered[student] > _possible).ToList();
-        foreach (var student in capped) entered[student] = _possible!.Value;
+        var scoresByStudent = found.Where(one => one.Match.IsCertain).ToLookup(one => one.Match.Rows[0], one => one.Score);
+        // A cell is locked if it must not be overwritten, for example because the student is excused. The key null means not locked.
+        var studentsByLockReason = scoresByStudent.ToLookup(own => Sheet.LockOf(own.Key.Rows[0], _column), own => own.Key);
+        var entered = studentsByLockReason[null].Where(student => scoresByStudent[student].Count() == 1)
+            .ToDictionary(student => student, student => Scaled(scoresByStudent[student].Single()));
+        var capped = entered.Keys.Where(student => Sheet.IsCapped && entered[student] > _maxPoints).ToList();
+        foreach (var student in capped) entered[student] = _maxPoints!.Value;
         string[] notes =
         [
-            $"{Name} has {Count(entered.Count, "score")} in its column '{Heading}'{Scaling(scores)}.",
+            $"{Name} has {Count(entered.Count, "score")} in its column '{Heading}'{DescribeScaling(scores)}.",
             .. Sheet is CanvasSheet ? UnequalTeams(teams ?? [], entered) : [],
             .. NameList.Note(
                 $"Scores in {Sheet.Platform} that were replaced",
@@ -101,18 +115,18 @@ internal sealed partial class GradeFile
             .. NameList.Note(
                 $"{Sheet.Platform} accepts no score above the maximum, so these students got the maximum",
                 capped.Select(student => student.Person.Label)),
-            .. locks.Where(same => same.Key is not null)
+            .. studentsByLockReason.Where(same => same.Key is not null)
                 .SelectMany(same => NameList.Note($"{same.Key}, so no score was entered", same.Select(student => student.Person.Label))),
             .. NameList.Note(
                 "No final score, so the old entry was kept",
-                _students.Where(student => !owned.Contains(student) && Sheet.LockOf(student.Rows[0], _column) is null)
+                _students.Where(student => !scoresByStudent.Contains(student) && Sheet.LockOf(student.Rows[0], _column) is null)
                     .Select(student => student.Person.Label)),
         ];
         string[] problems =
         [
             .. NameList.Note(
                 $"Several submissions match each of these students, so {Name} has no score for them; add a roster with their ids",
-                owned.Where(own => own.Count() > 1).Select(own => own.Key.Person.Label)),
+                scoresByStudent.Where(own => own.Count() > 1).Select(own => own.Key.Person.Label)),
             .. NameList.Note(
                 $"These students can't be matched to a row of {Name} with certainty, so their scores were not entered; add a roster with their ids",
                 found.Where(one => one.Match is { IsCertain: false, Rows.Count: > 0 }).Select(one => one.Score.Person.Label)),
@@ -136,7 +150,8 @@ internal sealed partial class GradeFile
             : $"{problem} '{chosen.Trim()}'{(found.Length == 0 ? "" : "; give its number instead")}; its assignments are {listed}");
     }
 
-    // A member without a final score keeps the old cell, which a teammate's score would replace, too.
+    // In a group assignment, Canvas gives an imported score to the whole group, so warn about teams whose cells differ. That includes a
+    // member without a final score, who keeps the old cell: a teammate's score would replace that, too.
     private IEnumerable<string> UnequalTeams(IEnumerable<Person[]> teams, Dictionary<Enrolled, decimal> entered)
     {
         var unequal =
@@ -159,27 +174,36 @@ internal sealed partial class GradeFile
     private string OldScore(Enrolled student) => student.Rows[0][_column.Index].Trim();
 
     private decimal Scaled(FinalScore score) =>
-        PointsText.Round(_possible is { } possible && score.MaxScore > 0 ? score.Score * possible / score.MaxScore : score.Score);
+        PointsText.Round(_maxPoints is { } possible && score.MaxScore > 0 ? score.Score * possible / score.MaxScore : score.Score);
 
-    private string Scaling(IReadOnlyList<FinalScore> scores)
+    // Returns a clause to append to the summary, or an empty string if the lab and the assignment have the same maximum.
+    private string DescribeScaling(IReadOnlyList<FinalScore> scores)
     {
-        if (scores.All(score => score.MaxScore == _possible)) return "";
+        if (scores.All(score => score.MaxScore == _maxPoints)) return "";
         string max = string.Join(" or ", scores.Select(score => PointsText.Write(score.MaxScore)).Distinct());
-        return _possible is { } possible
+        return _maxPoints is { } possible
             ? $", scaled from {max} to the {PointsText.Write(possible)} points of the assignment in {Sheet.Platform}"
             : $", of {max} points; the assignment has no points in {Sheet.Platform}";
     }
 
-    // Platforms read numbers in the instructor's language, so scores get the decimal mark that the export has.
+    // Returns the content of the file to import.
     private byte[] Write(Dictionary<Enrolled, decimal> entered)
     {
-        int[] kept = [.. Sheet.Kept(_column)];
-        int[] names = [.. _people[RosterField.Name], .. _people[RosterField.FirstName], .. _people[RosterField.LastName]];
+        int[] keptColumns = [.. Sheet.Kept(_column)];
+        int[] nameColumns =
+            [.. _studentColumns[RosterField.Name], .. _studentColumns[RosterField.FirstName], .. _studentColumns[RosterField.LastName]];
+
+        // Platforms parse numbers in the instructor's locale, so copy the decimal mark from a number in the export.
         var numbers = Sheet.Columns.Rows.SelectMany(row => row.Cells.Skip(_column.Index)).Prepend(_column.Possible);
-        char mark = numbers.FirstOrDefault(cell => Fraction().IsMatch(cell)) is { } sample
+        char decimalMark = numbers.FirstOrDefault(cell => DecimalNumber().IsMatch(cell)) is { } sample
             ? sample.Last(letter => letter is '.' or ',')
             : '.';
-        string end = Sheet.Columns.Table.Source?.Text.Contains("\r\n", StringComparison.Ordinal) == false ? "\n" : "\r\n";
+
+        // Use CRLF, unless the export is a text file without any. A workbook has no source text.
+        string lineEnd = Sheet.Columns.Table.Source?.Text.Contains("\r\n", StringComparison.Ordinal) == false ? "\n" : "\r\n";
+
+        // The header comes first. A platform recognizes some headings only in its exact spelling. Canvas also needs its second row, which
+        // has the maximum points.
         var lines = new List<string[]>();
         Append(column => Sheet.ExactNames.FirstOrDefault(name => Sheet.Columns.IndexOf(name) == column)
             ?? Sheet.Columns.Head[column].Trim());
@@ -187,20 +211,24 @@ internal sealed partial class GradeFile
         foreach (var (student, row) in _students.SelectMany(student => student.Rows, (student, row) => (student, row)))
         {
             string score = entered.TryGetValue(student, out decimal points)
-                ? PointsText.Write(points).Replace('.', mark)
+                ? PointsText.Write(points).Replace('.', decimalMark)
                 : row[_column.Index];
-            Append(column => column == _column.Index ? score : names.Contains(column) ? CsvFile.Plain(row[column]) : row[column].Trim());
+            // CsvFile.Plain escapes a name that a spreadsheet would treat as a formula.
+            Append(column =>
+                column == _column.Index ? score : nameColumns.Contains(column) ? CsvFile.Plain(row[column]) : row[column].Trim());
         }
 
-        // Canvas can't read a quotation mark after a byte order mark, so only the cells that need them get any.
-        return Encoding.UTF8.GetBytes((Sheet.HasMark ? "\uFEFF" : "") + CsvFile.WriteSparingly(lines, Sheet.Separator, end));
+        // Canvas can't read a quotation mark right after a byte order mark, so quote only the cells that need it.
+        return Encoding.UTF8.GetBytes((Sheet.HasMark ? "\uFEFF" : "") + CsvFile.WriteSparingly(lines, Sheet.Separator, lineEnd));
 
-        void Append(Func<int, string> cell) => lines.Add([.. kept.Select(cell)]);
+        void Append(Func<int, string> cell) => lines.Add([.. keptColumns.Select(cell)]);
     }
 
+    // Matches a number with one or two decimals, such as '8,5' or '1,000.00'. With three, the mark could be a thousands separator.
     [GeneratedRegex("^-?[0-9.,]*[0-9][.,][0-9]{1,2}$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Fraction();
+    private static partial Regex DecimalNumber();
 
+    // A student in the grade file, with all of that student's rows.
     private sealed record Enrolled(Person Person, TableRow[] Rows);
 }
 

@@ -1,64 +1,84 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Names the submissions of an export from Gradescope, so that their authors keep one name over all exports.</summary>
-/// <remarks>Results, attempts and decisions are stored by the submission's name. But Gradescope gives each upload a new number, and may
-/// list a team's members in another order. So a submission takes the name that the results folder already has for its authors. A new one is
-/// named after its first author's whole e-mail address, because two students may differ only in the server.</remarks>
+/// <summary>Chooses names for the submissions in a Gradescope export, so that the same authors keep the same name in every
+/// export.</summary>
+/// <remarks>
+/// <para>Results, attempts and the instructor's decisions are all stored under the submission's name, so a new name would orphan them. But
+/// Gradescope gives each upload a new folder, such as <c>submission_7</c>, and may list a team's members in a different order.</para>
+/// <para>A submission therefore reuses the name that earlier runs recorded for its authors. If there is none, it is named after its first
+/// author's e-mail address. The whole address is used, because two students' addresses may differ only in the domain.</para>
+/// </remarks>
 internal sealed class GradescopeNames(ImportSettings settings)
 {
     private static readonly StringComparer AnyCase = StringComparer.OrdinalIgnoreCase;
 
+    // Every name in use, including those that appear only in the instructor's decisions.csv.
     private readonly ILookup<string, EarlierName> _byName = settings.EarlierNames
         .Concat(settings.Decisions.All.Select(decision => new EarlierName(decision.Submission))).ToLookup(one => one.Submission, AnyCase);
 
-    // The folders that an instructor has added to an export keep their names for themselves.
+    // The earlier names of each student; a higher index is more recent. Only Gradescope's own folders are included, so that an upload can't
+    // take over the name of a folder that the instructor added to an export by hand.
     private readonly ILookup<string, (int Index, EarlierName Item)> _byLogin = settings.EarlierNames.Index()
         .Where(one => one.Item.Label.StartsWith("submission_", StringComparison.Ordinal)).ToLookup(one => one.Item.Login, AnyCase);
 
+    // The earlier names by Gradescope's folder. The labels 'submission_7/old' and 'submission_7.zip' both have the key 'submission_7'.
     private readonly ILookup<string, EarlierName> _byFolder = settings.EarlierNames.ToLookup(one => one.Label.Split('/', '.')[0]);
 
-    /// <summary>Returns the name for each folder of an export.</summary>
+    /// <summary>Maps each folder of an export to the name of its submission.</summary>
     public Dictionary<string, string> Of(IReadOnlyList<(string Folder, IReadOnlyList<Person> Authors)> export)
     {
-        var wishes =
-            from namesakes in export.GroupBy(one => AddressOf(one).Split('@')[0], AnyCase)
-            from one in namesakes.Index()
-            let shortName = namesakes.Count() == 1 ? namesakes.Key : $"{namesakes.Key} ({one.Index + 1} of {namesakes.Count()})"
+        // First, reuse earlier names. The short name is how releases before 1.19.0 named a submission: the address up to the '@', numbered
+        // as in 'ana (1 of 2)' if several submissions share that part.
+        var proposals =
+            from sameLocalPart in export.GroupBy(one => AddressOf(one).Split('@')[0], AnyCase)
+            from one in sameLocalPart.Index()
+            let shortName = sameLocalPart.Count() == 1
+                ? sameLocalPart.Key
+                : $"{sameLocalPart.Key} ({one.Index + 1} of {sameLocalPart.Count()})"
             let name = EarlierNameOf(one.Item.Folder, one.Item.Authors, shortName)
             where name is not null
-            // If a team has split, its name stays with the member that it is named after.
+            // If a team has split, several folders propose the same name, and the first one gets it. So put the member whom it is named
+            // after first (false sorts before true).
             orderby !AnyCase.Equals(name, shortName) && !AddressesOf(one.Item.Authors).Contains(name, AnyCase)
             select (one.Item.Folder, Name: name);
-        var names = wishes.DistinctBy(wish => wish.Name, AnyCase).ToDictionary();
+        var names = proposals.DistinctBy(proposal => proposal.Name, AnyCase).ToDictionary();
+
+        // Then name the other submissions after their first author, or after their folder if that author's name has just been reused.
         var taken = names.Values.ToHashSet(AnyCase);
         foreach (var one in export) names.TryAdd(one.Folder, taken.Contains(AddressOf(one)) ? one.Folder : AddressOf(one));
         return names;
     }
 
+    // An author without an e-mail address is identified by name instead.
     private static IEnumerable<string> AddressesOf(IEnumerable<Person> authors) =>
         authors.Select(author => author.IdOf(IdKind.Email) ?? author.Name).Where(address => address.Length > 0);
 
     private static string AddressOf((string Folder, IReadOnlyList<Person> Authors) one) =>
         AddressesOf(one.Authors).FirstOrDefault(one.Folder);
 
-    // Folders of releases before 1.19.0 have short names: the address up to the '@', with a number if several submissions share that.
+    // Returns the name that earlier runs used for this folder or its authors, or null if the submission is new.
     private string? EarlierNameOf(string folder, IReadOnlyList<Person> authors, string shortName)
     {
         var students = authors.Select(author => settings.Roster.Index.Find(author)).Where(match => match.IsCertain);
         string[] ids = [.. students.Select(match => match.Rows[0].Login), .. AddressesOf(authors)];
-        bool isAssigned = settings.Decisions.ChoiceOf(shortName) is { NamesStudents: true };
-        bool wasOfOthers = !isAssigned && _byName[shortName].Select(one => one.Login).Except(["", .. ids], AnyCase)
+
+        // A short name is ambiguous: 'ana' may have been another Ana's submission. Don't reuse it if it has counted for a different
+        // student, unless the instructor has said in decisions.csv whose it is.
+        bool isAssignedByInstructor = settings.Decisions.ChoiceOf(shortName) is { NamesStudents: true };
+        bool belongedToOthers = !isAssignedByInstructor && _byName[shortName].Select(one => one.Login).Except(["", .. ids], AnyCase)
             .Any(login => login.Contains('@', StringComparison.Ordinal) || settings.Roster.Knows(login));
 
+        // In order of preference: the name of this very folder, the name that any of the authors had most recently, a name that is an
+        // author's address, and the short name.
         var earlier = _byFolder[folder].LastOrDefault()
             ?? ids.SelectMany(id => _byLogin[id]).OrderBy(one => one.Index).Select(one => one.Item).LastOrDefault()
             ?? AddressesOf(authors).SelectMany(address => _byName[address]).FirstOrDefault()
-            ?? (wasOfOthers ? null : _byName[shortName].FirstOrDefault());
+            ?? (belongedToOthers ? null : _byName[shortName].FirstOrDefault());
         return earlier?.Submission;
     }
 }
 
-/// <summary>The name of a submission in a results folder.</summary>
-/// <param name="Login">A student that it has counted for; empty if that is unknown.</param>
-/// <param name="Label">The file or folder of one of its attempts; empty if that is unknown.</param>
+/// <summary>A submission name that earlier runs have recorded in the results folder, with clues to whose submission it was.</summary>
+/// <param name="Login">The login of a student for whom the submission has counted; empty if unknown.</param>
+/// <param name="Label">The file or folder of one of the submission's attempts, such as <c>submission_7</c>; empty if unknown.</param>
 internal sealed record EarlierName(string Submission, string Login = "", string Label = "");

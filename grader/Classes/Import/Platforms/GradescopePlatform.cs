@@ -1,6 +1,9 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Gradescope's <i>Export Submissions</i>: numbered folders, and a file with their authors and times.</summary>
+/// <summary>Reads the download that Gradescope's <i>Export Submissions</i> makes of a class.</summary>
+/// <remarks>The folders are only numbered, as in <c>submission_7</c>. Their authors and submission times are in an index file, which
+/// <see cref="GradescopeMetadata"/> parses. The numbers change with each upload, so <see cref="GradescopeNames"/> chooses stable
+/// names.</remarks>
 internal sealed record GradescopePlatform() : Platform("gradescope", "an export from Gradescope", GradescopeMetadata.FileName)
 {
     /// <inheritdoc/>
@@ -13,21 +16,24 @@ internal sealed record GradescopePlatform() : Platform("gradescope", "an export 
         var listed = entries.Where(IsIndex).SelectMany(index => GradescopeMetadata.Read(index.File))
             .DistinctBy(submission => submission.Folder).ToList();
         var names = new GradescopeNames(settings).Of([.. listed.Select(submission => (submission.Folder, submission.Authors))]);
-        var named = entries.Where(entry => !IsIndex(entry)).ToLookup(entry => entry.Stem);
+        var entriesByFolder = entries.Where(entry => !IsIndex(entry)).ToLookup(entry => entry.Stem);
         foreach (var (folder, authors, at) in listed)
         {
-            var missing = new ClassEntry(folder, folder, IsFolder: true, Files: []);
-            var upload = new Upload(missing, names[folder], authors.Count > 0 ? authors : [Person.Called(folder)])
+            // If the index lists a folder that the export lacks, an empty placeholder stands in for it, so that the instructor is asked.
+            var placeholder = new ClassEntry(folder, folder, IsFolder: true, Files: []);
+            var upload = new Upload(placeholder, names[folder], authors.Count > 0 ? authors : [Person.Called(folder)])
             {
                 Key = folder,
                 At = at,
             };
-            if (!named.Contains(folder)) yield return upload with { Doubt = $"is in {IndexName}, but the export has no files for it" };
-            foreach (var entry in named[folder]) yield return upload with { Entry = entry };
+            if (!entriesByFolder.Contains(folder))
+                yield return upload with { Doubt = $"is in {IndexName}, but the export has no files for it" };
+            foreach (var entry in entriesByFolder[folder]) yield return upload with { Entry = entry };
         }
     }
 
     /// <inheritdoc/>
+    /// <remarks>The index file is conclusive, so if it is there, every entry counts as evidence.</remarks>
     protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) => entries.Any(IsIndex) ? entries.Count : 0;
 
     private bool IsIndex(ClassEntry entry) => entry is { IsFolder: false, IsLink: false } && entry.Name == IndexName;

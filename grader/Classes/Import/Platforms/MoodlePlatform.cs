@@ -2,38 +2,47 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Moodle's <i>Download all submissions</i>: a folder for each student, or all files in one folder.</summary>
+/// <summary>Reads the download that Moodle's <i>Download all submissions</i> makes of a class, and works out each upload's author from its
+/// file or folder name.</summary>
 /// <remarks>
-/// A name begins with the student's name and participant number. For a group, Moodle 3 repeats the files for each member and puts the
-/// group's name first, as in <c>Team 1-Cy Fox_504</c>. Later versions have the files once, with the group's name and number.
+/// <para>The download has either a folder for each student, such as <c>Ana Rivera_501_assignsubmission_file</c>, or all files side by side,
+/// such as <c>Ana Rivera_501_assignsubmission_file_lab.zip</c>. Here 501 is Ana's participant number, Moodle's id for her in this
+/// assignment.</para>
+/// <para>For a group, Moodle 3 repeats the files for each member and puts the group's name first, as in <c>Team 1-Cy Fox_504</c>. Later
+/// versions include the files once, under the group's name and number.</para>
 /// </remarks>
 internal sealed partial record MoodlePlatform() : Platform("moodle", "a download from Moodle", "Ana Rivera_501_assignsubmission_file")
 {
-    /// <summary>Whether a name is that of an entry in Moodle's download.</summary>
+    /// <summary>Whether a file or folder name has the form that Moodle uses in its downloads.</summary>
     public static bool IsEntry(string name) => Form().IsMatch(name);
 
     /// <inheritdoc/>
     public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
     {
-        var names = entries.Select(entry => (Entry: entry, Form().Match(entry.Name).Groups)).Where(name => name.Groups[0].Success).ToList();
+        var names = entries.Select(entry => (Entry: entry, Form().Match(entry.Name).Groups))
+            .Where(name => name.Groups[0].Success).ToList();
         string[] authors = [.. names.DistinctBy(name => name.Groups["key"].Value).Select(name => name.Groups["who"].Value)];
         bool haveOneNameForAll = authors.Length > 2 && authors.Distinct().Count() == 1;
+        // A hyphen may just be part of a student's name. Assume Moodle 3's group prefixes only if every name has a hyphen, and at least two
+        // names begin with the same prefix.
         bool haveGroupPrefixes = authors.All(author => author.Contains('-'))
             && authors.CountBy(author => author.Split('-')[0]).Any(group => group.Value > 1);
         foreach (var (entry, parts) in names)
         {
             string who = parts["who"].Value, file = parts["file"].Value;
-            bool isLoose = file.Length > 0 && !entry.IsFolder;
+            bool isLooseFile = file.Length > 0 && !entry.IsFolder;
+            // With anonymous grading, Moodle writes 'Participant' instead of the name, so only the number identifies the student. A name
+            // that all authors share is no more useful.
             string name = haveOneNameForAll || MoodleParticipant.IsWord(who.Split('-')[^1])
                 ? ""
-                : haveGroupPrefixes ? MemberIn(who, settings.Roster) : who;
-            // A group's number may be some participant's, too.
+                : haveGroupPrefixes ? WithoutGroupPrefix(who, settings.Roster) : who;
+            // A group's number may coincide with some student's participant number, so it must not be used as an id.
             bool isGroup = settings.Roster.Group(who).Count > 0 && settings.Roster.Index.Find(new Person(who, [])).Rows.Count == 0;
             var author = new Person(name, isGroup ? [] : [new(IdKind.Moodle, parts["id"].Value)]);
             yield return new Upload(entry, file.Length > 0 ? parts["folder"].Value : entry.Stem, [author])
             {
                 Key = parts["key"].Value,
-                FileName = isLoose ? file : null,
+                FileName = isLooseFile ? file : null,
                 Aside = parts["plugin"].Value is "onlinetext" or "comments" ? "a text that was typed in Moodle" : null,
             };
         }
@@ -43,11 +52,14 @@ internal sealed partial record MoodlePlatform() : Platform("moodle", "a download
     protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
         entries.Count(entry => IsEntry(entry.Name));
 
-    // The names of both the group and the student may have hyphens.
-    private static string MemberIn(string who, Roster roster) =>
+    // Turns 'A-Team-Ana Alpha' into 'Ana Alpha'. Both the group's and the student's name may contain hyphens, so this tries each hyphen
+    // from the left until the roster knows the rest. If it never does, the text is returned unchanged.
+    private static string WithoutGroupPrefix(string who, Roster roster) =>
         Enumerable.Range(1, who.Length - 1).Where(at => who[at - 1] == '-').Select(at => who[at..]).FirstOrDefault(roster.Knows) ?? who;
 
-    // The default group has no number.
+    // In 'Ana Rivera_501_assignsubmission_file_lab.zip', 'who' is 'Ana Rivera', 'id' is '501', 'plugin' (the kind of submission) is 'file',
+    // and 'file' is 'lab.zip'. The id is optional because Moodle's default group has no number. The name may also end after the plugin, or
+    // in an extension such as '.zip'.
     [GeneratedRegex(
         @"^(?<folder>(?<key>(?<who>.*?)(_(?<id>[0-9]+))?)_+assignsubmission_(?<plugin>[a-z0-9]+))(_(?<file>.*)|\.[a-z0-9.]+)?$",
         RegexOptions.ExplicitCapture,

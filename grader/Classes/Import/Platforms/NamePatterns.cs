@@ -2,67 +2,84 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The texts that the folders of a class have around their authors, such as <c>cs1-raft-</c> in <c>cs1-raft-alice</c>.</summary>
+/// <summary>Extracts the author from a folder name such as <c>cs1-raft-alice</c>, by learning which prefixes and suffixes the folders of
+/// the class put around their authors.</summary>
 /// <remarks>
-/// They are decided from all names, because one name proves little: <c>raft-li-wei</c> ends in the login <c>wei</c>, too. A pattern counts
-/// if it names the lab, or if it leads to several students and no shorter one leads to any.
+/// <para>A single name proves little: <c>raft-li-wei</c> may be Li Wei's folder, but it also ends in another student's login, <c>wei</c>.
+/// So every name is split in all possible ways into a prefix, an author that the roster knows, and a suffix. The prefix and suffix together
+/// are a <i>pattern</i>, and each pattern is judged by how many different authors it finds in the whole class.</para>
+/// <para>A pattern that mentions the lab, such as <c>raft-</c> or <c>-lab2</c>, is accepted unless a shorter pattern finds more authors.
+/// Any other pattern must find several authors, and more than there are folders named after just their author, and no shorter pattern may
+/// find any.</para>
 /// </remarks>
 internal sealed partial class NamePatterns
 {
+    // The pattern of a folder that is named after just its author.
     private static readonly Pattern Whole = new("", "");
 
-    private readonly Dictionary<string, Reading[]> _readings;
+    private readonly Dictionary<string, Split[]> _splitsByName;
     private readonly HashSet<Pattern> _accepted = [];
     private readonly string _lab;
 
-    /// <summary>Finds the patterns of a class.</summary>
+    /// <summary>Learns the patterns from the folder names of a whole class.</summary>
     public NamePatterns(IReadOnlyList<string> names, Roster roster, string lab)
     {
         _lab = Names.Slug(lab);
-        _readings = names.Distinct().ToDictionary(name => name, name => ReadingsOf(name, roster).ToArray());
-        var counts = _readings.Values.SelectMany(readings => readings)
-            .GroupBy(reading => reading.Pattern)
-            .ToDictionary(same => same.Key, same => same.DistinctBy(reading => reading.Author).Count());
-        foreach (var (pattern, count) in counts)
+        _splitsByName = names.Distinct().ToDictionary(name => name, name => SplitsOf(name, roster).ToArray());
+        var authorCounts = _splitsByName.Values.SelectMany(splits => splits)
+            .GroupBy(split => split.Pattern)
+            .ToDictionary(same => same.Key, same => same.DistinctBy(split => split.Author).Count());
+        foreach (var (pattern, count) in authorCounts)
         {
-            // 'raft-li-' would lead to the logins 'wei' and 'na' in a class with Li Wei and Li Na.
-            int[] rivals = [.. pattern.Shorter().Where(other => other != Whole).Where(counts.ContainsKey).Select(one => counts[one])];
-            bool isAccepted = NamesLab(pattern)
-                ? rivals.All(rival => rival <= count)
-                : rivals.Length == 0 && count > Math.Max(1, counts.GetValueOrDefault(Whole));
+            // A pattern that is too long cuts into the authors' names. In a class with Li Wei and Li Na, 'raft-li-' could find the logins
+            // 'wei' and 'na' of two other students. The shorter 'raft-' finds authors, too, which exposes the mistake.
+            int[] shorterCounts =
+                [.. pattern.Shorter().Where(other => other != Whole).Where(authorCounts.ContainsKey).Select(one => authorCounts[one])];
+            bool isAccepted = MentionsLab(pattern)
+                ? shorterCounts.All(shorter => shorter <= count)
+                : shorterCounts.Length == 0 && count > Math.Max(1, authorCounts.GetValueOrDefault(Whole));
             if (isAccepted) _accepted.Add(pattern);
         }
     }
 
-    /// <summary>Returns the longest part of a name that a pattern shows to be its author; the whole name if there is none, or if it doesn't
-    /// contain all other such parts.</summary>
+    /// <summary>Returns the part of a folder name that names its author, or the whole name if that is unclear.</summary>
+    /// <remarks>If accepted patterns find several authors in the name, the longest wins, provided that it contains all the
+    /// others.</remarks>
+    /// <param name="name">One of the names that were passed to the constructor.</param>
     public string AuthorIn(string name)
     {
-        string[] authors = [.. _readings[name].Where(reading => _accepted.Contains(reading.Pattern)).Select(reading => reading.Author)];
+        string[] authors = [.. _splitsByName[name].Where(split => _accepted.Contains(split.Pattern)).Select(split => split.Author)];
         return authors.FirstOrDefault(longest => authors.All(other => longest.Contains(other, StringComparison.Ordinal)), name);
     }
 
-    private static IEnumerable<Reading> ReadingsOf(string name, Roster roster) => roster.Knows(name)
-        ? [new Reading(Whole, name)]
+    // Lists every run of words in the name that the roster knows as a student or a group. A short number can't identify a student (it may
+    // be the lab's number), so it only counts as the name of a group.
+    private static IEnumerable<Split> SplitsOf(string name, Roster roster) => roster.Knows(name)
+        ? [new Split(Whole, name)]
         : Names.PartsOf(name)
             .Where(part => Names.IsShortNumber(name[part]) ? roster.Group(name[part]).Count > 0 : roster.Knows(name[part]))
-            .Select(part => new Reading(new Pattern(Names.Slug(name[..part.Start]), Names.Slug(name[part.End..])), name[part]));
+            .Select(part => new Split(new Pattern(Names.Slug(name[..part.Start]), Names.Slug(name[part.End..])), name[part]));
 
-    private bool NamesLab(Pattern pattern) =>
+    // Whether the prefix ends in the lab's name, and the suffix is nothing but the lab's name. Either may also be empty, and a generic name
+    // such as 'lab2' will do.
+    private bool MentionsLab(Pattern pattern) =>
         (pattern.Prefix.Length == 0 || EndsInLab(pattern.Prefix))
         && (pattern.Suffix.Length == 0 || pattern.Suffix == _lab || NumberedLab().Match(pattern.Suffix) is { Success: true, Index: 0 });
 
     private bool EndsInLab(string prefix) =>
         NumberedLab().IsMatch(prefix) || (_lab.Length > 0 && $"-{prefix}".EndsWith($"-{_lab}", StringComparison.Ordinal));
 
+    // Matches a generic name for a lab at the end of a slug, as in 'cs1-lab2' or 'hw-3'. The Chinese words mean 'lab' and 'homework'.
     [GeneratedRegex("(^|-)(lab|assignment|project|hw|实验|作业)-?[0-9]{0,2}$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex NumberedLab();
 
-    private sealed record Reading(Pattern Pattern, string Author);
+    // One way to split a folder name into an author and the text around it.
+    private sealed record Split(Pattern Pattern, string Author);
 
+    // Both parts are slugs (lowercase words joined by hyphens), such as 'cs1-raft'.
     private sealed record Pattern(string Prefix, string Suffix)
     {
-        // The patterns that count more of the name as the author.
+        // Lists the patterns that leave more of the name to the author, by dropping words from the prefix's end or the suffix's start.
         public IEnumerable<Pattern> Shorter()
         {
             string[] before = Prefix.Split('-'), after = Suffix.Split('-');

@@ -1,9 +1,12 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>A source of submissions, with the reader of its names.</summary>
-/// <param name="Name">The name for the option <c>--platform</c>.</param>
-/// <param name="Title">The words for a download in a sentence.</param>
-/// <param name="Example">A name in a download.</param>
+/// <summary>Knows how one source of submissions, such as Canvas or a folder of Git clones, names its files and folders.</summary>
+/// <remarks>The instructor gives the grader a <i>download</i>: an archive or folder with the work of the whole class. Its top-level files
+/// and folders are its <i>entries</i>. Each platform encodes authors and times in them differently, and a subclass translates its form into
+/// <see cref="Upload"/> records. To support another platform, derive from this class and add an instance to <see cref="All"/>.</remarks>
+/// <param name="Name">The value of the option <c>--platform</c> that selects this platform.</param>
+/// <param name="Title">How messages refer to such a download, as in "a download from Moodle".</param>
+/// <param name="Example">A typical name of an entry, for error messages.</param>
 internal abstract record Platform(string Name, string Title, string Example)
 {
     /// <summary>Folders and archives that are named after their authors.</summary>
@@ -12,7 +15,8 @@ internal abstract record Platform(string Name, string Title, string Example)
     /// <summary>Clones of repositories that are named after their authors.</summary>
     public static Platform Git { get; } = new FolderPlatform("git", "a folder of Git clones", "lab2-alice");
 
-    /// <summary>All platforms. Canvas's names are the least distinctive, so it comes after the other learning platforms.</summary>
+    /// <summary>All platforms, in the order that breaks ties in <see cref="Of"/>. Canvas's names are the least distinctive, so it comes
+    /// after the other learning platforms.</summary>
     public static IReadOnlyList<Platform> All { get; } =
     [
         new GradescopePlatform(), new MoodlePlatform(), new BlackboardPlatform(), new BrightspacePlatform(), new CanvasPlatform(),
@@ -22,7 +26,9 @@ internal abstract record Platform(string Name, string Title, string Example)
     /// <summary>The name of the file that lists a download's submissions; null if there is none.</summary>
     public virtual string? IndexName => null;
 
-    /// <summary>Decides what a download is: the platform that explains the most names, or else clones or folders.</summary>
+    /// <summary>Detects where a download is from, by choosing the platform that recognizes the most entries.</summary>
+    /// <remarks>If no platform recognizes any, the result is <see cref="Git"/> if most of the folders and archives are clones, and
+    /// otherwise <see cref="Folders"/>.</remarks>
     public static Platform Of(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
     {
         var (best, count) = All.Select(platform => (platform, Count: platform.Evidence(entries, settings))).MaxBy(one => one.Count);
@@ -31,7 +37,7 @@ internal abstract record Platform(string Name, string Title, string Example)
         return clones * 2 > entries.Count(entry => entry.IsContainer) ? Git : Folders;
     }
 
-    /// <summary>Reads the entries whose names have this platform's form, each once.</summary>
+    /// <summary>Returns one upload for each entry whose name has this platform's form, and skips the other entries.</summary>
     /// <exception cref="InputException">The platform's list of the submissions is damaged.</exception>
     public abstract IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings);
 
@@ -39,33 +45,35 @@ internal abstract record Platform(string Name, string Title, string Example)
     protected virtual int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) => 0;
 }
 
-/// <summary>An entry of a download, with the authors and the time that its name shows.</summary>
+/// <summary>One file or folder that a student or group has handed in, with what the platform says about its authors and time.</summary>
+/// <remarks>The uploads that were handed in together form an <i>attempt</i> (see <see cref="Attempts"/>).</remarks>
+/// <param name="Submission">The name that the platform suggests for the submission to which the upload belongs.</param>
 internal sealed record Upload(ClassEntry Entry, string Submission, IReadOnlyList<Person> Authors)
 {
-    /// <summary>A text that is the same for all uploads of one student or group, in all attempts.</summary>
+    /// <summary>Groups the uploads into submissions: it is the same for all uploads of one student or group, in all attempts.</summary>
     public string Key { get; init; } = Submission;
 
     /// <summary>The name that the student gave the file; null if the entry is a folder or an archive that the platform made.</summary>
     public string? FileName { get; init; }
 
-    /// <summary>The time, which is the same for all uploads of one attempt; null if the download has none.</summary>
+    /// <summary>The submission time, which all uploads of one attempt share; null if the download gives none.</summary>
     public Moment? At { get; init; }
 
-    /// <summary>The time in the platform's receipt; null if there is none.</summary>
+    /// <summary>The submission time in the receipt file that Blackboard adds to an attempt; null if there is none.</summary>
     public Moment? ReceiptAt { get; init; }
 
-    /// <summary>The time as the download has it, if it can't be read; null for most.</summary>
+    /// <summary>The text of a submission time that could not be parsed, so that the instructor can be asked; otherwise null.</summary>
     public string? UnreadTime { get; init; }
 
-    /// <summary>The kind of entry, if it isn't the student's work, such as "a receipt"; otherwise null.</summary>
+    /// <summary>Null for a student's work. For anything else, a description for messages, such as "Blackboard's receipt".</summary>
     public string? Aside { get; init; }
 
-    /// <summary>The names of the entries that are later versions of this one, if the platform's names have no time.</summary>
+    /// <summary>The names of the entries that are later versions of this upload. This orders the attempts if there are no times.</summary>
     public IReadOnlyList<string> ReplacedBy { get; init; } = [];
 
     /// <inheritdoc cref="ClassSubmission.Doubt"/>
     public string? Doubt { get; init; }
 
-    /// <summary>The entry's name as Canvas wrote it; null for other platforms.</summary>
+    /// <summary>The parsed file name, if the upload is from Canvas; otherwise null.</summary>
     public CanvasDownload? Canvas { get; init; }
 }

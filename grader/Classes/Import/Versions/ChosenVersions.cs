@@ -1,38 +1,46 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>The versions of a submission that the instructor has chosen, by writing 'counts' or a login beside them in
-/// <c>decisions.csv</c>.</summary>
+/// <summary>Works out which versions of a submission the instructor has chosen, when the rows of <c>decisions.csv</c> may
+/// disagree.</summary>
 /// <remarks>
-/// <para>A row may name a whole attempt, as <c>lab.zip</c> does, or a single version, as <c>lab.zip/old</c> and <c>lab.zip~3f2a91c</c> do.
-/// Each run that finds new versions begins a <i>round</i> (see <see cref="SeenWork"/>). If several rows choose a version, these rules
-/// narrow them down, in this order:</para>
+/// <para>A student may hand in several attempts, and an attempt may contain several versions (folders with sources). The instructor chooses
+/// by writing 'counts' or a login beside a name. That name is either a whole attempt, such as <c>lab.zip</c>, or a single version, such as
+/// <c>lab.zip/old</c> or <c>lab.zip~3f2a91c</c>.</para>
+/// <para>Rows accumulate as the instructor downloads new work and chooses again. A row's age is its <i>round</i>, a counter that goes up
+/// with each run that finds new versions (see <see cref="SeenWork"/>). These rules narrow the rows down, in this order:</para>
 /// <list type="number">
-/// <item>Only the attempts with an answer of the latest round stay. So a later answer replaces one about another attempt.</item>
-/// <item>A row for a single version comes before one for a whole attempt, even if it is older.</item>
-/// <item>A later round comes before an earlier one.</item>
+/// <item>Only the attempts that have a row from the latest round remain. So choosing another attempt later replaces the earlier
+/// choice.</item>
+/// <item>A row for a single version beats a row for a whole attempt, even if it is older.</item>
+/// <item>A row from a later round beats one from an earlier round.</item>
 /// </list>
 /// </remarks>
-/// <param name="Versions">The versions of all rows that are left, in their former order.</param>
-/// <param name="Answer">The first of these rows.</param>
+/// <param name="Versions">The versions that the winning rows choose, in the order in which they were given.</param>
+/// <param name="Answer">The first of the winning rows.</param>
 internal sealed record ChosenVersions(List<FoundVersion> Versions, Decision Answer)
 {
-    /// <summary>Finds the chosen versions; null if no row chooses any.</summary>
+    /// <summary>Finds the chosen versions, or returns null if no row chooses any.</summary>
+    /// <param name="submission">The submission's name, such as <c>ana</c>.</param>
     public static ChosenVersions? Among(List<FoundVersion> versions, string submission, Decisions decisions)
     {
         var rows = versions.SelectMany(version => RowsThatChoose(version, submission, decisions)).ToList();
         if (rows.Count == 0) return null;
 
+        // Rule 1. AttemptsAgo identifies a version's attempt.
         int latestRound = rows.Max(row => row.Answer.Round);
-        var attempts = rows.Where(row => row.Answer.Round == latestRound).Select(row => row.Version.AttemptsAgo).ToHashSet();
-        var ofAttempts = rows.FindAll(row => attempts.Contains(row.Version.AttemptsAgo));
+        var attemptsChosenLast = rows.Where(row => row.Answer.Round == latestRound).Select(row => row.Version.AttemptsAgo).ToHashSet();
+        var remaining = rows.FindAll(row => attemptsChosenLast.Contains(row.Version.AttemptsAgo));
 
-        var mostSpecific = ofAttempts.Exists(row => row.IsForOneVersion) ? ofAttempts.FindAll(row => row.IsForOneVersion) : ofAttempts;
+        // Rule 2.
+        var mostSpecific = remaining.Exists(row => row.IsForOneVersion) ? remaining.FindAll(row => row.IsForOneVersion) : remaining;
 
+        // Rule 3.
         int winningRound = mostSpecific.Max(row => row.Answer.Round);
         var winners = mostSpecific.FindAll(row => row.Answer.Round == winningRound);
         return new ChosenVersions([.. winners.Select(row => row.Version).Distinct()], winners[0].Answer);
     }
 
+    // A row can refer to a version by one of its attempt's uploads, by its label, or by its label with the hash of its sources.
     private static IEnumerable<Row> RowsThatChoose(FoundVersion version, string submission, Decisions decisions) =>
         from name in version.Entries.Append(version.Label).Append(SubmittedVersion.NameWithHash(version.Label, version.Sources.Hash))
         let answer = decisions.ChoiceOf(name)

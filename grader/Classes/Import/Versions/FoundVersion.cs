@@ -1,11 +1,13 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>A set of sources that was found in an attempt. It has no path yet, because copies are planned only for the versions that may
-/// count.</summary>
-/// <param name="Label">The name for messages and decisions.</param>
-/// <param name="Uploads">The attempt.</param>
-/// <param name="AttemptsAgo">The number of later attempts.</param>
-/// <param name="Index">Its index among the versions of the attempt.</param>
+/// <summary>A set of sources that was found in a student's attempt, before it is known whether it is a candidate for grading.</summary>
+/// <remarks>An <i>attempt</i> consists of the files or folders that were handed in together. It usually contains one version, but an
+/// archive with a backup folder may contain two. Unlike a <see cref="SubmittedVersion"/>, this record has no path yet, because only the
+/// versions that may count are copied out of the download.</remarks>
+/// <param name="Label">The version's name in messages and in <c>decisions.csv</c>, such as <c>lab.zip</c> or <c>lab.zip/old</c>.</param>
+/// <param name="Uploads">The files and folders of the attempt.</param>
+/// <param name="AttemptsAgo">The number of later attempts, so 0 for the latest.</param>
+/// <param name="Index">The version's index among those of its attempt.</param>
 internal sealed record FoundVersion(string Label, Upload[] Uploads, int AttemptsAgo, SourceVersion Sources, int Index)
 {
     private const string LinkRefusal = "the submission is a symbolic link; submit the folder itself";
@@ -13,26 +15,29 @@ internal sealed record FoundVersion(string Label, Upload[] Uploads, int Attempts
     /// <summary>The names of the attempt's uploads.</summary>
     public string[] Entries { get; } = [.. Uploads.Select(upload => upload.Entry.Name)];
 
-    /// <summary>Whether the attempt is one folder or archive on the disk, which can be read where it is.</summary>
+    /// <summary>Whether the attempt is a single folder or archive on the disk, and so can be read in place without a copy.</summary>
     public bool IsOnDisk => IsOneContainerOnDisk(Uploads);
 
-    /// <summary>Opens an attempt, and lists its versions, the default one first. If it can't be read, one version has the reason.</summary>
+    /// <summary>Opens an attempt and lists its versions, starting with the default one, which other commands would read.</summary>
+    /// <remarks>The list is never empty. An attempt that can't be read yields one version whose <see cref="Inspection.Refusal"/> says
+    /// why.</remarks>
+    /// <param name="inspector">Finds and hashes the sources. Tests pass null to judge an attempt by its file names alone.</param>
     public static IEnumerable<FoundVersion> In(string submission, Upload[] attempt, int attemptsAgo, SourceInspector? inspector)
     {
         var versions = Inspect(submission, attempt, inspector);
-        var main = attempt.FirstOrDefault(upload => upload.Entry.IsContainer || ClassEntry.IsCode(upload.Entry.Name)) ?? attempt[0];
+        var mainUpload = attempt.FirstOrDefault(upload => upload.Entry.IsContainer || ClassEntry.IsCode(upload.Entry.Name)) ?? attempt[0];
         return versions.Select((version, index) =>
-            new FoundVersion(LabelOf(main.Entry.Name, versions, index), attempt, attemptsAgo, version, index));
+            new FoundVersion(LabelOf(mainUpload.Entry.Name, versions, index), attempt, attemptsAgo, version, index));
     }
 
     private static bool IsOneContainerOnDisk(Upload[] attempt) => attempt is [{ Entry: { IsInArchive: false, IsContainer: true } }];
 
-    // For example 'lab.zip', 'lab.zip/old', or 'lab.zip/old (3)'.
+    // An attempt's only version is named after the upload, as in 'lab.zip'. If there are several, the folder is added: 'lab.zip/old'.
     private static string LabelOf(string entry, IReadOnlyList<SourceVersion> versions, int index)
     {
         if (versions.Count == 1) return entry;
 
-        // The same folder may be a version with its subfolders, and another without them.
+        // One folder may yield two versions, with and without its subfolders. The later one gets a number, as in 'lab.zip/old (3)'.
         string place = versions[index].Place;
         bool isPlaceTaken = versions.Take(index).Any(earlier => earlier.Place == place);
         return isPlaceTaken ? $"{entry}/{place} ({index + 1})" : $"{entry}/{place}";
@@ -40,11 +45,13 @@ internal sealed record FoundVersion(string Label, Upload[] Uploads, int Attempts
 
     private static IReadOnlyList<SourceVersion> Inspect(string submission, Upload[] attempt, SourceInspector? inspector)
     {
+        // An aside is an upload that isn't work, such as a receipt or a text that was typed into the platform.
         if (attempt.All(upload => upload.Aside is not null))
             return [new(Place: "") { Refusal = $"the submission has only {attempt[0].Aside}; submit a zip archive", IsEmpty = true }];
         if (attempt.All(upload => upload.Entry.IsLink))
             return [new(Place: "") { Refusal = LinkRefusal }];
 
+        // Null means that the attempt can be read in place.
         var filesToCopy = IsOneContainerOnDisk(attempt) ? null : Unpacker.FilesOf(attempt);
         if (Unpacker.RefusalOf(submission, filesToCopy ?? []) is { } refusal)
             return [new(Place: "") { Refusal = refusal }];

@@ -1,17 +1,21 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Gives each version of a downloaded submission the time override that is for it.</summary>
+/// <summary>Attaches the submission times that the instructor has entered by hand to the versions of a downloaded submission.</summary>
 /// <remarks>
-/// <para>A version takes its override from the first of these rows of <c>decisions.csv</c> that has a time:</para>
+/// <para>Such a time is called an <i>override</i>, and is entered in <c>decisions.csv</c>, for example to waive a delay. A student may have
+/// handed in several attempts, each with one or more versions (folders with sources). A version takes its override from the first of these
+/// rows that has a time:</para>
 /// <list type="number">
-/// <item>The row of its sources, such as <c>lab.zip~3f2a91c</c>.</item>
-/// <item>The row of the submission, such as <c>ana</c>, but only in one attempt. <see cref="OverrideTargetFinder"/> says which.</item>
-/// <item>The row of its label, such as <c>lab.zip/old</c>, and then those of its uploads, such as <c>lab.zip</c>.</item>
+/// <item>The row for its exact sources, such as <c>lab.zip~3f2a91c</c>.</item>
+/// <item>The row for the whole submission, such as <c>ana</c>. This row applies to only one attempt, so that a later upload doesn't inherit
+/// the time. <see cref="OverrideTargetFinder"/> decides which attempt that is.</item>
+/// <item>The row for its label, such as <c>lab.zip/old</c>, and then the rows for its uploads, such as <c>lab.zip</c>.</item>
 /// </list>
+/// <para>Rows for the commits of a Git clone are applied later, by <see cref="VersionOverrides"/>.</para>
 /// </remarks>
 internal static class OverrideAssigner
 {
-    /// <summary>Returns the submission with the overrides of all its versions.</summary>
+    /// <summary>Returns a copy of the submission in which each version has its override, if any.</summary>
     public static ClassSubmission Assign(ClassSubmission submission, ImportSettings settings)
     {
         var row = ReadSubmissionRow(submission, settings);
@@ -23,25 +27,28 @@ internal static class OverrideAssigner
         };
     }
 
+    // Reads the row for the whole submission, and works out which attempt it applies to.
     private static SubmissionRow ReadSubmissionRow(ClassSubmission submission, ImportSettings settings)
     {
         var time = settings.Decisions.TimeOf(submission.Name);
 
-        // An attempt that Canvas shows as on time needs no override, so the time is then meant for the latest attempt.
-        bool isNeedlessForFirst = time is not null && submission.First.IsLate == false;
-        var presumedRecipient = isNeedlessForFirst ? submission.Versions.MinBy(version => version.AttemptsAgo)! : submission.First;
+        // Start by presuming that the row is for the default version, First. But if Canvas marks that version as on time, it needs no
+        // override, so the time must be meant for the latest attempt. (IsLate is null on other platforms.)
+        bool isDefaultOnTime = time is not null && submission.First.IsLate == false;
+        var presumedRecipient = isDefaultOnTime ? submission.Versions.MinBy(version => version.AttemptsAgo)! : submission.First;
         var presumedRow = new SubmissionRow(submission.Name, time, Target: null, presumedRecipient);
 
-        // The commits of a clone have their own rows.
+        // A clone that is timed by its commits has no attempts to choose from, and its commits have their own rows.
         if (presumedRecipient is { Git: not null, IsTimedByDownload: false }) return presumedRow;
 
-        // The finder takes the first hash for its default version. It returns null if it leaves the override to that version.
-        var presumedFirst = submission.Versions.Prepend(presumedRecipient).ToList();
-        var target = settings.FindOverrideTarget(submission.Name, [.. presumedFirst.Select(version => version.Hash)]);
+        // The records of earlier runs may point to a different attempt. The finder treats the first hash as the default, and returns null
+        // if there is no override or the presumption stands.
+        var versionsByPreference = submission.Versions.Prepend(presumedRecipient).ToList();
+        var target = settings.FindOverrideTarget(submission.Name, [.. versionsByPreference.Select(version => version.Hash)]);
         if (target is null) return presumedRow;
 
-        // There is no recipient if the download has lost the target's attempt.
-        return presumedRow with { Target = target, Recipient = presumedFirst.Find(version => version.Hash == target.Hash) };
+        // Recipient becomes null if the target attempt is no longer in the download.
+        return presumedRow with { Target = target, Recipient = versionsByPreference.Find(version => version.Hash == target.Hash) };
     }
 
     private static SubmittedVersion WithOverride(SubmittedVersion version, SubmissionRow row, Decisions decisions)
@@ -52,21 +59,21 @@ internal static class OverrideAssigner
             OverrideNeedsOwnRow = !isRowForThisAttempt,
             OverrideOfReplaced = row.Recipient is null ? row.Target?.At : null,
         };
-        if (decisions.TimeOf(version.LastingName) is { } ofSources)
-            return marked with { TimeOverride = ofSources, OverrideKind = OverrideKind.ForSources };
+        if (decisions.TimeOf(version.LastingName) is { } sourcesTime)
+            return marked with { TimeOverride = sourcesTime, OverrideKind = OverrideKind.ForSources };
 
         if (isRowForThisAttempt && row.Time is not null)
             return marked with { TimeOverride = row.Time, OverrideKind = row.Target?.Kind ?? OverrideKind.ForSubmission };
 
-        // A student's folder may have the submission's name, and that row is dealt with above.
+        // A student's folder may have the same name as the submission. That row was handled above, and must not apply to other attempts.
         var rowNames = version.Entries.Prepend(version.Label).Except([row.Name]);
-        var ofEntry = rowNames.Select(decisions.TimeOf).FirstOrDefault(time => time is not null);
-        return marked with { TimeOverride = ofEntry, OverrideKind = OverrideKind.ForEntry };
+        var entryTime = rowNames.Select(decisions.TimeOf).FirstOrDefault(time => time is not null);
+        return marked with { TimeOverride = entryTime, OverrideKind = OverrideKind.ForEntry };
     }
 
-    /// <summary>The row for the whole submission, and the attempt that it is for.</summary>
+    /// <summary>The row of <c>decisions.csv</c> for the whole submission, and the attempt that it applies to.</summary>
     /// <param name="Time">The row's override; null if there is none.</param>
-    /// <param name="Target">The sources that the override was found to be for; null if the recipient is only presumed.</param>
-    /// <param name="Recipient">A version of the attempt that the row is for; null if the download has lost that attempt.</param>
+    /// <param name="Target">The sources that the override was traced to; null if the recipient is only presumed.</param>
+    /// <param name="Recipient">A version of the attempt that the row applies to; null if that attempt is no longer in the download.</param>
     private sealed record SubmissionRow(string Name, Moment? Time, OverrideTarget? Target, SubmittedVersion? Recipient);
 }

@@ -2,25 +2,29 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The facts about a version that an earlier run has seen.</summary>
-/// <param name="Result">Its latest result; null if it was never graded.</param>
+/// <summary>What the results folder remembers about a version of a student's work that an earlier run saw.</summary>
+/// <remarks>Most platforms export only the latest upload, but an earlier one may deserve to count, for example because it was on time.
+/// <see cref="StoredWork"/> recovers such work. If the version is still in the download, only <see cref="Result"/> is set.</remarks>
+/// <param name="Result">The version's latest grading result; null if it was never graded.</param>
 internal sealed record RecordedWork(LabResult? Result)
 {
-    /// <summary>Whether it is no longer among the attempts and folders of the download.</summary>
+    /// <summary>Whether the version is missing from the current download, and was rebuilt from the records.</summary>
     public bool IsGone { get; init; }
 
-    /// <summary>Whether Canvas marked it as late; null if its time is known, or if it had no such mark.</summary>
+    /// <summary>Whether Canvas, which gives no times, marked the version as late; null if its time is known or it has no such
+    /// mark.</summary>
     public bool? IsLate { get; init; }
 
-    /// <summary>Whether a decision leaves it out.</summary>
+    /// <summary>Whether the instructor has written 'ignore' for the version in <c>decisions.csv</c>.</summary>
     public bool IsIgnored { get; init; }
 
-    /// <summary>Whether it is an upload that a later one has replaced, and so may still count.</summary>
+    /// <summary>Whether the version is a replaced upload that still competes with the student's current work.</summary>
     public bool MayCount { get; init; }
 
-    /// <summary>Whether it counts only if the instructor says so.</summary>
+    /// <summary>Whether the version counts only if the instructor chooses it, because its time or its points are unknown, or because it may
+    /// have been removed on purpose.</summary>
     public bool NeedsAnswer { get; init; }
 
-    /// <summary>The decision that it counts; null for most.</summary>
+    /// <summary>The row of <c>decisions.csv</c> that chooses this version to count; null if there is none.</summary>
     public Decision? Choice { get; init; }
 }

@@ -3,44 +3,49 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>One state of a student's work that may count: its sources, its names, and the evidence of when it was handed in.</summary>
+/// <summary>One version of a student's work that may be graded, with its sources, its names, and the evidence of when it was handed
+/// in.</summary>
 /// <remarks>
-/// <para>There are three kinds. <see cref="SubmissionOpener"/> makes a version for each folder with sources in each attempt of the
-/// download. <see cref="CloneCommits"/> makes one for a commit that is not checked out (<see cref="IsOtherCommit"/>). And
-/// <see cref="StoredWork"/> supplies the work that an earlier run has seen (<see cref="Recorded"/>). The facts about the sources are
-/// inherited from <see cref="Inspection"/>.</para>
-/// <para>A version only carries times, and <see cref="VersionTimes"/> weighs them. A time override replaces all other evidence;
-/// <see cref="VersionOverrides"/> decides which override applies. Without one, the roster's time comes first, then <see cref="At"/>, then a
-/// receipt's time, and last the commit's date in Git.</para>
+/// <para>A submission can have several versions, of which one finally counts. They come from three places. <see cref="SubmissionOpener"/>
+/// makes one for each folder with sources in each <i>attempt</i> (the files that were handed in together) in the download of the class.
+/// <see cref="CloneCommits"/> makes one for a Git commit that is not checked out (<see cref="IsOtherCommit"/>). And
+/// <see cref="StoredWork"/> supplies the work that an earlier run saw (<see cref="Recorded"/>). The facts about the sources are inherited
+/// from <see cref="Inspection"/>.</para>
+/// <para>This record only carries the possible submission times; <see cref="VersionTimes"/> decides between them. An <i>override</i>, a
+/// time that the instructor has entered in <c>decisions.csv</c>, replaces all other evidence (see <see cref="VersionOverrides"/>). Without
+/// one, the order of precedence is the roster's time, <see cref="At"/>, a receipt's time, and the commit's date.</para>
 /// </remarks>
 internal sealed record SubmittedVersion : Inspection
 {
-    /// <summary>The number of a hash's digits in a name.</summary>
+    /// <summary>The number of digits to which a hash is shortened in a name such as <c>lab.zip~3f2a91c</c>.</summary>
     public const int IdLength = 7;
 
-    /// <summary>Makes a version with what was found when it was opened.</summary>
+    /// <summary>Creates a version from the result of inspecting its sources, or from null if they were not read.</summary>
     public SubmittedVersion(string label, UserPath path, Inspection? found = null)
         : base(found ?? new Inspection()) => (Label, Path) = (label, path);
 
-    // Its names. For example: the label 'lab.zip', the hash '3f2a91c...', and the lasting name 'lab.zip~3f2a91c'. The hash is also the
-    // result's key and, except for a commit, the fingerprint.
+    // Names. A typical version has the label 'lab.zip', the hash '3f2a91c...', and the lasting name 'lab.zip~3f2a91c'. Its ResultKey is
+    // the hash, and so is its Fingerprint unless it is a commit.
 
-    /// <summary>The name for messages and decisions: <c>lab.zip</c>, or <c>lab.zip/old</c> if the attempt has several versions.</summary>
+    /// <summary>The name in messages and in <c>decisions.csv</c>: <c>lab.zip</c>, or <c>lab.zip/old</c> if the attempt has several
+    /// versions.</summary>
     public string Label { get; }
 
-    /// <summary>The name that stays unique after a new upload has replaced it, such as <c>lab.zip~3f2a91c</c>.</summary>
-    /// <remarks>Work that is gone from the download has this name as its label.</remarks>
+    /// <summary>A name that still identifies these sources after a new upload has reused the label: <c>lab.zip~3f2a91c</c>.</summary>
+    /// <remarks>Work that is gone from the download already has this name as its label.</remarks>
     public string LastingName => Recorded is { IsGone: true } ? Label : NameWithHash(Label, Hash);
 
-    /// <summary>The key of its result: the hash, which equal sources share, or the label if the sources were not read.</summary>
+    /// <summary>The key under which the grading result is cached: the hash, so that equal sources are graded once, or the label if the
+    /// sources were not read.</summary>
     public string ResultKey => Hash.Length > 0 ? Hash : Label;
 
-    /// <summary>Identifies the sources in <see cref="SeenWork"/>. Unlike the hash, a commit has it without being opened.</summary>
+    /// <summary>Identifies the sources in <see cref="SeenWork"/>, the record of what earlier runs saw. Unlike the hash, a commit's
+    /// fingerprint is known without reading its files.</summary>
     public string Fingerprint => Git?.Value.Snapshot?.Fingerprint ?? ResultKey;
 
-    // Where it comes from.
+    // Where the version comes from.
 
-    /// <summary>The folder or archive with the sources. It may be a copy, which exists only once the batch has begun.</summary>
+    /// <summary>The folder or archive with the sources. It may be a planned copy, which doesn't exist until grading begins.</summary>
     public UserPath Path { get; }
 
     /// <summary>The number of later attempts; 0 in the latest one. The versions of one attempt share it.</summary>
@@ -52,26 +57,29 @@ internal sealed record SubmittedVersion : Inspection
     /// <summary>The names of these files and folders.</summary>
     public IEnumerable<string> Entries => Uploads.Select(upload => upload.Entry.Name);
 
-    /// <summary>Reads a student's own folder or archive again, and returns whether it now lacks these sources.</summary>
+    /// <summary>Reads the student's folder or archive again, and returns true if it no longer contains these sources. It always returns
+    /// false for an attempt that was not read in place.</summary>
     public Func<bool> CheckIfChanged { get; init; } = () => false;
 
-    /// <summary>The state of the clone; null if the sources are not in a clone. The first use of its value starts Git, also through
-    /// <see cref="Fingerprint"/> or <see cref="IsCloneWithoutLab"/>.</summary>
+    /// <summary>The commit and history of the Git clone; null if the sources are not in a clone.</summary>
+    /// <remarks>The first use of the value runs Git. That includes uses through <see cref="Fingerprint"/> and
+    /// <see cref="IsCloneWithoutLab"/>.</remarks>
     public Lazy<CloneState>? Git { get; init; }
 
     /// <summary>Whether the sources are from a commit that is not checked out.</summary>
     public bool IsOtherCommit { get; init; }
 
-    /// <summary>Whether it is a clone without any sources of the lab, as when the student never took the update that has it.</summary>
+    /// <summary>Whether this is a clone without any sources of the lab, as when the student never pulled the update that adds it.</summary>
     public bool IsCloneWithoutLab => IsEmpty && Git?.Value.History is not null;
 
-    /// <summary>What earlier runs have recorded about it; null unless <see cref="StoredWork"/> has supplied this version.</summary>
+    /// <summary>What earlier runs have recorded about this version; null unless <see cref="StoredWork"/> has supplied it.</summary>
     public RecordedWork? Recorded { get; init; }
 
-    /// <summary>The result that stands in for its sources if these are gone, as before release 1.14.0; null for most.</summary>
+    /// <summary>The stored result to use if the sources are lost and so can't be graded again; otherwise null. Releases before 1.14.0 kept
+    /// no copies of the sources.</summary>
     public LabResult? StandInResult => Sources.Count == 0 && Refusal is null ? Recorded?.Result : null;
 
-    // What the download says about its time.
+    // What the download says about the submission time.
 
     /// <summary>The time of the attempt; null if the download has none.</summary>
     public Moment? At { get; init; }
@@ -79,23 +87,25 @@ internal sealed record SubmittedVersion : Inspection
     /// <summary>Whether Canvas, which gives no times, marks any file of the attempt as late; null for other platforms.</summary>
     public bool? IsLate => Uploads.Max(upload => upload.Canvas?.IsLate) ?? Recorded?.IsLate;
 
-    /// <summary>Whether the download has its time, or says whether it is late.</summary>
+    /// <summary>Whether the download gives the version's submission time, or at least says whether it is late.</summary>
     public bool IsTimedByDownload => At is not null || IsLate is not null;
 
-    // What the instructor says about its time. OverrideAssigner sets these for the versions of the download.
+    // What the instructor says about the submission time. OverrideAssigner sets these for the versions in the download.
 
-    /// <summary>The time in <c>decisions.csv</c> that is for this version; null for most.</summary>
+    /// <summary>The time in <c>decisions.csv</c> that applies to this version; null if there is none.</summary>
     public Moment? TimeOverride { get; init; }
 
-    /// <summary>What the row of <see cref="TimeOverride"/> names. It means nothing without an override.</summary>
+    /// <summary>Which kind of row <see cref="TimeOverride"/> comes from. It is meaningless if there is no override.</summary>
     public OverrideKind OverrideKind { get; init; }
 
-    /// <summary>The override in the submission's row, if its target is an attempt that the download has lost; null for most.</summary>
-    /// <remarks>It doesn't apply to this version. <see cref="TimeDoubts"/> uses it to ask about the version's time.</remarks>
+    /// <summary>The override in the row for the whole submission, if it belongs to an attempt that is no longer in the download; otherwise
+    /// null.</summary>
+    /// <remarks>It doesn't apply to this version. <see cref="TimeDoubts"/> uses it to ask the instructor about this version's
+    /// time.</remarks>
     public Moment? OverrideOfReplaced { get; init; }
 
-    /// <summary>Whether an override needs a row such as <c>lab.zip</c>, because the row <c>ana</c> is for another attempt.</summary>
-    /// <remarks><see cref="VersionOverrides"/> and <see cref="VersionTimes"/> use it to name the row for this version's time.</remarks>
+    /// <summary>Whether the instructor must enter a time for this version in a row such as <c>lab.zip</c>, because the row for the whole
+    /// submission, such as <c>ana</c>, applies to another attempt.</summary>
     public bool OverrideNeedsOwnRow { get; init; }
 
     /// <summary>Returns a name such as <c>lab.zip~3f2a91c</c>.</summary>
@@ -111,12 +121,14 @@ internal sealed record SubmittedVersion : Inspection
         return ofCommits.Prepend(Fingerprint);
     }
 
-    /// <summary>Whether a result is for these sources. Releases before 1.2.0 had other hashes, and 1.0.0 sometimes had none.</summary>
+    /// <summary>Whether a stored result was graded from these sources.</summary>
+    /// <remarks>Equal hashes usually decide. But releases before 1.2.0 computed the hash differently, and 1.0.0 sometimes recorded
+    /// none.</remarks>
     public bool IsSourceOf(LabResult result)
     {
         if (result.SubmissionHash == Hash) return true;
 
-        // Those releases never graded a commit that was not checked out.
+        // Only those old releases need a second look, and they never graded a commit that was not checked out.
         if (IsOtherCommit || result.Framework == Release.Current) return false;
         return LacksHash(result) || (Refusal is null && SourceHash.Former(Files).Contains(result.SubmissionHash));
     }

@@ -2,52 +2,60 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Answers later questions about sources that were read from a student's own folder or archive.</summary>
-/// <param name="entry">The folder or archive.</param>
-/// <param name="version">The sources that it had.</param>
-/// <param name="settings">The decisions, and the inspector.</param>
-/// <param name="copies">The beginning of the paths for copies of earlier commits.</param>
+/// <summary>Goes back to a student's folder or archive after its sources were read, to load its Git history or to check that it hasn't
+/// changed.</summary>
+/// <remarks>The sources were read into memory earlier, and the files may have changed since, for example through a <c>git pull</c>. The old
+/// sources must then not be given the new commit and its time.</remarks>
+/// <param name="entry">The student's folder or archive.</param>
+/// <param name="version">The sources that were read from it.</param>
+/// <param name="copies">The prefix of the paths to which other commits are copied for grading.</param>
 internal sealed class VersionOnDisk(ClassEntry entry, SourceVersion version, ImportSettings settings, UserPath copies)
 {
-    // The clone's path within the entry; null if there is none. Some tools put each clone into a folder with the student's name.
-    private readonly string? _root = entry is { IsFolder: true, IsLink: false }
+    // The clone's path within the entry: empty if the entry itself is the clone, and null if there is no clone. Some tools put each clone
+    // inside a folder with the student's name, so any folder that contains all graded files qualifies, the outermost first.
+    private readonly string? _cloneRoot = entry is { IsFolder: true, IsLink: false }
         ? version.Paths.CommonFolders().FirstOrDefault(folder => Path.Exists(Path.Join(entry.Path.Full, folder, ".git")))
         : null;
 
     /// <summary>Whether the sources are in a clone.</summary>
-    public bool IsClone => _root is not null;
+    public bool IsClone => _cloneRoot is not null;
 
-    private string Folder => Path.Join(entry.Path.Full, _root);
+    private string Folder => Path.Join(entry.Path.Full, _cloneRoot);
 
-    private GradedPaths Paths => version.Paths.Within(_root ?? "");
+    // The graded paths, relative to the clone.
+    private GradedPaths Paths => version.Paths.Within(_cloneRoot ?? "");
 
     /// <inheritdoc cref="SubmittedVersion.CheckIfChanged"/>
     public bool HasChanged() => settings.Inspector is { } inspector && version.Hash.Length > 0
         && !inspector.Inspect(entry.Name, entry.OpenOnDisk).Any(now => now.Hash == version.Hash);
 
-    /// <summary>Reads the commit and the time of the sources, and the clone's history.</summary>
+    /// <summary>Runs Git to find the commit and the time of the sources, and the clone's history. Requires <see cref="IsClone"/>.</summary>
     public CloneState ReadClone()
     {
         var state = Clone.HeadOf(Folder, Paths, version.Files);
+        // Check after running Git, so that a change while Git was running is noticed, too.
         if (HasChanged()) return CloneState.Changed;
         if (state.History is null || settings.Inspector is not { } inspector) return state;
 
-        // A commit has the same name in decisions as its copy has on the disk.
+        // A commit has the same name in decisions.csv as its copy has on the disk, such as 'ana~3f2a91c'.
         var decisions = new CommitDecisions(cloneName: Path.GetFileName(copies), state.History, settings.Decisions);
         var commits = new CloneCommits(state.History, decisions, copies, commit => Read(commit, inspector));
         return decisions.AddTo(state) with { Commits = commits };
     }
 
+    // Inspects a commit's files as if they were checked out. If the commit has several sets of sources, prefer the one in the same folder
+    // as this version.
     private Inspection Read(GitCommit commit, SourceInspector inspector)
     {
         settings.Cancel.ThrowIfCancellationRequested();
         return Clone.Read(Folder, unread: new Inspection { Refusal = "Git can't read it" }, git =>
         {
-            SourceEntry[] files = [.. new CommitFiles(git, Paths, inspector.Skeleton).In(commit).Select(InEntry)];
-            var all = inspector.Inspect(entry.Name, () => HandedInFiles.Of(entry.Name, files));
-            return all.FirstOrDefault(one => one.Place == version.Place) ?? all[0];
+            SourceEntry[] files = [.. new CommitFiles(git, Paths, inspector.Skeleton).In(commit).Select(WithPathInEntry)];
+            var versions = inspector.Inspect(entry.Name, () => HandedInFiles.Of(entry.Name, files));
+            return versions.FirstOrDefault(one => one.Place == version.Place) ?? versions[0];
         });
     }
 
-    private SourceEntry InEntry(SourceEntry file) => new($"{_root}/{file.Path}".TrimStart('/'), file.Length, file.IsLink, file.Open);
+    private SourceEntry WithPathInEntry(SourceEntry file) =>
+        new($"{_cloneRoot}/{file.Path}".TrimStart('/'), file.Length, file.IsLink, file.Open);
 }
