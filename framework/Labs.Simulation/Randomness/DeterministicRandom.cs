@@ -4,13 +4,15 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Simulation;
 
-/// <summary>A random number generator whose sequence depends only on the seed, not on the process, the machine or the version of
+/// <summary>A <see cref="Random"/> whose sequence depends only on the seed, not on the process, the machine or the version of
 /// .NET.</summary>
 /// <remarks>
-/// The generator is xoshiro256** (Blackman and Vigna, 'Scrambled linear pseudorandom number generators', 2021), and SplitMix64 fills its
-/// state. The sequence of <see cref="Random"/> can change with the version of .NET, so all its virtual methods are overridden. The others,
-/// such as <see cref="Random.Shuffle{T}(Span{T})"/> and <see cref="Random.GetItems{T}(ReadOnlySpan{T}, int)"/>, call these. Integers are
-/// uniform without bias.
+/// <para>A seed must replay the same trial everywhere, but the sequence of <see cref="Random"/> can change with the version of .NET. So
+/// this class overrides all its virtual methods. The others, such as <see cref="Random.Shuffle{T}(Span{T})"/> and
+/// <see cref="Random.GetItems{T}(ReadOnlySpan{T}, int)"/>, call these. Any change to the numbers that a method returns or consumes changes
+/// the trials of stored seeds.</para>
+/// <para>The generator is xoshiro256** (Blackman and Vigna, 'Scrambled linear pseudorandom number generators', 2021). Integers are uniform,
+/// without modulo bias.</para>
 /// </remarks>
 public sealed class DeterministicRandom : Random
 {
@@ -24,6 +26,7 @@ public sealed class DeterministicRandom : Random
     public DeterministicRandom(ulong seed)
         : base(0) // Without a seed, the base class would choose a random one.
     {
+        // The state is the first four outputs of the SplitMix64 generator, which advances by adding Golden.
         _s0 = KeyedRandom.Mix(seed);
         _s1 = KeyedRandom.Mix(seed += KeyedRandom.Golden);
         _s2 = KeyedRandom.Mix(seed += KeyedRandom.Golden);
@@ -73,6 +76,7 @@ public sealed class DeterministicRandom : Random
         return unchecked(minValue + (long)Below((ulong)maxValue - (ulong)minValue));
     }
 
+    // This method and the next take as many of the top bits as the type's significand holds, and scale them to [0, 1).
     /// <inheritdoc/>
     public override double NextDouble() => (NextUInt64() >> 11) * (1.0 / (1UL << 53));
 
@@ -101,18 +105,20 @@ public sealed class DeterministicRandom : Random
     /// <inheritdoc/>
     protected override double Sample() => NextDouble();
 
-    // Lemire's method: the result is the high half of count times a random word. The word is drawn again if the low half is one of the few
-    // that would make some results more frequent. If count is 0, the result is 0, as in Random.
+    // Returns a uniform number in [0, count), or 0 if count is 0, as Random does. This is Lemire's method: the result is the high half of
+    // the 128-bit product of count and a random word. A low half below 2^64 mod count would make some results more frequent, so such a word
+    // is rejected. That threshold is less than count, which lets the usual case skip the division.
     private ulong Below(ulong count)
     {
         ulong high = Math.BigMul(NextUInt64(), count, out ulong low);
         if (low >= count)
             return high;
-        for (ulong unfair = count == 0 ? 0 : unchecked(0 - count) % count; low < unfair;)
+        for (ulong threshold = count == 0 ? 0 : unchecked(0 - count) % count; low < threshold;)
             high = Math.BigMul(NextUInt64(), count, out low);
         return high;
     }
 
+    // One step of xoshiro256**. The shifts and factors are those of the published algorithm.
     private ulong NextUInt64()
     {
         ulong result = BitOperations.RotateLeft(_s1 * 5, 7) * 9;

@@ -1,21 +1,22 @@
 namespace Labs.Simulation;
 
-/// <summary>Gives each event of a node its priority. Of the events that are due at the same virtual time, the lowest runs first.</summary>
+/// <summary>Gives each event of a node a priority, so that the seed decides the order of events that are due at the same virtual
+/// time.</summary>
 /// <remarks>
-/// <para>The seed chooses one strategy for the whole run (<see cref="Interleaving"/>). Usually, each event gets a random priority. In
-/// probabilistic concurrency testing (PCT), all events of a node share one priority instead, so that a node can be starved. That priority
-/// changes at a few random points, and the time between two of them is an <i>epoch</i>. <see cref="Exploration.Priority"/> picks the
-/// priority that the run's strategy uses.</para>
-/// <para>A node gets a new object of this class at each start. A draw depends only on the seed, the node, the number of its starts, and
-/// the number of its events since the last start. So the events of other nodes use up none of its draws. Old seeds must still give their
-/// runs, so keep each draw as it is.</para>
+/// <para>The lowest number runs first. The seed chooses one strategy for the whole run (<see cref="Interleaving"/>). Usually, each event
+/// gets its own random priority. In probabilistic concurrency testing (PCT), all events of a node share one priority instead, so that a
+/// node can be starved. That priority changes at a few random points, and the time between two of them is an <i>epoch</i>. This class
+/// supplies both candidates, and <see cref="Exploration.Priority"/> applies the run's strategy to them.</para>
+/// <para>A node gets a new object of this class at each start. Each random number is a hash of the seed, the node, the number of its
+/// starts, and the number of its events since the last start. So the events of other nodes don't shift this node's priorities. Stored seeds
+/// must still replay their runs, so don't change what goes into these hashes.</para>
 /// </remarks>
 internal sealed class EventPriorities
 {
     private readonly Exploration _exploration;
 
-    // Identifies this life of the node in random draws.
-    private readonly ulong _key;
+    // Identifies this start of this node in the hashes: the node's index in the high half, and the number of the start in the low half.
+    private readonly ulong _incarnationKey;
     private readonly ulong _seedOfPriorities;
     private readonly bool _isFirstInFirstOut;
     private ulong _eventCount;
@@ -26,31 +27,33 @@ internal sealed class EventPriorities
     {
         var kernel = node.Kernel;
         _exploration = kernel.Exploration;
-        _key = ((ulong)node.Index << 32) | (uint)life;
-        _seedOfPriorities = KeyedRandom.Series(kernel.Seed, RandomStream.Priority, _key);
-        _priorityOfEpoch = _exploration.PriorityOfEpoch(_key, _epoch);
-        // To simplify a failure, Labs repeats its run with a list of the disturbances that may happen. A node's random order is one of
-        // them. Such lists are stored in files, so the name 'order ...' must stay.
+        _incarnationKey = ((ulong)node.Index << 32) | (uint)life;
+        _seedOfPriorities = KeyedRandom.Series(kernel.Seed, RandomStream.Priority, _incarnationKey);
+        _priorityOfEpoch = _exploration.PriorityOfEpoch(_incarnationKey, _epoch);
+        // To shrink a failure, Labs repeats its run with a list of the disturbances that may happen (Deviations, which is null in an
+        // ordinary run). A node's random order is one such disturbance. If the list leaves it out, the node's events run in the order in
+        // which they were queued. The lists are stored in files, so the key 'order ...' must not change.
         bool isOrderRandom = kernel.Deviations?.Happens(
             $"order {node.Address}", () => $"activities of {node.Address} that are ready at the same time run in a random order") ?? true;
         _isFirstInFirstOut = !isOrderRandom;
     }
 
-    /// <summary>Draws the priority of the next event that the node queues, such as a timer or the code after an await.</summary>
+    /// <summary>Returns the priority of the next event that the node queues, such as a timer or the code after an await.</summary>
     public ulong Next()
     {
-        ulong number = _eventCount++;
+        ulong eventNumber = _eventCount++;
         if (_isFirstInFirstOut)
             return Exploration.FirstInFirstOut;
-        if (_exploration.IsChangePoint(_key, number))
+        if (_exploration.IsChangePoint(_incarnationKey, eventNumber))
         {
             _epoch++;
-            _priorityOfEpoch = _exploration.PriorityOfEpoch(_key, _epoch);
+            _priorityOfEpoch = _exploration.PriorityOfEpoch(_incarnationKey, _epoch);
         }
 
-        return _exploration.Priority(KeyedRandom.Next(_seedOfPriorities, number), _priorityOfEpoch);
+        return _exploration.Priority(KeyedRandom.Next(_seedOfPriorities, eventNumber), _priorityOfEpoch);
     }
 
-    /// <summary>Returns the priority of a message's arrival at the node. The message brings its own random draw.</summary>
+    /// <summary>Returns the priority of a message's arrival at the node. Unlike <see cref="Next"/>, it doesn't count as an event.</summary>
+    /// <param name="draw">A random number derived from the message.</param>
     public ulong OfArrival(ulong draw) => _isFirstInFirstOut ? Exploration.FirstInFirstOut : _exploration.Priority(draw, _priorityOfEpoch);
 }

@@ -3,28 +3,36 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Simulation;
 
-/// <summary>Random draws that are hashes of seed, purpose and key, not the next numbers of a sequence.</summary>
-/// <remarks>The key names the decision, such as one message. With a single sequence of numbers, removing a fault from a failed run would
-/// change all later decisions, and the failure would probably be gone. Here each key keeps its draws. Stored seeds rely on these functions,
-/// so they must never change.</remarks>
+/// <summary>Calculates each random number, or <i>draw</i>, as a hash of the seed, a purpose and a key (a counter-based
+/// generator).</summary>
+/// <remarks>
+/// <para>Labs shrinks a failure by repeating its run with fewer faults. With a single sequence of random numbers, removing a fault would
+/// shift all later decisions, and the failure would probably be gone. Here the key names the decision, so its draw doesn't depend on other
+/// decisions. For example, <c>Chance(Next(seed, RandomStream.RequestLoss, messageKey), 100)</c> loses a tenth of all requests, and always
+/// gives the same answer for the same seed and message.</para>
+/// <para>Stored seeds rely on these functions, so their results must never change.</para>
+/// </remarks>
 internal static class KeyedRandom
 {
-    /// <summary>The increment of SplitMix64.</summary>
+    /// <summary>The increment of the SplitMix64 generator: 2^64 divided by the golden ratio.</summary>
     public const ulong Golden = 0x9E3779B97F4A7C15UL;
 
+    /// <summary>Returns the draw for one decision, whose key consists of one or two numbers.</summary>
     public static ulong Next(ulong seed, RandomStream purpose, ulong first, ulong second = 0) =>
         Next(Series(seed, purpose, first), second);
 
-    /// <summary>Returns a draw of a <see cref="Series"/>.</summary>
+    /// <summary>Returns the draw at a given position of a <see cref="Series"/>.</summary>
     public static ulong Next(ulong series, ulong number) => Mix(series + (number * Golden));
 
-    /// <summary>Prepares draws that differ only in their number, which makes each of them faster.</summary>
+    /// <summary>Hashes the seed, the purpose and the first part of the key. A caller that needs many draws which differ only in the second
+    /// part can keep the result, to save time.</summary>
     public static ulong Series(ulong seed, RandomStream purpose, ulong key) =>
         Mix(Mix(seed ^ ((ulong)purpose * Golden)) ^ key);
 
-    /// <summary>Hashes a draw that a node will see, so that its code can't calculate the seed from it.</summary>
-    /// <remarks>All steps of <see cref="Next(ulong, ulong)"/> can be undone. Here, each step adds the draw again, so undoing one requires
-    /// the draw.</remarks>
+    /// <summary>Hashes a draw that a student's code will see, so that the code can't work back to the seed and predict the
+    /// faults.</summary>
+    /// <remarks>Every step of <see cref="Next(ulong, ulong)"/> is invertible. Here, each round mixes the input in again, so undoing a round
+    /// requires knowing the input.</remarks>
     public static ulong OneWay(ulong draw)
     {
         var hash = draw;
@@ -40,7 +48,8 @@ internal static class KeyedRandom
     /// <summary>Turns a draw into a decision that is true with the given chance, in thousandths.</summary>
     public static bool Chance(ulong draw, int perMille) => Between(draw, 0, 1000) < perMille;
 
-    /// <summary>Returns the number that SplitMix64 generates next from a state.</summary>
+    /// <summary>Returns the number that SplitMix64 generates next from a state. It also turns one draw into a second, unrelated
+    /// draw.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Mix(ulong state) => DeterministicRandom.Mix(state + Golden);
 

@@ -1,25 +1,28 @@
 namespace Labs.Simulation;
 
-/// <summary>The reason why a large trial was not checked.</summary>
-/// <remarks>Such a trial is inconclusive.</remarks>
+/// <summary>The reason why a <i>large</i> trial, a stress test with many operations or much data, ended without a verdict.</summary>
+/// <remarks>Even correct code can run into a limit in such a trial, so the trial counts as inconclusive: neither passed nor
+/// failed.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum EarlyEnd
 {
     /// <summary>The trial did not end early.</summary>
     None,
 
-    /// <summary>It reached the cap on its work.</summary>
+    /// <summary>The trial reached the cap on the total work of a large trial (see <c>WorkCap</c>).</summary>
     Cap,
 
-    /// <summary>Its scenario could not go on after a budget was exceeded.</summary>
+    /// <summary>The submission exceeded a budget, such as a number of messages. That doesn't fail a large trial, but the scenario could not
+    /// go on.</summary>
     Budget,
 
-    /// <summary>It reached the simulation's total of events or steps.</summary>
+    /// <summary>The run reached the simulator's limit on its total of events, or of the submission's calls and loop iterations.</summary>
     SimulationLimit,
 
-    /// <summary>A check was undecided, for example because the history is too long.</summary>
+    /// <summary>A check could not reach a verdict, for example because the history of operations was too long to analyze.</summary>
     Undecided,
 
-    /// <summary>It came near the host's limit of time or memory. Only this end depends on the machine.</summary>
+    /// <summary>The trial came near its limit of real processor time or memory. This is the only reason that depends on the
+    /// machine.</summary>
     HostLimit,
 }

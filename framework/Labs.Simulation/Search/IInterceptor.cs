@@ -1,27 +1,33 @@
 namespace Labs.Simulation;
 
-/// <summary>An observer of all messages and effects, through which a search injects faults at exact points.</summary>
-/// <remarks>A <i>search</i> is a scenario with random steps, and this folder contains what only searches use. They treat a submission as a
-/// black box: they see the types of its messages and its effects, such as saves, but don't understand their content.</remarks>
+/// <summary>The hook through which a <i>search</i>, a scenario with random steps, injects faults at exact points: just before a message
+/// arrives, or just after an <i>effect</i> of a node, such as a send or a save.</summary>
+/// <remarks>A search treats the submission as a black box. It sees the types of the messages and the kinds of the effects, but doesn't
+/// understand their content. A run has at most one interceptor at a time, in <see cref="Kernel.Interceptor"/>.</remarks>
 internal interface IInterceptor
 {
-    /// <summary>Notes a message that is being sent.</summary>
+    /// <summary>Called when a message is sent.</summary>
+    /// <remarks>The interceptor doesn't see messages that the network has already decided to lose, the network's duplicates, or the
+    /// scenario's own calls.</remarks>
     void Sent(Transit message);
 
-    /// <summary>Returns whether a message that is due arrives now. If not, the interceptor must deliver or lose it.</summary>
+    /// <summary>Called when a message is due to arrive.</summary>
+    /// <returns>True to let it arrive now. After false, the interceptor is responsible for delivering the message later or losing
+    /// it.</returns>
     bool Admits(Transit message);
 
-    /// <summary>Notes an effect of a node, whose code is still running.</summary>
-    /// <param name="effect">The effect; null if the node has read a file.</param>
+    /// <summary>Called just after an effect, in the middle of the node's running code.</summary>
+    /// <param name="effect">The kind of effect; null if the node has read or listed shared files, which is not an effect.</param>
     void AfterEffect(SimulatedNode node, EffectKind? effect);
 }
 
-/// <summary>A request or reply on its way through the interceptor.</summary>
-/// <param name="Request">The request, or the one that this is the reply to.</param>
-/// <param name="Content">The hash of its bytes.</param>
-/// <param name="Bytes">The size of its content.</param>
-/// <param name="SendEvent">The event that sent it, in a traced run.</param>
-/// <param name="Arrive">Hands it to its receiver.</param>
+/// <summary>A request or a reply in flight, as an <see cref="IInterceptor"/> sees it.</summary>
+/// <param name="Request">The message itself or, for a reply, the request that it answers.</param>
+/// <param name="Key">Identifies the message in the network's random decisions.</param>
+/// <param name="Content">The hash of the payload.</param>
+/// <param name="Bytes">The size of the payload.</param>
+/// <param name="SendEvent">The number of the trace event that sent the message, if the run records a trace.</param>
+/// <param name="Arrive">Delivers the message at once, without asking the interceptor.</param>
 internal sealed record Transit(Envelope Request, bool IsReply, ulong Key, ulong Content, int Bytes, int SendEvent, Action Arrive)
 {
     public SimulatedNode From => IsReply ? Request.Target : Request.Source;
@@ -31,7 +37,8 @@ internal sealed record Transit(Envelope Request, bool IsReply, ulong Key, ulong 
     /// <summary>Whether the caller still waits for the reply.</summary>
     public bool IsAwaited => Request.Call is { IsDone: false, Caller.IsAlive: true };
 
-    /// <summary>Whether it only repeats an earlier message, as a heartbeat does. The interceptor decides that.</summary>
+    /// <summary>Whether the message only repeats an earlier one, as a heartbeat does, so that a fault would change little. The interceptor
+    /// sets this.</summary>
     public bool IsIdle { get; set; }
 
     public static Transit Of(Envelope request, Action arrive) =>
@@ -40,7 +47,8 @@ internal sealed record Transit(Envelope Request, bool IsReply, ulong Key, ulong 
     public static Transit Of(in ReplyEnvelope reply, ulong key, ulong content, Action arrive) =>
         new(reply.Request, IsReply: true, key, content, reply.Payload.Length, reply.SendEvent, arrive);
 
-    /// <summary>Tells the interceptor that the message is being sent, and returns the action that asks it again at the arrival.</summary>
+    /// <summary>Tells the interceptor that the message is being sent, and returns the action that the network must run when it is
+    /// due.</summary>
     public Action ShowToInterceptor()
     {
         // The scenario's own calls are never intercepted.

@@ -1,52 +1,66 @@
 namespace Labs.Simulation;
 
-/// <summary>The notes of a search about a run, beside its verdict.</summary>
-/// <remarks>A <i>search</i> is a scenario that draws a <i>plan</i> of random <i>steps</i>, such as a crash or a client's call. A
-/// <i>large</i> trial also grows in some way, for example to long values. The searches in Labs.Testing write these notes to
-/// <c>World.Search</c> during the run, and the grader reads them from <see cref="RunResult.Search"/>.</remarks>
+/// <summary>What a search reports about a run besides its verdict: what the run covered, and how far a stress test got.</summary>
+/// <remarks>
+/// <para>A <i>search</i> is a scenario that generates a <i>plan</i> of random <i>steps</i>, such as a crash or a client's call. Some steps
+/// make the trial <i>large</i>: a stress test, for example with very long values. The searches in Labs.Testing write these notes to
+/// <c>World.Search</c> during the run, and the grader reads them from <see cref="RunResult.Search"/>.</para>
+/// <para>Most notes on coverage are collected only in a <i>probed</i> run, which reads the servers' state through their optional inspection
+/// methods, the probes. In other runs, those notes are empty.</para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SearchNotes
 {
-    /// <summary>Each state that the search's author has named as worth reaching, and whether the run reached it; empty unless the run read
-    /// the probes, by which servers show their state.</summary>
+    /// <summary>For each state that the search's author has named as worth reaching, whether the run reached it; empty unless the run was
+    /// probed.</summary>
     public IReadOnlyDictionary<string, bool> Situations { get; init; } = new Dictionary<string, bool>();
 
-    /// <summary>Each kind of step of the search; empty unless the run read the probes and reached the end of its plan.</summary>
+    /// <summary>The kinds of step that the search defines, and whether each occurred; empty unless the run was probed and reached the end
+    /// of its plan.</summary>
     public IReadOnlyList<StepNote> Steps { get; init; } = [];
 
-    /// <summary>The ids of a declared protocol's properties and budgets that have demanded something of the servers in the run.</summary>
+    /// <summary>For a lab whose scenarios are generated from a protocol's declaration, the ids of the properties and budgets that demanded
+    /// something of the servers in this run.</summary>
+    /// <remarks>A rule that no run lists holds only vacuously.</remarks>
     public IReadOnlyCollection<string> AppliedRules { get; init; } = [];
 
-    /// <summary>For each kind of fault or size that a declared lab allows (see <c>PairLog</c>), the kinds that began during it or just
-    /// after it; empty unless the run read the probes.</summary>
+    /// <summary>The combinations that the run covered: for each kind of fault or load that the lab's declaration allows, the kinds that
+    /// began during it or shortly after it (see <c>PairLog</c>); empty unless the run was probed.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Pairs { get; init; } = new Dictionary<string, IReadOnlyList<string>>();
 
-    /// <summary>The steps by which an exhaustive search can continue the run's plan; empty unless the schedule asks for them.</summary>
+    /// <summary>The steps that could come next after the run's plan, with which an exhaustive search extends that plan; empty unless
+    /// <see cref="Schedule.ListsChoices"/> is set.</summary>
     public IReadOnlyList<string> Choices { get; init; } = [];
 
-    /// <summary>Whether a step has made the trial large, so that budgets don't apply to it.</summary>
+    /// <summary>Whether a step has made the trial large, so that budgets, such as a limit on messages, don't apply to it.</summary>
     public bool IsLarge { get; init; }
 
-    /// <summary>The ways in which the trial is large, such as <c>Lengths</c>; empty if only a lab's own step has made it large.</summary>
+    /// <summary>The ways in which the trial is large, such as <c>Lengths</c>; empty if only a step that the lab itself defines made it
+    /// large.</summary>
+    /// <remarks>Setting it to null leaves it empty.</remarks>
     public IReadOnlyList<string> Dimensions { get; init => field = value ?? field; } = [];
 
-    /// <summary>The reason why the large trial was not checked.</summary>
+    /// <summary>The reason why a large trial ended without a verdict, if it did.</summary>
     public EarlyEnd EarlyEnd { get; init; }
 
-    /// <summary>The number of events after which the trial could not grow, because the submission had taken too many steps;
-    /// <see langword="null"/> if it never had.</summary>
+    /// <summary>The number of events after which the trial stopped growing, because the submission's code had made too many calls and loop
+    /// iterations; <see langword="null"/> if that never happened.</summary>
+    /// <remarks>Elsewhere, this is called the load cutoff.</remarks>
     public long? SlowSince { get; init; }
 
-    /// <summary>Whether the large trial has repaired the network's bad links early, after much work over them without an answer.</summary>
+    /// <summary>Whether a large trial repaired the network's faulty links ahead of time, because the nodes had done much work over them
+    /// without answering a client.</summary>
     public bool HasRepairedLinksEarly { get; init; }
 
-    /// <summary>Whether a step has done less than it says, because of a limit on the trial's work, time or history.</summary>
+    /// <summary>Whether a step did less than its text says, because of a limit on the trial's work, its time, or its history of
+    /// operations.</summary>
     internal bool IsCutShort { get; init; }
 
-    /// <summary>Whether a drawn step has a value that can't be read back from a saved plan; false without
+    /// <summary>Whether a generated step has a value that couldn't be parsed back from a saved plan; always false without
     /// <see cref="WorldOptions.ChecksSteps"/>.</summary>
     internal bool HasUnreadableStep { get; init; }
 
-    /// <summary>The number of a step that the search doesn't understand; 0 if there is none. The run is then inconclusive.</summary>
+    /// <summary>The number of a step in a replayed plan that the search can't parse, which makes the run inconclusive; 0 if there is
+    /// none.</summary>
     public int WrongStep { get; init; }
 }

@@ -1,10 +1,11 @@
 namespace Labs.Simulation;
 
-/// <summary>The effect of a plan's step on the nodes.</summary>
+/// <summary>Classifies a step of a search (a scenario with random steps) by what it does to the nodes.</summary>
+/// <remarks>Code that presents or explains a run uses the role to tell faults from other steps. The role doesn't affect the run.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum StepRole
 {
-    /// <summary>The step may call a node or move its clock, as an operation of a client does.</summary>
+    /// <summary>The step may call a node, as a client's operation does, or move a node's clock. This is the default.</summary>
     Input,
 
     /// <summary>The step calls no node: it waits, delivers messages, ends a fault, or changes how the trial goes on.</summary>
@@ -19,7 +20,7 @@ public enum StepRole
     /// <summary>The step cuts links.</summary>
     Cut,
 
-    /// <summary>The step loses or holds messages.</summary>
+    /// <summary>The step loses messages, or holds them back.</summary>
     Loss,
 
     /// <summary>The step duplicates a message.</summary>

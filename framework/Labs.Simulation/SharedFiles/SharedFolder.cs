@@ -3,21 +3,27 @@ using Labs.Wire;
 
 namespace Labs.Simulation;
 
-/// <summary>Files that several nodes share.</summary>
-/// <remarks>They survive all crashes, and every node can reach them even if the network is split. Writes and renames are effects, so a
-/// crash can fall before or after each. A write is two effects: after the first one, the file has only a part of its lines. Keep it
-/// so, because students should learn why programs write a temporary file and then rename it. The folder is not a part of
-/// <see cref="INode"/>, because servers that shared files would need no consensus.</remarks>
+/// <summary>A simulated distributed file system: text files that several nodes share, such as the inputs and outputs of
+/// MapReduce.</summary>
+/// <remarks>
+/// <para>The files survive all crashes, and every node can reach them even if the network is split. The scenario uses this class directly,
+/// and without delay. A student's code gets an <see cref="ISharedFolder"/> from <see cref="Open"/>, whose operations take time.</para>
+/// <para>A node can crash just before or after a write or a rename. A write happens in two stages, and after the first, the file has only
+/// some of its lines. Keep it so, because students should learn why programs write a temporary file and then rename it.</para>
+/// <para>The folder is not a part of <see cref="INode"/>, because servers that shared files would need no consensus.</para>
+/// </remarks>
 /// <param name="world">The world of the nodes.</param>
 public sealed class SharedFolder(World world)
 {
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
 
-    // The event that has last changed each file, in a traced run.
-    private readonly Dictionary<string, int> _changes = new(StringComparer.Ordinal);
+    // For each file name, the number of the trace event that last changed it, so that a report can link a read to the write that it saw. It
+    // stays empty in a run that records no trace.
+    private readonly Dictionary<string, int> _lastChangeEvents = new(StringComparer.Ordinal);
 
     /// <summary>The callback that runs after a node has changed a file, with the node and the file's name.</summary>
-    /// <remarks>It can fail the run with <c>Expect</c>.</remarks>
+    /// <remarks>It runs after both stages of a write. A rename calls it twice: for the old name, once that file is gone, and then for the
+    /// new name. It can fail the run with <c>Expect</c>.</remarks>
     public Action<SimulatedNode, string>? Changed { get; set; }
 
     /// <summary>The time that each operation takes.</summary>
@@ -30,29 +36,31 @@ public sealed class SharedFolder(World world)
     /// <summary>Returns a file's current text; <see langword="null"/> if there is no such file.</summary>
     public string? Read(string name) => _files.GetValueOrDefault(name);
 
-    /// <summary>Writes a whole file, for example before the nodes start.</summary>
+    /// <summary>Writes a whole file at once, for example an input before the nodes start. It doesn't call <see cref="Changed"/>.</summary>
     public void Put(string name, string text)
     {
         SharedFileName.Check(name);
         _files[name] = text;
-        _changes.Remove(name);
+        _lastChangeEvents.Remove(name);
     }
 
-    /// <summary>Lets the current incarnation of a node use the folder.</summary>
-    /// <remarks>Call this method inside the group's program.</remarks>
+    /// <summary>Returns the folder as the student's code on a node uses it, until that node's next crash.</summary>
+    /// <remarks>Call this inside the group's program, the function that creates the student's object at each start.</remarks>
     public ISharedFolder Open(SimulatedNode node)
     {
         ArgumentNullException.ThrowIfNull(node);
         return new OpenFolder(node.Live ?? throw new NodeDownException(node.Address), this);
     }
 
-    /// <summary>Returns the number of the event that has last written, renamed or replaced a file; 0 if there is none.</summary>
-    internal int LastChangeOf(string name) => _changes.GetValueOrDefault(name);
+    /// <summary>Returns the number of the trace event that last wrote, renamed or replaced a file; 0 if there is none.</summary>
+    internal int LastChangeOf(string name) => _lastChangeEvents.GetValueOrDefault(name);
 
+    /// <summary>Remembers the trace event that changes a file. Its number, <paramref name="change"/>, is 0 if no event was
+    /// recorded.</summary>
     internal void NoteChange(string name, int change)
     {
         if (change > 0)
-            _changes[name] = change;
+            _lastChangeEvents[name] = change;
     }
 
     internal void Write(SimulatedNode writer, string name, string text)
@@ -68,6 +76,7 @@ public sealed class SharedFolder(World world)
         Write(writer, newName, text!);
     }
 
+    // The student's code is on the stack here. SuiteCode keeps the callback's exceptions from reaching that code, which could catch them.
     private void Notify(SimulatedNode writer, string name)
     {
         if (Changed is { } changed)

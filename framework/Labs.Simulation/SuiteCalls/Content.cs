@@ -5,14 +5,20 @@ using Labs.Wire;
 
 namespace Labs.Simulation;
 
-/// <summary>Hashes and describes arguments whose types are known only at runtime.</summary>
+/// <summary>Hashes and describes values whose types are known only at run time, such as the arguments of a callback, for a run's
+/// trace.</summary>
+/// <remarks>It uses the serializer for messages, so a hash depends only on a value's content, and each value must be of a type that a
+/// message can contain. That serializer is generic, but the values arrive as <c>object</c>. So each type gets a cached instance of
+/// <see cref="Typed{T}"/>, which casts the value and calls the serializer.</remarks>
 internal abstract class Content
 {
     private static readonly ConcurrentDictionary<Type, Content> Known = new();
 
+    /// <summary>Hashes the serialized values in order. Null counts as no bytes.</summary>
     public static ulong Hash(IEnumerable<object?> values) => values.Aggregate(
         0UL, (hash, value) => MessageCodec.Hash(value is null ? [] : For(value.GetType()).Encode(value), hash));
 
+    /// <summary>Formats the values like an argument list, separated by commas.</summary>
     public static string Describe(IEnumerable<object?> values)
     {
         var text = new StringBuilder();
@@ -33,12 +39,14 @@ internal abstract class Content
 
     protected abstract void Describe(object value, StringBuilder text);
 
+    // The constructor throws a MessageException if the type can't be serialized. DoNotWrapExceptions lets it reach the caller as it is.
     private static Content For(Type type) =>
         Known.GetOrAdd(type, static type => (Content)typeof(Typed<>).MakeGenericType(type).GetConstructor([])!.Invoke(
             BindingFlags.DoNotWrapExceptions, binder: null, parameters: null, culture: null));
 
     private sealed class Typed<T> : Content
     {
+        // A shape is the serializer's description of a type. A "part" is any type that a message can contain, not only a whole message.
         private readonly Shape<T> _shape = Shape.OfPart<T>();
 
         protected override byte[] Encode(object value) => MessageCodec.EncodePart((T)value);

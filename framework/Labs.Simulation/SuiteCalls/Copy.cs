@@ -3,12 +3,16 @@ using Labs.Wire;
 
 namespace Labs.Simulation;
 
-/// <summary>Copies values that pass between a node and the tester, so that they share no objects.</summary>
+/// <summary>Makes deep copies of the values that a student's code hands to the test suite, so that the two share no mutable
+/// objects.</summary>
+/// <remarks>Otherwise, either side could later change a value that the other has already seen. Simple immutable values pass as they are,
+/// and byte buffers are cloned. Any other class is serialized and deserialized like a message, and other structs are not supported. The
+/// declared type decides which way is used, not the value's run-time type.</remarks>
 internal static class Copy
 {
     public static T Of<T>(T value) => ForType<T>.Instance(value);
 
-    /// <summary>Returns a function that copies values of a type.</summary>
+    /// <summary>Returns a function that does what <see cref="Of{T}"/> does, for a type that is known only at run time.</summary>
     public static Func<object?, object?> For(Type type) => typeof(Copy)
         .GetMethod(nameof(Untyped), BindingFlags.NonPublic | BindingFlags.Static)!
         .MakeGenericMethod(type)
@@ -19,6 +23,7 @@ internal static class Copy
     private static T ByCodec<T>(T value)
         where T : class => value is null ? null! : MessageCodec.Decode<T>(MessageCodec.Encode(value));
 
+    // Caches the copy function of each type.
     private static class ForType<T>
     {
         public static readonly Func<T, T> Instance = Make();
@@ -32,9 +37,10 @@ internal static class Copy
                 return static value => value is null ? value! : (T)((byte[])(object)value).Clone();
             if (typeof(T) == typeof(ReadOnlyMemory<byte>))
                 return static value => (T)(object)new ReadOnlyMemory<byte>(((ReadOnlyMemory<byte>)(object)value!).ToArray());
-            // The copy throws this exception, because the runtime would wrap one that this initializer throws.
+            // Throw when a value is copied, and not here: this runs in a static initializer, whose exceptions the runtime would wrap.
             if (type.IsValueType)
                 return _ => throw new SetupException($"{type.Name} is a struct, so a node can't pass it to the tester; use a sealed record.");
+            // T is a class here, but the compiler can't know that. Reflection gets past the method's constraint.
             return typeof(Copy).GetMethod(nameof(ByCodec), BindingFlags.NonPublic | BindingFlags.Static)!
                 .MakeGenericMethod(type).CreateDelegate<Func<T, T>>();
         }

@@ -2,28 +2,38 @@ using System.Reflection;
 
 namespace Labs.Simulation;
 
-/// <summary>A proxy that turns each call of an interface into an effect of a node.</summary>
+/// <summary>A proxy around an object of the test suite that a student's code calls, such as the host to which Raft applies
+/// commands.</summary>
+/// <remarks>
+/// <para>The proxy makes each call an <i>effect</i> of the calling node, like a send or a save: the call appears in the trace, and a
+/// scenario can crash the node just before or after it. The suite gets copies of the arguments, and its exceptions never reach the
+/// student's code.</para>
+/// <para>A crash throws no exception, so the crashed node's code may run on for a moment. Its calls are then dropped, and a dropped call
+/// has no result to return. So all methods of the interface must return void.</para>
+/// </remarks>
 #pragma warning disable CA1852, MA0053 // DispatchProxy derives from it.
 internal class Effects<TContract> : DispatchProxy
     where TContract : class
 #pragma warning restore CA1852, MA0053
 {
-    // The methods of an interface don't include those that it inherits.
+    // GetMethods on an interface leaves out the methods that it inherits, so the base interfaces are listed, too.
     private static readonly MethodInfo[] Methods =
         [.. typeof(TContract).GetInterfaces().Prepend(typeof(TContract)).SelectMany(contract => contract.GetMethods())];
 
+    // For each method, one copy function per parameter.
     private static readonly Dictionary<MethodInfo, Func<object?, object?>[]> Copiers = Methods
         .ToDictionary(m => m, m => m.GetParameters().Select(p => Copy.For(p.ParameterType)).ToArray());
 
-    private static readonly MethodInfo? Returning = Methods.FirstOrDefault(m => m.ReturnType != typeof(void));
+    private static readonly MethodInfo? NonVoidMethod = Methods.FirstOrDefault(m => m.ReturnType != typeof(void));
 
+    // The life of the node that makes the calls. DispatchProxy needs a parameterless constructor, so Around sets these two fields.
     private Incarnation _owner = null!;
     private TContract _target = null!;
 
     public static TContract Around(Incarnation owner, TContract target)
     {
-        if (Returning is not null)
-            throw new SetupException($"{typeof(TContract).Name}.{Returning.Name} returns a value, but an effect must return void.");
+        if (NonVoidMethod is not null)
+            throw new SetupException($"{typeof(TContract).Name}.{NonVoidMethod.Name} returns a value, but an effect must return void.");
         var proxy = Create<TContract, Effects<TContract>>();
         var effects = (Effects<TContract>)(object)proxy;
         (effects._owner, effects._target) = (owner, target);
@@ -36,11 +46,13 @@ internal class Effects<TContract> : DispatchProxy
         var copies = new object?[copiers.Length];
         for (var i = 0; i < copies.Length; i++)
             copies[i] = copiers[i](args![i]);
+        // BeginEffect returns false if the node has crashed, whether earlier or just now.
         if (!_owner.BeginEffect(EffectKind.Callback))
             return null;
         var trace = _owner.Kernel.Trace;
         trace.AddToHash(HashedAction.Callback, _owner.Node.Index, Content.Hash(copies));
-        int cause = trace.Causes.Current;
+        // While the suite's method runs, the call's own event is the cause of whatever that method adds to the trace.
+        int outerCause = trace.Causes.Current;
         if (_owner.Kernel.IsTraced)
         {
             string text = $"{targetMethod!.Name}({Content.Describe(copies)})";
@@ -49,7 +61,9 @@ internal class Effects<TContract> : DispatchProxy
         }
 
         _owner.Node.World.SuiteCode.Run(() => targetMethod!.Invoke(_target, BindingFlags.DoNotWrapExceptions, null, copies, null));
-        trace.Causes.Current = cause;
+        trace.Causes.Current = outerCause;
+        // The suite may next pass the call on to a student's method of the same name. The call is already in the trace, so this keeps it
+        // from being recorded a second time.
         _owner.Kernel.Lines?.Entries.Announce(targetMethod!.Name);
         _owner.EndEffect(EffectKind.Callback);
         return null;
