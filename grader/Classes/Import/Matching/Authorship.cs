@@ -1,8 +1,14 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Says for which students of the roster each submission counts.</summary>
-/// <remarks>This takes two steps. <see cref="ClassClaims"/> weighs the submissions that may be each student's. The student gets points if
-/// exactly one is left, and it is certainly theirs. <see cref="UnclearAuthors"/> then asks the instructor about the rest.</remarks>
+/// <summary>Decides which students on the roster get the points of each submission in a class's download.</summary>
+/// <remarks>
+/// <para>Points must never go to the wrong student, so an unclear case becomes a question for the instructor. The instructor's answers, the
+/// <see cref="Decisions"/>, are an input of the next run.</para>
+/// <para>A <see cref="Claim"/> is a reason why a submission may count for a student, such as a matching login or a shared team. First,
+/// <see cref="ClassClaims"/> weighs each student's claims. A claim <i>wins</i>, and gives the student points, if it is certain and no other
+/// claim competes with it. Then <see cref="UnclearAuthors"/> raises questions about the remaining students and submissions. The constructor
+/// runs both steps, and the other members only look up the outcome.</para>
+/// </remarks>
 internal sealed class Authorship
 {
     private readonly ClassClaims _claims;
@@ -32,7 +38,7 @@ internal sealed class Authorship
     /// <summary>The submissions to grade.</summary>
     public IReadOnlyList<ClassSubmission> Submissions { get; }
 
-    /// <summary>The names of the submissions that are not graded, as a rule because another one counts, each with the reason.</summary>
+    /// <summary>Maps the name of each submission that is not graded to the reason, usually that another submission counts.</summary>
     public IReadOnlyDictionary<string, string> Replaced { get; }
 
     /// <inheritdoc cref="UnclearAuthors.StudentsWithoutWork"/>
@@ -41,7 +47,7 @@ internal sealed class Authorship
     /// <inheritdoc cref="UnclearAuthors.HasUnmatchedWork"/>
     public bool HasUnmatchedWork => _unclear.HasUnmatchedWork;
 
-    /// <summary>The open questions about authors.</summary>
+    /// <summary>The questions about authors that the instructor still has to answer.</summary>
     public IReadOnlyList<OpenQuestion> Questions => _unclear.Questions;
 
     /// <summary>Other things that the instructor should check before the class is graded, one sentence each.</summary>
@@ -50,32 +56,34 @@ internal sealed class Authorship
     /// <summary>Returns the question that keeps a submission's points from counting; null if there is none.</summary>
     public OpenQuestion? QuestionAbout(string submission) => _unclear.HeldBack.GetValueOrDefault(submission);
 
-    /// <summary>Returns the reasons why a submission counts for its students, in the order of the roster.</summary>
+    /// <summary>Returns the winning claim of each student who gets the submission's points, in the order of the roster.</summary>
     public IEnumerable<Claim> WinningClaimsOf(ClassSubmission submission) => _claims.WinnersBySubmission[submission.Name];
 
     /// <summary>Returns the students who get the submission's points, in the order of the roster.</summary>
     public IReadOnlyList<RosterStudent> StudentsOf(ClassSubmission submission) =>
         [.. WinningClaimsOf(submission).Select(claim => claim.Member)];
 
-    /// <summary>Returns the names of the submissions that name a student, and that are replaced or have several authors. The list may
-    /// include the submission that counts for the student. <see cref="ScoreFacts"/> and <see cref="StoredWork"/> look at these.</summary>
+    /// <summary>Returns the names of the submissions that may hold work of a student without counting for the student.</summary>
+    /// <remarks>These are the submissions that name the student and either have several authors or are in <see cref="Replaced"/>. The
+    /// submission that does count may be among them, so the caller must filter it out.</remarks>
     public IEnumerable<string> OtherSubmissionsOf(RosterStudent member) => _otherSubmissionsByLogin[member.Login].Distinct();
 
-    /// <summary>Returns another submission that may have the work of a submission's students; null if there is none.
-    /// <see cref="CourseRules"/> looks for it if a submission gets nothing.</summary>
+    /// <summary>Returns another submission that may hold the real work of this submission's students; null if there is none.</summary>
+    /// <remarks>A score of zero must not become final while such a submission exists.</remarks>
     public ClassSubmission? OtherWorkOf(ClassSubmission submission)
     {
         return ClaimsOfUndecidedStudents(submission).SelectMany(PossibleWorkOfStudent)
             .FirstOrDefault(other => other is { MayHaveWork: true } && other.Name != submission.Name);
 
-        // Work that names no student may be that of any student whom no decision names.
+        // A student's work may be in a shared submission, in a submission that is only guessed to be the student's, or in a submission that
+        // matches nobody on the roster (WorkOfStranger).
         IEnumerable<ClassSubmission?> PossibleWorkOfStudent(IEnumerable<Claim> claims) => claims
             .Where(claim => claim.Kind is ClaimKind.Shared or ClaimKind.Guess).Select(claim => claim.Submission)
             .Append(_unclear.WorkOfStranger);
     }
 
-    /// <summary>Returns a submission, and those in which other members of its team have handed in the same sources. <see cref="TeamTimes"/>
-    /// compares their times.</summary>
+    /// <summary>Returns the submission itself, followed by its teammates' submissions that have identical sources.</summary>
+    /// <remarks>A team gets one score, so the earliest time among these copies counts for all members.</remarks>
     public IEnumerable<ClassSubmission> CopiesOf(ClassSubmission submission)
     {
         var copies =
@@ -87,10 +95,11 @@ internal sealed class Authorship
         return copies.Prepend(submission).DistinctBy(copy => copy.Name);
     }
 
-    /// <summary>Returns the submissions that are not graded because a decision chooses this one.</summary>
+    /// <summary>Returns the submissions that are not graded because the instructor has chosen the given submission instead.</summary>
     public IEnumerable<OverruledSubmission> OverruledBy(ClassSubmission chosen) => _overruledByChosenSubmission[chosen.Name];
 
-    // For each student who gets a submission's points without a decision, all claims of that student.
+    // Returns one list for each student who gets the submission's points, with that student's claims on all submissions. Students whom the
+    // instructor has assigned to the submission are skipped, because their other claims no longer matter.
     private IEnumerable<IEnumerable<Claim>> ClaimsOfUndecidedStudents(ClassSubmission submission) =>
         WinningClaimsOf(submission).Where(winner => winner.Kind != ClaimKind.Decided)
             .Select(winner => _claims.ByLogin[winner.Member.Login]);
@@ -99,6 +108,7 @@ internal sealed class Authorship
         .Where(claim => claim.Kind == ClaimKind.Shared || Replaced.ContainsKey(claim.Submission.Name))
         .ToLookup(claim => claim.Member.Login, claim => claim.Submission.Name);
 
+    // Warns about co-authors who get no points, because there is no roster or because they are not on it.
     private IEnumerable<string> NotesOnSharedSubmissions()
     {
         var shared = Submissions.Where(submission => submission.Authors.Count > 1 && submission.Doubt is null);
@@ -117,6 +127,7 @@ internal sealed class Authorship
         return NameList.Note("These authors of shared submissions are not on the roster, and get no points", unknownAuthors);
     }
 
+    // If more than half of the submissions wait for an answer about their authors, the download itself may have been misread.
     private IEnumerable<string> NotesOnLayout()
     {
         bool areMostUnclear = _unclear.HeldBack.Count * 2 > Submissions.Count;

@@ -1,15 +1,16 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Weighs the claims of all submissions that may count for one student.</summary>
-/// <remarks>The strongest <see cref="ClaimKind"/> usually wins: Ana's own upload counts before one that is only guessed to be hers.
-/// <see cref="Competes"/> lists the cases in which a weaker claim still raises a question. If two claims are equally strong, as those of
-/// two different uploads by Ana are, there is no winner, and the instructor must choose.</remarks>
+/// <summary>Decides which submission counts for one student, or finds that the instructor must choose.</summary>
+/// <remarks>Each <see cref="Claim"/> is a reason why some submission may count for the student. The strongest <see cref="ClaimKind"/>
+/// usually wins: Ana's own upload beats an upload that is only guessed to be hers. If two claims are equally strong, as when Ana has made
+/// two different submissions, there is no winner. In a few cases, which <see cref="Competes"/> lists, a weaker claim also prevents a
+/// winner, because ignoring it could cost the student points.</remarks>
 internal sealed class ClaimContest
 {
     private readonly bool _teamHasOneScore;
 
     /// <summary>Weighs a student's claims.</summary>
-    /// <param name="claims">The claims. If nothing else tells two copies of the same work apart, the first in this list is taken.</param>
+    /// <param name="claims">The claims. Their order is the last tie-breaker between copies of the same work: the first is taken.</param>
     public ClaimContest(RosterStudent member, IReadOnlyList<Claim> claims)
     {
         Member = member;
@@ -19,10 +20,10 @@ internal sealed class ClaimContest
 
     public RosterStudent Member { get; }
 
-    /// <summary>The strongest claim and those that compete with it, one for each submission; none if the student has no claim.</summary>
+    /// <summary>The strongest claim and the claims that compete with it, at most one per submission; empty without claims.</summary>
     public IReadOnlyList<Claim> Finalists { get; }
 
-    /// <summary>The claim that gives the student points; null unless it is certain, and the only finalist.</summary>
+    /// <summary>The claim that gives the student points; null unless there is exactly one finalist, and that finalist is certain.</summary>
     public Claim? Winner => Finalists is [{ IsCertain: true } only] ? only : null;
 
     /// <summary>Whether the instructor must decide.</summary>
@@ -30,6 +31,7 @@ internal sealed class ClaimContest
 
     private List<Claim> FinalistsAmong(IReadOnlyList<Claim> claims)
     {
+        // Keep the strongest claim on each submission. If the instructor has decided anything, only those decisions matter.
         var ranked = claims.OrderBy(claim => claim.Kind).DistinctBy(claim => claim.Submission.Name).ToList();
         if (ranked[0].Kind == ClaimKind.Decided)
             return ranked.FindAll(claim => claim.Kind == ClaimKind.Decided);
@@ -38,14 +40,16 @@ internal sealed class ClaimContest
         return remaining.FindAll(claim => Competes(claim, strongest: remaining[0]));
     }
 
-    // If the student certainly has work somewhere, submissions without work drop out. For example, a member of a team may hand in only a
-    // report, and the instructor may add the files of a student who handed in a link.
+    // Drops the submissions that have no sources or only the skeleton, provided that the student has a certain claim on real work. For
+    // example, one member of a team may submit only a report, or the instructor may add the files of a student who submitted a link.
     private static List<Claim> WithoutEmptySubmissions(List<Claim> claims) =>
         claims.Exists(claim => claim.IsCertain && claim.Submission.MayHaveWork)
             ? claims.FindAll(claim => claim.Submission.MayHaveWork)
             : claims;
 
-    // Members of a team who hand in the same work leave no choice. The strongest claim stands for all, and among equals the earliest.
+    // If several members of a team submit identical sources, there is nothing to choose, so only one of these claims is kept: the
+    // strongest, and among equals the earliest. Other claims are grouped by the submission's name, and so are never merged. The result must
+    // stay sorted by strength, because the caller takes its first claim as the strongest.
     private List<Claim> WithoutRepeatedWork(List<Claim> claims) =>
     [
         .. claims.GroupBy(claim => MayBeFromTeam(claim) ? Teams.WorkKeyOf(claim.Submission) : claim.Submission.Name)
@@ -57,7 +61,10 @@ internal sealed class ClaimContest
         if (claim.Kind == strongest.Kind)
             return true;
 
-        // A weaker claim competes in three situations.
+        // A weaker claim competes in three situations:
+        // - The team needs a single score, but its members have submitted different work.
+        // - A guess is named like a second upload, as 'raft-ana-1' is beside 'raft-ana'.
+        // - The strongest claim is on the unchanged skeleton, and the weaker claim is not.
         bool isOtherWorkOfTeam = IsForTeamScore(claim) && claim.Submission.MayHaveWork;
         bool mayBeSecondUpload = claim.Kind == ClaimKind.Guess && Names.OneExtendsOther(claim.Submission.Name, strongest.Submission.Name);
         bool beatsSkeleton = strongest.Submission.IsUnchanged && !claim.Submission.IsUnchanged;
@@ -66,6 +73,7 @@ internal sealed class ClaimContest
 
     private bool MayBeFromTeam(Claim claim) => IsForTeamScore(claim) || claim.Kind is ClaimKind.Teammate or ClaimKind.DoubtfulTeammate;
 
-    // If the team has one score, the student's own submissions are just further submissions of the team.
+    // Whether the claim is a candidate for a score that the whole team shares. In such a team, the student's own submissions are just
+    // further submissions of the team.
     private bool IsForTeamScore(Claim claim) => claim.HasOneScore || (_teamHasOneScore && claim.IsCertain);
 }

@@ -1,9 +1,10 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Collects the claims of a whole class, and picks each student's submission. It asks no questions.</summary>
-/// <remarks>A <see cref="Claim"/> ties a submission to a student. <see cref="AuthorSearch"/> makes the <i>direct</i> claims, of the
-/// students whom a submission names, and <see cref="Teams"/> adds those of their teammates. A <see cref="ClaimContest"/> then weighs each
-/// student's claims.</remarks>
+/// <summary>Works out which submission counts for each student of a class, as far as the evidence is clear.</summary>
+/// <remarks>A <see cref="Claim"/> is a reason why a submission may count for a student. <see cref="AuthorSearch"/> makes the <i>direct</i>
+/// claims, for the students whom a submission itself names, and <see cref="Teams"/> adds claims for their teammates. Submissions that the
+/// instructor has decided against are dropped next, so that they can't compete. Finally, one <see cref="ClaimContest"/> per student weighs
+/// the remaining claims. Asking the instructor about contests without a winner is left to <see cref="UnclearAuthors"/>.</remarks>
 internal sealed class ClassClaims
 {
     private readonly Dictionary<string, string> _dropped = [];
@@ -30,16 +31,16 @@ internal sealed class ClassClaims
 
     public Teams Teams { get; }
 
-    /// <summary>The direct claims, by the submission's name.</summary>
+    /// <summary>The direct claims, including those on dropped submissions, by the submission's name.</summary>
     public ILookup<string, Claim> DirectBySubmission { get; }
 
-    /// <summary>The names of the submissions that don't compete, each with the reason.</summary>
+    /// <summary>Maps the name of each submission that is excluded from the contests to the reason, in words for the instructor.</summary>
     public IReadOnlyDictionary<string, string> Dropped => _dropped;
 
-    /// <summary>The submissions that are dropped because a decision chooses another one.</summary>
+    /// <summary>The submissions that are dropped because the instructor has chosen another submission for their students.</summary>
     public IReadOnlyList<OverruledSubmission> Overruled => _overruled;
 
-    /// <summary>The claims of the submissions that compete, by the student's login.</summary>
+    /// <summary>The direct claims and the teammates' claims, except those on dropped submissions, by the student's login.</summary>
     public ILookup<string, Claim> ByLogin { get; }
 
     /// <summary>Each student's contest, in the order of the roster.</summary>
@@ -61,7 +62,8 @@ internal sealed class ClassClaims
         }
     }
 
-    // Canvas has a test student, with whose account instructors try out a course.
+    // Canvas, a learning platform, has a test student, whose account instructors use to try out a course. The call of Contains is needed
+    // because All would also be true for a submission without claims.
     private bool IsOfTestStudent(ClassSubmission submission) => DirectBySubmission.Contains(submission.Name)
         && DirectBySubmission[submission.Name].All(claim => claim is { Member.IsTest: true, Kind: ClaimKind.SoleAuthor });
 }

@@ -2,16 +2,20 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the students whom the instructor has named in a decision, as in 'ana bo', 'Rivera, Ana; Dan Bo' or 'Team 7'.</summary>
+/// <summary>Translates the <c>student</c> cell of <c>decisions.csv</c>, in which the instructor says whose work a submission is, into
+/// students on the roster.</summary>
+/// <remarks>The cell is free text, such as 'ana bo', 'Rivera, Ana; Dan Bo' or 'Team 7'. It is split into names, and each name is looked up
+/// as an id, as a student's name and as a group's name. If these lookups find different students, the name is rejected, because a wrong
+/// guess would give the points to the wrong student.</remarks>
 internal static class DecidedStudents
 {
-    /// <summary>Lists the students of a decision, each once.</summary>
-    /// <exception cref="InputException">A name is not on the roster, or has two meanings.</exception>
+    /// <summary>Lists the students that a decision names, without duplicates.</summary>
+    /// <exception cref="InputException">A name is not on the roster, or is ambiguous.</exception>
     public static IEnumerable<RosterStudent> Of(Decision decision, Roster roster) =>
         NamesIn(decision.StudentCell, roster).SelectMany(name => StudentsCalled(name, roster, decision.Place)).Distinct();
 
-    // A full name contains spaces or a comma. So a cell that the roster knows is not split, and a cell with a semicolon is split only at
-    // semicolons. Any other cell is split at spaces and commas.
+    // Spaces and commas may separate names, but they also occur within a name, as in 'Rivera, Ana'. So a cell that the roster knows as a
+    // whole is not split, and a cell with a semicolon is split only at semicolons. Any other cell is split at spaces and commas.
     private static string[] NamesIn(string cell, Roster roster)
     {
         if (roster.Knows(cell)) return [cell];
@@ -19,14 +23,15 @@ internal static class DecidedStudents
         return cell.Split(separators, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
     }
 
+    // Returns one student, or the members of a group. "place" is the file and line, for error messages.
     private static IReadOnlyList<RosterStudent> StudentsCalled(string name, Roster roster, string place)
     {
         // Without a roster, any name is taken as a login.
         if (roster.Members.Count == 0) return [new RosterStudent(name, name, Email: "", Section: "", Group: "")];
 
         var withId = StudentsWithId(name, roster);
-        // A login is often made from a name that other students have, too. So if the text is somebody's id, it is also read as a name only
-        // if a student's name is spelled exactly like it.
+        // A login is often derived from a name that other students have too, and names are compared loosely. To keep such a login usable, a
+        // text that is somebody's id also counts as a name only if a student's name is spelled exactly like it.
         var withName = roster.Index.Find(new Person(name, [])).Rows.Where(member => withId.Count == 0 || member.Name == name);
         (string, IReadOnlyList<RosterStudent>)[] meanings =
         [
@@ -34,13 +39,14 @@ internal static class DecidedStudents
             .. withName.Select(member => ("the name of", new[] { member })),
             .. roster.TeamsCalled(name).Select(team => ("the group of", team)),
         ];
+        // Meaning.Only throws if two meanings stand for different students, and uses the phrases above in its message.
         if (Meaning.Only(place, name, member => member.Label, meanings) is [_, ..] found) return found;
 
         string hint = Nearest.Hint(name, roster.Members.Select(member => member.Login), "add the student to it, or write 'ignore'");
         throw new InputException($"{place}: '{PlainText.Line(name)}' is not on the roster; {hint}");
     }
 
-    // An exact login comes before all other ids.
+    // An exact login takes precedence. Otherwise any kind of id may match, such as an e-mail address or a student number.
     private static IReadOnlyList<RosterStudent> StudentsWithId(string id, Roster roster)
     {
         RosterStudent[] withLogin = [.. roster.Members.Where(member => member.Login == id)];

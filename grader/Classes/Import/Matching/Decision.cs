@@ -1,39 +1,46 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>What the instructor has written beside one name in <c>decisions.csv</c>. Several rows with that name make one
-/// decision.</summary>
-/// <param name="Place">The file and the line, for messages.</param>
-/// <param name="Submission">The name of a submission, of an entry of the download, or of a version.</param>
-/// <param name="StudentCell">The students or the group that it counts for, 'counts' or 'ignore'; empty if it has only a time.</param>
-/// <param name="At">The time override; null if there is none.</param>
+/// <summary>What the instructor has decided about one name in <c>decisions.csv</c>, the file for answering the grader's
+/// questions.</summary>
+/// <remarks>For example, the row <c>final-version,ana,</c> says that the submission 'final-version' is Ana's. A name may have several rows,
+/// because the grader adds a new row when it asks again. <see cref="MergeWith"/> combines these rows into one decision.</remarks>
+/// <param name="Place">The file and the line of the first row, for messages.</param>
+/// <param name="Submission">The column <c>submission</c>: the name of a submission, of a file or folder in the download, or of one version
+/// of a submission, such as a commit.</param>
+/// <param name="StudentCell">The column <c>student</c>: the students or the group who get the points, or 'counts', or 'ignore'. It is empty
+/// if the instructor has entered only a time.</param>
+/// <param name="At">The column <c>submitted</c>: a submission time that overrides all other evidence; null if there is none.</param>
 internal sealed record Decision(string Place, string Submission, string StudentCell, Moment? At)
 {
-    /// <summary>For a choice, the number of rows that make it. The instructor confirms an answer with one more row.</summary>
+    /// <summary>If <see cref="IsChoice"/>, the number of rows that make the choice. Filling in one more row confirms a choice.</summary>
     public int ChoiceRows { get; init; } = 1;
 
-    /// <summary>The round of <see cref="SeenWork"/> that the decision is about.</summary>
+    /// <summary>Dates the decision, so that it can be compared with other decisions and with work that has arrived since.</summary>
+    /// <remarks>The round is a counter that goes up with each run that finds new work. See <see cref="SeenWork"/>.</remarks>
     public int Round { get; init; }
 
-    /// <summary>Whether one of its rows has only a time, and was added by the grader for a question.</summary>
+    /// <summary>Whether a question was answered with just a time: some row has a time and a question, but no student cell.</summary>
     public bool AnswersWithTime { get; init; }
 
-    /// <summary>Whether the cell is 'ignore', so that the submission or the entry is not graded.</summary>
+    /// <summary>Whether the student cell says 'ignore', so that the named work is not graded.</summary>
     public bool Ignores => StudentCell.ToLowerInvariant() is "ignore" or "ignored";
 
-    /// <summary>Whether the cell has 'counts' or students. Both say that the submission or the version counts.</summary>
+    /// <summary>Whether the student cell says 'counts' or names students. Both mean that the named work counts.</summary>
     public bool IsChoice => !Ignores && StudentCell.Length > 0;
 
-    /// <summary>Whether the cell has students, and so says whose submission it is.</summary>
+    /// <summary>Whether the student cell names students or a group, and so says whose submission it is.</summary>
     public bool NamesStudents => IsChoice && StudentCell.ToLowerInvariant() is not "counts";
 
-    /// <summary>Whether a choice also rejects other work of its students: a submission that was chosen earlier, or an upload that has been
-    /// replaced. 'counts' does that. A single row with a login doesn't, because it may only say whose work this is. A second row confirms
-    /// the choice.</summary>
+    /// <summary>Whether a choice also rejects other work of its students: a submission that was chosen earlier, or an upload that a later
+    /// download has replaced. It is meaningful only if <see cref="IsChoice"/>.</summary>
+    /// <remarks>'counts' always rejects such work. A single row with a login doesn't, because the instructor may only have meant to say
+    /// whose work this is. A second row confirms that the choice is deliberate.</remarks>
     public bool IsAboutVersion => !NamesStudents || ChoiceRows > 1;
 
-    /// <summary>Adds a later row with the same name, as 'counts' after 'ana'; returns null if the two contradict each other.</summary>
+    /// <summary>Combines this decision with a later row for the same name; returns null if the two contradict each other.</summary>
     public Decision? MergeWith(Decision later)
     {
+        // 'counts' confirms any other choice, so 'ana' and 'counts' merge into 'ana', in either order. But 'ana' contradicts 'bo'.
         bool bothChoose = IsChoice && later.IsChoice;
         bool isConfirmation = bothChoose && !(NamesStudents && later.NamesStudents);
         bool cellsAgree = isConfirmation || StudentCell == later.StudentCell || StudentCell.Length == 0 || later.StudentCell.Length == 0;

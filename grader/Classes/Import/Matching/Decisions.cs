@@ -4,9 +4,10 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The table in the results in which the instructor answers open questions.</summary>
-/// <remarks>The grader adds a row for each name that an open question needs an answer about. It never changes a row that the instructor has
-/// filled in, such as these:
+/// <summary>Reads and updates <c>decisions.csv</c>, the table in the results folder in which the instructor settles what the grader can't,
+/// such as whose work a submission is.</summary>
+/// <remarks>
+/// <para>A run adds rows for its open questions, the instructor fills them in, and the next run reads the answers. For example:</para>
 /// <code>
 /// submission,student,submitted,question
 /// final-version,alice,,final-version is not on the roster
@@ -14,8 +15,13 @@ namespace Labs.Grader.Classes;
 /// template,ignore,,
 /// bob,,2026-10-17 09:30,
 /// </code>
-/// The first two rows are <i>choices</i>: they say that something counts. The name in the first column may be that of a submission, of an
-/// entry of the download, or of a version.</remarks>
+/// <para><c>submission</c> is the name that the row is about: a submission, a file or folder in the class's download, or one version of a
+/// submission, such as an attempt or a commit. <c>student</c> names the students who get the points, or says 'counts' to select this work,
+/// or 'ignore' to leave it out. The first two kinds of answer are called <i>choices</i>. <c>submitted</c> overrides the submission time.
+/// <c>question</c> says why the grader added the row.</para>
+/// <para>The file is edited by hand, so two rules apply. A row that the instructor has filled in is never changed. And an answer that would
+/// be overlooked, such as a time in the wrong column, is an error.</para>
+/// </remarks>
 internal sealed class Decisions
 {
     /// <summary>The file's name.</summary>
@@ -29,23 +35,25 @@ internal sealed class Decisions
 
     private Decisions(NamedColumns columns) => _columns = columns;
 
-    /// <summary>The decisions of a class that has none.</summary>
+    /// <summary>Stands for a file that is missing or empty. <see cref="ToCsv"/> recognizes this instance by reference.</summary>
     public static Decisions None { get; } = new(new NamedColumns(new Table([], Form: ""), new TableRow(1, Header)));
 
     /// <summary>The instructor's decisions. Several rows with the same name are merged into one.</summary>
     public IEnumerable<Decision> All => _decisionsByName.Values;
 
-    /// <summary>The sentence that says how ambiguous dates were read; none if there are none.</summary>
+    /// <summary>A sentence that tells the instructor how ambiguous dates, such as 10/11/2026, were read; empty if there are none.</summary>
     public IEnumerable<string> Facts => NameList.Note($"These times in {FileName} are read as follows", _ambiguousTimes.Distinct());
 
-    /// <summary>Reads the decisions in a folder of results; none if it has no such file.</summary>
-    /// <param name="seen">The folder's record of what its answers are about; null to treat all answers as equally old.</param>
-    /// <param name="deadline">The deadline, which settles the order of day and month; null if there is none.</param>
-    /// <exception cref="InputException">The file has other columns, a wrong time, or two rows that contradict each other.</exception>
+    /// <summary>Reads the decisions in a results folder; returns <see cref="None"/> if the file is missing or empty.</summary>
+    /// <param name="seen">The record that dates each decision (<see cref="Decision.Round"/>); null to treat all as equally old.</param>
+    /// <param name="deadline">The lab's deadline, which helps to tell day from month in an ambiguous date; null if there is none.</param>
+    /// <exception cref="InputException">A required column is missing, a time is invalid or misplaced, or two rows contradict each
+    /// other.</exception>
     public static Decisions Read(UserPath folder, SeenWork? seen = null, Moment? deadline = null) =>
         Read(folder, seen ?? SeenWork.None, times => Moment.OrderOf(times, deadline));
 
-    /// <summary>Reads the decisions only to notice changes, for which an ambiguous date may have either meaning.</summary>
+    /// <summary>Reads the decisions for uses in which the exact times don't matter, such as detecting that the file has changed.</summary>
+    /// <remarks>This needs no deadline: if no date shows the order of day and month, the month is assumed to come first.</remarks>
     public static Decisions ReadToCompare(UserPath folder) =>
         Read(folder, SeenWork.None, times => Moment.OrderOf(times) == DateOrder.DayFirst ? DateOrder.DayFirst : DateOrder.MonthFirst);
 
@@ -66,34 +74,37 @@ internal sealed class Decisions
         return decisions;
     }
 
-    /// <summary>Returns the decision that names a submission's students, beside any of its names; null if there is none.</summary>
+    /// <summary>Returns the decision that says whose work a submission is; null if there is none. The row may name the submission itself,
+    /// or any of its files or versions.</summary>
     public Decision? AboutStudentsOf(ClassSubmission submission) => _decisionsByName.Count == 0
         ? null
-        : submission.Names.Select(Beside).FirstOrDefault(decision => decision is { NamesStudents: true });
+        : submission.Names.Select(DecisionFor).FirstOrDefault(decision => decision is { NamesStudents: true });
 
-    /// <summary>Returns the latest choice that prefers a submission to the others of its students; null if there is none.</summary>
+    /// <summary>Returns the latest choice that selects a submission as a whole, over its students' other submissions; null if there is
+    /// none.</summary>
     public Decision? ChoiceOfWhole(ClassSubmission submission)
     {
-        // If the submission has several versions, 'counts' beside one of them only picks that version.
+        // With a single version, 'counts' beside any of the submission's names selects the submission. With several versions, 'counts'
+        // beside a version only picks among these versions.
         bool hasSeveralVersions = submission.Labels.Count > 1;
         var names = hasSeveralVersions ? [submission.Name] : submission.Names;
         return names.Select(ChoiceOf).Append(AboutStudentsOf(submission)).OfType<Decision>().MaxBy(decision => decision.Round);
     }
 
-    /// <summary>Returns the choice beside exactly this name; null if there is none.</summary>
-    public Decision? ChoiceOf(string name) => Beside(name) is { IsChoice: true } decision ? decision : null;
+    /// <summary>Returns the choice that is written beside exactly this name; null if there is none.</summary>
+    public Decision? ChoiceOf(string name) => DecisionFor(name) is { IsChoice: true } decision ? decision : null;
 
-    /// <summary>Returns the time override beside a name; null if there is none, or if the name is ignored.</summary>
-    public Moment? TimeOf(string name) => Beside(name) is { Ignores: false } decision ? decision.At : null;
+    /// <summary>Returns the submission time that is written beside a name; null if there is none, or if the name is ignored.</summary>
+    public Moment? TimeOf(string name) => DecisionFor(name) is { Ignores: false } decision ? decision.At : null;
 
     /// <inheritdoc cref="Decision.AnswersWithTime"/>
-    public bool AnswersWithTime(string name) => Beside(name) is { AnswersWithTime: true };
+    public bool AnswersWithTime(string name) => DecisionFor(name) is { AnswersWithTime: true };
 
-    /// <summary>Returns the reason why a submission or an entry is not graded; null if no decision says so.</summary>
-    public string? ReasonToIgnore(string name) => Beside(name) is { Ignores: true } ? $"{FileName} says so" : null;
+    /// <summary>Returns a reason to show to the instructor if 'ignore' is written beside a name, and otherwise null.</summary>
+    public string? ReasonToIgnore(string name) => DecisionFor(name) is { Ignores: true } ? $"{FileName} says so" : null;
 
-    /// <summary>Returns the file with the rows that are filled in, and new rows for the open questions; null if it needs no
-    /// change.</summary>
+    /// <summary>Returns the file's new content, or null if the existing file needs no change.</summary>
+    /// <remarks>Rows that the instructor has filled in are kept. All other rows are replaced by rows for the given questions.</remarks>
     public byte[]? ToCsv(IEnumerable<OpenQuestion> questions)
     {
         var (table, header) = _columns;
@@ -109,35 +120,39 @@ internal sealed class Decisions
         string Write(IEnumerable<TableRow> rows) => CsvFile.Write(rows.Select(row => row.Cells), table.Separator);
     }
 
-    private Decision? Beside(string name) => _decisionsByName.GetValueOrDefault(name.Trim());
+    private Decision? DecisionFor(string name) => _decisionsByName.GetValueOrDefault(name.Trim());
 
-    // The grader writes only two cells. Text in any other, even in a column that the instructor has added, is the instructor's.
+    // The grader writes only the columns 'submission' and 'question'. Text in any other column, even in a column that the instructor has
+    // added, must be the instructor's.
     private bool IsFilledIn(TableRow row)
     {
         var (nameColumn, questionColumn) = (_columns.IndexOf("submission"), _columns.IndexOf("question"));
         return row.Cells.Where((_, column) => column != nameColumn && column != questionColumn).Any(cell => cell.Trim().Length > 0);
     }
 
-    // Each name gets at most one new row, for the first question that needs one.
+    // Each name gets at most one new row, which shows the first question that needs it. A name that already has a filled-in row gets
+    // another only if the question deliberately asks again, or asks for a cell that the existing decision leaves empty.
     private IEnumerable<IEnumerable<string>> RowsToAdd(IEnumerable<OpenQuestion> questions, List<TableRow> filledIn)
     {
         var namesWithRow = filledIn.Select(row => _columns.Text(row, "submission")).ToHashSet();
         var needed =
             from question in questions
             from name in question.Rows
-            where !namesWithRow.Contains(name) || question.IsRepeated || DecidesSomethingElse(name, question)
+            where !namesWithRow.Contains(name) || question.IsRepeated || DecisionLacksRequestedCell(name, question)
             select (Name: name, question.Problem);
         return needed.DistinctBy(row => row.Name).Select(row => CellsOfNewRow(row.Name, row.Problem));
     }
 
-    // If a row already has the cell that a question asks for, a second row could contradict it.
-    private bool DecidesSomethingElse(string name, OpenQuestion question)
+    // For example, the decision has only a time, and the question asks for the student. If the decision already has the requested cell, a
+    // second row would invite a contradiction.
+    private bool DecisionLacksRequestedCell(string name, OpenQuestion question)
     {
         if (_decisionsByName.GetValueOrDefault(name) is not { } decision) return false;
         return question.AsksForTime ? decision.At is null : decision.StudentCell.Length == 0;
     }
 
-    // The instructor may have reordered the columns, or deleted that of the questions.
+    // Follows the file's own header, because the instructor may have reordered the columns, or deleted the column 'question'.
+    // CsvFile.Plain keeps a spreadsheet from reading a cell as a formula.
     private IEnumerable<string> CellsOfNewRow(string name, string problem)
     {
         var (_, header) = _columns;
@@ -153,7 +168,7 @@ internal sealed class Decisions
         string studentCell = _columns.Text(row, "student");
         string time = _columns.Text(row, "submitted");
         string place = $"{path}, line {row.Line}";
-        if (time.Length == 0) RefuseMisplacedTime(row, place, hasAnswer: studentCell.Length > 0);
+        if (time.Length == 0) RefuseMisplacedTime(row, place, hasStudentCell: studentCell.Length > 0);
         if (studentCell.Length == 0 && time.Length == 0) return;
 
         var decision = new Decision(place, name, studentCell, time.Length == 0 ? null : ReadTime(time, dateOrder, place))
@@ -169,13 +184,14 @@ internal sealed class Decisions
         _decisionsByName[name] = decision with { Round = seen.RoundOf(decision) };
     }
 
-    // Other columns may have remarks. But a time or a number of days there is no remark if the row says nothing else, and neither is a
-    // time in a table that has no column for times.
-    private void RefuseMisplacedTime(TableRow row, string place, bool hasAnswer)
+    // Checks a row that has no time in the column 'submitted'. Other columns may hold remarks, which are ignored. But a cell is more likely
+    // a misplaced answer in two cases: it is a time or a number, and the row has no student cell; or it is a time, and the table has no
+    // column 'submitted'.
+    private void RefuseMisplacedTime(TableRow row, string place, bool hasStudentCell)
     {
-        if (hasAnswer && _columns.IndexOf("submitted") is not null) return;
+        if (hasStudentCell && _columns.IndexOf("submitted") is not null) return;
         var others = row.Cells.Where((_, column) => column != _columns.IndexOf("submission") && column != _columns.IndexOf("student"));
-        if (others.FirstOrDefault(cell => IsTime(cell) || (!hasAnswer && PointsText.Read(cell) is not null)) is { } cell)
+        if (others.FirstOrDefault(cell => IsTime(cell) || (!hasStudentCell && PointsText.Read(cell) is not null)) is { } cell)
             throw new InputException($"{place}: '{PlainText.Line(cell)}' would not count in its column; write a time in a column 'submitted', an extension in the roster, and points in {ResultsLayout.Adjustments}");
 
         static bool IsTime(string cell) =>

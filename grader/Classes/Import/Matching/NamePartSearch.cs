@@ -1,38 +1,48 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the student in a name of which the roster knows only some parts, such as '4006831_Ana Rivera_final'.</summary>
-/// <remarks>All known parts must fit the same student. The match can then be certain in three cases: the name begins with the student's
-/// e-mail address; it contains the student's number, and no other person's name; or it contains the student's name beside an id or a group.
-/// A name that a platform wrote must not be rejected by <see cref="PlatformRulesOut"/>. Anything less is a guess: 'raft-li-wei' need not be
-/// from the student with the login 'wei'.</remarks>
+/// <summary>Identifies the author of a submission whose name is not on the roster as a whole, but has parts that are, such as '4006831_Ana
+/// Rivera_final'.</summary>
+/// <remarks>
+/// <para>A <i>part</i> is a run of consecutive words that the roster knows as an id, a student's name or a group's name. A part can match
+/// by accident: 'raft-li-wei' need not be from the student with the login 'wei'. So a match is certain only if all parts fit the same
+/// student, <see cref="PlatformRulesOut"/> has no objection, and one of these holds:</para>
+/// <list type="bullet">
+/// <item>The name begins with the student's e-mail address.</item>
+/// <item>The name contains the student's number, and no other person's name.</item>
+/// <item>The name contains the student's name together with an id or a group.</item>
+/// </list>
+/// <para>Any weaker match is returned with a doubt, so that the instructor is asked.</para>
+/// </remarks>
+/// <param name="submissions">All submissions of the class, which show the words that are too common to be an author's name.</param>
 internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmission> submissions)
 {
-    // Words that students add to the name of a folder, and that are nobody's name.
+    // Words that students add to a folder's name, in English, German and Chinese. They must not be mistaken for a person's name.
     private static readonly string[] Fillers =
         "lab labs assignment project hw homework submission solution final version new copy code src abgabe aufgabe 实验 作业 實驗 作業".Split(' ');
 
-    // The words that most submissions have in their names, such as the course's or the lab's.
+    // The words that occur in the names of most submissions, such as the name of the course or the lab.
     private readonly Lazy<HashSet<string>> _commonWords = new(() =>
     [
         .. submissions.SelectMany(submission => Names.Words(submission.Name).Distinct()).CountBy(word => word)
             .Where(word => word.Value > 1 && word.Value * 2 > submissions.Count).Select(word => word.Key),
     ]);
 
-    /// <summary>Finds the students whom the parts of an author's name may stand for; the match has no rows if no part is known.</summary>
+    /// <summary>Returns the students to whom the parts of an author's name point; the match is empty if the roster knows no part.</summary>
     public PersonMatch<RosterStudent> Find(Person author)
     {
-        var parts = KnownPartsOf(author.Label);
-        RosterStudent[] named = [.. parts.SelectMany(part => part.Students).Distinct()];
-        var fittingAll = Array.FindAll(named, student => parts.TrueForAll(part => part.Fits(student)));
+        var parts = FindKnownParts(author.Label);
+        RosterStudent[] mentioned = [.. parts.SelectMany(part => part.Students).Distinct()];
+        var fittingAll = Array.FindAll(mentioned, student => parts.TrueForAll(part => part.Fits(student)));
         if (fittingAll is [var only] && !PlatformRulesOut(author, parts, only) && MatchByEvidence(author.Label, parts, only) is { } match)
             return match;
 
-        RosterStudent[] possible = [.. named.Union(parts.SelectMany(part => part.GroupMembers))];
+        RosterStudent[] possible = [.. mentioned.Union(parts.SelectMany(part => part.GroupMembers))];
         return new(possible, By: "") { Doubt = "only part of its name matches" };
     }
 
-    // Only the longest parts count: in 'lab-2-d-bo', the login 'd-bo' hides the login 'bo'.
-    private List<Part> KnownPartsOf(string name)
+    // Returns the parts from left to right. A part inside a longer part is dropped: in 'lab-2-d-bo', the login 'd-bo' hides the login 'bo'.
+    // Short numbers, such as this '2', could mean anything, and are skipped.
+    private List<Part> FindKnownParts(string name)
     {
         var parts = (
             from place in Names.PartsOf(name)
@@ -44,18 +54,20 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
         return parts.FindAll(part => !parts.Exists(part.IsInside));
     }
 
+    // Applies the stricter rules for an author whose name and ids come from a learning platform, and not from a folder's name.
     private static bool PlatformRulesOut(Person author, List<Part> parts, RosterStudent student)
     {
-        // Students add words to a folder's name, but a platform adds none. So the parts must make up all of a name that it has written.
+        // Students add words to a folder's name, but a platform adds none. So the parts must cover the whole of a name from a platform.
         bool isFolderName = author.HasUntypedId;
         if (!isFolderName && string.Concat(parts.Select(part => Names.Letters(part.Text))) != Names.Letters(author.Label))
             return true;
 
-        // If the roster has the student's id on this platform, that id would have matched.
+        // This search runs only if no id has matched. So if the roster has the student's id on this platform, it differs from the author's.
         return author.Ids.Any(id => id.IsOfPlatform && student.Person.IdOf(id.Kind) is not null);
     }
 
-    // Returns null if the parts are too little to identify the student.
+    // Checks the three cases in the class's comment. Returns null if the parts are too weak to identify the student, and a match with a
+    // doubt if the student's number stands beside another name.
     private PersonMatch<RosterStudent>? MatchByEvidence(string name, List<Part> parts, RosterStudent student)
     {
         if (parts[0].IsAddressAtStart)
@@ -66,7 +78,7 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
         if (!hasNumber && !hasNameAndId)
             return null;
 
-        // A wrong digit leads to another student, so the words beside a number must not be somebody else's name.
+        // A single mistyped digit can give another student's number, so the words beside a number must not be somebody else's name.
         bool nameDiffers = !parts.Exists(part => part.IsName) && HasOtherName(name, student);
         return new([student], parts.Count > 1 ? "id and name" : "student number")
         {
@@ -74,7 +86,8 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
         };
     }
 
-    // For example, '4006831_Eve Rivera' has another name than that of Ana Rivera.
+    // Whether the text seems to name somebody other than the student. Sharing only a word is not enough to be the same person: '4006831_Eve
+    // Rivera' does not name Ana Rivera.
     private bool HasOtherName(string text, RosterStudent student)
     {
         string[] words = Array.FindAll(Names.Words(text), word => MayBeName(word, student));
@@ -82,7 +95,8 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
         if (words is not [var only])
             return likeness is Likeness.Different or Likeness.Partly;
 
-        // A single word in ASCII may be anything, unless somebody on the roster has it as a name.
+        // A single ASCII word may be anything, so it counts as a name only if it occurs in some name on the roster. A single word in
+        // another script, such as Chinese, can be a full name.
         return likeness == Likeness.Different && (!char.IsAscii(only[0]) || roster.Index.HasWord(only));
     }
 
@@ -95,11 +109,12 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
         return !_commonWords.Value.Contains(word) || roster.Index.HasWord(word);
     }
 
-    // Chinese has no spaces, so its fillers count inside a word, too, as in '实验二'.
+    // Chinese has no spaces between words, so a Chinese filler also counts inside a longer word, as in '实验二' (lab two).
     private static bool IsFiller(string word) =>
         Fillers.Any(filler => char.IsAscii(filler[0]) ? word == filler : word.Contains(filler, StringComparison.Ordinal));
 
-    /// <summary>Some consecutive words of a name that the roster knows.</summary>
+    /// <summary>A run of consecutive words in a name that the roster knows.</summary>
+    /// <param name="Place">The range of characters that the words take up in the name.</param>
     /// <param name="Students">The students who have the words as their id or name.</param>
     /// <param name="GroupMembers">The members of the group that has the words as its name.</param>
     /// <param name="IsName">Whether the words are a student's name, rather than an id or a group's name.</param>
@@ -114,7 +129,8 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
         public bool IsInside(Part outer) =>
             !outer.Place.Equals(Place) && outer.Place.Start.Value <= Place.Start.Value && Place.End.Value <= outer.Place.End.Value;
 
-        // Two parts confirm each other if they don't overlap, exactly one of them is a name, and the other doesn't just repeat it.
+        // Two parts are independent evidence if they don't overlap, exactly one of them is a student's name, and the other is not just that
+        // name spelled as a login, like 'anarivera' beside 'Ana Rivera'.
         public bool IsConfirmedBy(Part later) =>
             Place.End.Value <= later.Place.Start.Value && IsName != later.IsName && Names.Letters(Text) != Names.Letters(later.Text);
     }

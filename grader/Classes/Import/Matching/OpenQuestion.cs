@@ -2,25 +2,28 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Something that the instructor must decide before points can count.</summary>
-/// <param name="Kind">What it is about.</param>
+/// <summary>A case that the grader can't settle by itself, and that the instructor must decide before the affected scores are
+/// final.</summary>
+/// <remarks>The instructor usually answers by filling in a row of <c>decisions.csv</c> (see <see cref="Decisions"/>).</remarks>
 /// <param name="Problem">What is unclear, as a sentence without the full stop.</param>
 /// <param name="Fix">What the instructor can do, in the same form.</param>
-/// <param name="Rows">The names for which the file of decisions gets a row.</param>
-/// <param name="Members">The students who may be the authors, if that is the question.</param>
+/// <param name="Rows">The names of the submissions or versions that need a row in <c>decisions.csv</c>; empty if the question adds no rows,
+/// as when the roster must be corrected.</param>
+/// <param name="Members">For a question about authors, the students whose scores wait for the answer; null if it lists none.</param>
 internal sealed record OpenQuestion(
     QuestionKind Kind, string Problem, string Fix, IReadOnlyList<string> Rows, IReadOnlyList<RosterStudent>? Members = null)
 {
-    /// <summary>Whether it asks for an answer again, so that it needs new rows beside the old one.</summary>
+    /// <summary>Whether the question asks again, for example because newer work has arrived, so that even a name with a filled-in row needs
+    /// a new row.</summary>
     public bool IsRepeated { get; init; }
 
-    /// <summary>Whether its answer goes into the column 'submitted', and not into 'student'.</summary>
+    /// <summary>Whether the answer is a time for the column 'submitted'. Other answers go into the column 'student'.</summary>
     public bool AsksForTime { get; init; }
 
-    /// <summary>Whether <c>--attempts best</c> would settle it.</summary>
+    /// <summary>Whether <c>--attempts best</c>, under which the version with the most points counts, would settle the question.</summary>
     public bool IsSettledByBest { get; init; }
 
-    /// <summary>Returns a sentence about the option that would settle some of the questions, if there is one.</summary>
+    /// <summary>Returns a sentence that suggests <c>--attempts best</c>, or nothing if that would settle no question.</summary>
     public static IEnumerable<string> Shortcut(IEnumerable<OpenQuestion> questions)
     {
         int settled = questions.Count(question => question.IsSettledByBest);
@@ -32,12 +35,12 @@ internal sealed record OpenQuestion(
 /// <summary>The things that can be unclear about a submission.</summary>
 internal enum QuestionKind
 {
-    /// <summary>The author.</summary>
+    /// <summary>Whose work the submission is.</summary>
     Author,
 
-    /// <summary>The content, because the submission can't be opened.</summary>
+    /// <summary>What the submission contains, because it can't be opened.</summary>
     Content,
 
-    /// <summary>The score: which version counts, or how late it is.</summary>
+    /// <summary>How the submission is scored, such as which version counts, or how late it is.</summary>
     Score,
 }

@@ -4,35 +4,56 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Remembers in which round a results folder first saw each version, and which round each answer is about.</summary>
-/// <remarks>A run that finds new versions begins a new round. An answer is about the last round before it is first read, because the
-/// instructor may answer, then download new work, and only then resume. The file has a row for a submission's new versions in each round,
-/// and a row for each answer.</remarks>
+/// <summary>Keeps <c>versions.csv</c>, the record that tells whether a version of a student's work arrived before or after the instructor
+/// chose which version counts.</summary>
+/// <remarks>
+/// <para>Such a choice in <c>decisions.csv</c>, called an <i>answer</i> here, must not silently discard work that arrives later. So
+/// versions and answers are dated by a counter, the <i>round</i>, which goes up with each run that finds new versions. An answer covers
+/// only the versions up to its own round. A new answer gets the last recorded round, and not that of the run which first reads it, because
+/// the instructor may answer, then download new work, and only then run the grader again.</para>
+/// <para>The file has two kinds of row:</para>
+/// <code>
+/// round,submission,versions,answer,rows
+/// 1,ana,0f3c9a71be24 7d41c05e9a88,,
+/// 2,ana,c2b7e6104f5d,,
+/// 1,,,ana~3f2a91c,1
+/// </code>
+/// <para>In a row for new work, <c>versions</c> lists a short hash of each version of the <c>submission</c> that first appeared in that
+/// <c>round</c>. In a row for an answer, <c>answer</c> names the chosen work, <c>round</c> is the answer's round, and <c>rows</c> counts
+/// the rows of <c>decisions.csv</c> that make this choice. Here, Ana's third version is newer than the choice of her commit 3f2a91c.</para>
+/// <para>An instance describes earlier runs only, and never changes. Versions that it doesn't know belong to the next round.</para>
+/// </remarks>
 internal sealed class SeenWork
 {
     private const int KeyLength = 12;
 
     private static readonly string[] Header = ["round", "submission", "versions", "answer", "rows"];
 
-    private readonly Dictionary<(string Submission, string Key), int> _versions = [];
+    // The round in which each version was first seen. Key is the short hash from KeyOf.
+    private readonly Dictionary<(string Submission, string Key), int> _roundsByVersion = [];
+
+    // The recorded answers, by the name of the chosen work.
     private readonly Dictionary<string, (int Rows, int Round)> _answers = [];
+
+    // The highest recorded round; 0 if nothing is recorded.
     private int _lastRound;
 
-    /// <summary>The record of a folder that has seen nothing, so that its answers are about the current versions.</summary>
+    /// <summary>The empty record, with which all versions and answers are in round 1, so that the answers cover the current
+    /// versions.</summary>
     public static SeenWork None { get; } = new();
 
-    /// <summary>The names of the submissions that were seen.</summary>
-    public IEnumerable<string> Submissions => _versions.Keys.Select(version => version.Submission).Distinct();
+    /// <summary>The names of the submissions that earlier runs have seen.</summary>
+    public IEnumerable<string> Submissions => _roundsByVersion.Keys.Select(version => version.Submission).Distinct();
 
-    /// <summary>Makes the record of a folder that has seen some sources in its first round.</summary>
+    /// <summary>Makes a record in which the given versions were seen in round 1, for a results folder that predates the file.</summary>
     public static SeenWork Of(IEnumerable<(string Submission, string Fingerprint)> versions)
     {
         var seen = new SeenWork { _lastRound = 1 };
-        foreach (var (submission, fingerprint) in versions) seen._versions[(submission.Trim(), KeyOf(fingerprint))] = 1;
+        foreach (var (submission, fingerprint) in versions) seen._roundsByVersion[(submission.Trim(), KeyOf(fingerprint))] = 1;
         return seen;
     }
 
-    /// <summary>Reads the record of a results folder.</summary>
+    /// <summary>Reads the record of a results folder; returns <see cref="None"/> if the folder has no such file.</summary>
     /// <exception cref="InputException">The file is damaged.</exception>
     public static SeenWork Read(UserPath folder)
     {
@@ -46,7 +67,7 @@ internal sealed class SeenWork
             seen._lastRound = Math.Max(seen._lastRound, round);
             if (columns.Text(row, "answer") is { Length: > 0 } answer) seen._answers[answer] = (Number(row, "rows"), round);
             foreach (string key in columns.Cell(row, "versions").Split(' ', StringSplitOptions.RemoveEmptyEntries))
-                seen._versions[(columns.Text(row, "submission"), key)] = round;
+                seen._roundsByVersion[(columns.Text(row, "submission"), key)] = round;
         }
 
         return seen;
@@ -58,41 +79,47 @@ internal sealed class SeenWork
             $"{path}, line {line}: the file is damaged; restore it, or delete it, and check each 'counts' in {Decisions.FileName} against the latest work");
     }
 
-    /// <summary>Returns the round in which some sources of a submission were first seen.</summary>
+    /// <summary>Returns the round in which a version was first seen, or the next round if the version is new.</summary>
+    /// <param name="fingerprint">Identifies the version's sources; see <see cref="SubmittedVersion.Fingerprint"/>.</param>
     public int RoundOf(string submission, string fingerprint) =>
-        _versions.GetValueOrDefault((submission.Trim(), KeyOf(fingerprint)), _lastRound + 1);
+        _roundsByVersion.GetValueOrDefault((submission.Trim(), KeyOf(fingerprint)), _lastRound + 1);
 
     /// <summary>Whether an earlier run has seen a version of a submission.</summary>
     public bool Has(string submission, SubmittedVersion version) => RoundOf(submission, version.Fingerprint) <= _lastRound;
 
-    /// <summary>Returns the round that an answer is about. One more row with the same name renews the answer.</summary>
+    /// <summary>Returns the last round whose versions an answer covers.</summary>
+    /// <remarks>When the grader asks again because of newer work, the instructor can stay with the old choice by repeating it in another
+    /// row. So an answer with more rows than were recorded counts as new.</remarks>
     public int RoundOf(Decision answer)
     {
-        // A new or renewed answer is about the last round.
+        // An answer that is not recorded gets 0 rows here, so it counts as new, too.
         var (rows, round) = _answers.GetValueOrDefault(answer.Submission);
         return answer.ChoiceRows <= rows ? round : Math.Max(_lastRound, 1);
     }
 
-    /// <summary>Returns the file's text, with the recorded versions, those of this run, and all answers.</summary>
+    /// <summary>Returns the file's new text, with the recorded versions, this run's new versions, and the current answers.</summary>
     public string ToCsv(IEnumerable<ClassSubmission> submissions, Decisions decisions)
     {
-        var versions = new Dictionary<(string Submission, string Key), int>(_versions);
+        var versions = new Dictionary<(string Submission, string Key), int>(_roundsByVersion);
         foreach (var submission in submissions)
         {
             foreach (string fingerprint in submission.Versions.SelectMany(version => version.ListFingerprints()))
                 versions.TryAdd((submission.Name.Trim(), KeyOf(fingerprint)), _lastRound + 1);
         }
 
-        var ofVersions =
+        var versionRows =
             from version in versions
             group version.Key.Key by (Round: version.Value, version.Key.Submission) into same
             select new[] { $"{same.Key.Round}", same.Key.Submission, string.Join(' ', same), "", "" };
-        var ofAnswers =
+        var answerRows =
             from answer in decisions.All
             where answer.IsChoice
             select new[] { $"{RoundOf(answer)}", "", "", answer.Submission, $"{answer.ChoiceRows}" };
-        return "\uFEFF" + CsvFile.Write(ofVersions.Concat(ofAnswers).Prepend(Header).Select(row => row.Select(CsvFile.Plain)));
+        // The byte order mark tells Excel the encoding.
+        return "\uFEFF" + CsvFile.Write(versionRows.Concat(answerRows).Prepend(Header).Select(row => row.Select(CsvFile.Plain)));
     }
 
+    // Hashes a fingerprint, which may be any text, into a short key that fits into a list separated by spaces. The keys are stored, so
+    // changing this function would make all recorded versions look new.
     private static string KeyOf(string fingerprint) => SourceHash.Of([SourceFile.OfText("", fingerprint)])[..KeyLength];
 }

@@ -1,15 +1,20 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Extends the claims of a submission's authors to their teammates.</summary>
-/// <remarks>For example, Bo hands in, and the roster has Bo and Cleo in 'Team 7'. Cleo then gets a certain claim on Bo's submission. But if
-/// <see cref="GroupJudge"/> or their sections speak against a team, her claim can only raise a question. With <c>--teams no</c>, she gets
-/// no claim.</remarks>
-/// <param name="directClaimsBySubmission">The claims of the students whom each submission names itself.</param>
-/// <param name="hasTeams">The value of <c>--teams</c>; null if it isn't given. Groups then count as teams, but a batch refuses to grade if
-/// any group has several students.</param>
+/// <summary>Lets a submission count for its authors' teammates too, so that only one member of a team needs to submit.</summary>
+/// <remarks>
+/// <para>A <see cref="Claim"/> is a reason why a submission may count for a student. The students whom a submission itself names have
+/// <i>direct</i> claims, and this class adds claims for the other members of their groups on the roster.</para>
+/// <para>For example, Bo submits, and the roster has Bo and Cleo in 'Team 7'. Cleo then gets a certain claim on Bo's submission. But a
+/// group may also be a tutorial whose members work alone. So her claim only raises a question for the instructor if
+/// <see cref="GroupJudge"/> doubts the group, or if she and Bo are in different sections while most teams are not. With <c>--teams no</c>,
+/// she gets no claim.</para>
+/// </remarks>
+/// <param name="directClaimsBySubmission">The direct claims, by the submission's name.</param>
+/// <param name="hasTeams">The value of <c>--teams</c>, or null if it isn't given. With null, groups count as teams here, but <c>labs
+/// batch</c> refuses to grade if any group has several students.</param>
 internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBySubmission, bool? hasTeams)
 {
-    /// <summary>The advice about a group that may be a team.</summary>
+    /// <summary>Tells the instructor what to do if it is unclear whether a group is a team.</summary>
     public const string HowToSettleDoubt =
         $"write the logins of all its authors beside the submission in {Decisions.FileName}; or, in the roster, give each team its own "
         + "name, and leave it empty for students who work alone; or add --roster-column section= if teams may span sections";
@@ -20,16 +25,20 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
 
     private IEnumerable<Claim> DirectClaims => directClaimsBySubmission.SelectMany(claims => claims);
 
-    /// <summary>Returns a text that is the same for two submissions only if they are known to have the same sources.</summary>
+    /// <summary>Returns a key that is equal for two submissions only if they are known to have the same sources.</summary>
+    /// <remarks>The key is the hash of the sources. If several versions could count, or the sources were not read, it is the submission's
+    /// name instead, with a slash that keeps it apart from any hash.</remarks>
     public static string WorkKeyOf(ClassSubmission submission) =>
         submission.Candidates is [{ Hash.Length: > 0 } only] ? only.Hash : $"/{submission.Name}";
 
-    /// <summary>Lists the direct claims and those of the teammates. The submissions are in the order of their authors' times in the
-    /// roster, so that the earliest of several copies comes first.</summary>
+    /// <summary>Lists the direct claims together with the teammates' claims.</summary>
+    /// <remarks>The submissions are sorted by their first authors' submission times in the roster. <see cref="ClaimContest"/> uses this
+    /// order as its last tie-breaker, to pick the earliest of several identical submissions.</remarks>
     public List<Claim> ClaimsWithTeammates() =>
         [.. directClaimsBySubmission.OrderBy(claims => claims.First().Member.ListedTime()?.SortKey).SelectMany(ClaimsOfSubmission)];
 
-    /// <summary>Asks about the students who may be in a team that the roster lacks; null if there are none.</summary>
+    /// <summary>Returns a question if students who seem to have submitted nothing may belong to a team that the roster doesn't list, and
+    /// otherwise null.</summary>
     /// <param name="absent">The students without a submission.</param>
     public OpenQuestion? QuestionAboutUnlistedTeams(IEnumerable<RosterStudent> absent)
     {
@@ -46,7 +55,8 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
             withoutGroup);
     }
 
-    // A decision for several students names all authors, so it leaves no doubtful teammates.
+    // If the instructor has assigned a submission to several students, that list of authors is taken to be complete. The other members of a
+    // doubtful group then get no claim, and so raise no question.
     private IEnumerable<Claim> ClaimsOfSubmission(IEnumerable<Claim> directClaims)
     {
         bool areAllAuthorsDecided = directClaims.Count(claim => claim.Kind == ClaimKind.Decided) > 1;
@@ -54,19 +64,21 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
         return areAllAuthorsDecided ? claims.Where(claim => claim.Kind != ClaimKind.DoubtfulTeammate) : claims;
     }
 
+    // Returns a direct claim, followed by the claims that it implies for the members of the student's group.
     private IEnumerable<Claim> WithTeammates(Claim claim)
     {
         // If the submission is named after the group, each member has a direct claim already.
         var group = roster.Group(claim.Member.Group);
-        if (claim.IsOfNamedGroup) return [WeakenIfNoTeam(claim)];
+        if (claim.IsOfNamedGroup) return [WeakenIfGroupIsNoTeam(claim)];
         if (group.Count < 2 || hasTeams == false) return [claim];
 
-        // The author gets a teammate's claim, too. It records whether the team has one score, so that a member's own work competes with the
-        // others', instead of coming first.
+        // The group includes the author, who deliberately gets a teammate's claim too. That claim's HasOneScore makes the author's own
+        // submission compete with those of the other members, instead of taking precedence.
         string? doubt = _judge.DoubtAbout(claim.Member.Group);
         return group.Select(mate => ClaimOfTeammate(mate, claim, doubt)).Prepend(claim);
     }
 
+    // A teammate's claim is never more certain than the author's. "doubtAboutGroup" is null if the group looks like a team.
     private Claim ClaimOfTeammate(RosterStudent mate, Claim direct, string? doubtAboutGroup)
     {
         var (submission, author) = (direct.Submission, direct.Member);
@@ -78,7 +90,7 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
 
         if (AreSeparatedBySections(mate, author))
         {
-            // The two still need one score, unless the name stands for a separate team in each section.
+            // The two may still be one team, and so need a single score, unless each section has its own team of this name.
             return new(submission, mate, ClaimKind.DoubtfulTeammate)
             {
                 Doubt = $"{UnclearTeam(author.Group)}: {SeveralSections}",
@@ -86,7 +98,7 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
             };
         }
 
-        // The instructor's 'counts' holds for the whole team.
+        // If the instructor has written 'counts' beside the submission, that choice applies to the whole team.
         return new(submission, mate, direct.IsChosen ? ClaimKind.Decided : ClaimKind.Teammate)
         {
             By = $"teammate of {author.Login}",
@@ -94,15 +106,16 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
         };
     }
 
-    // Different sections don't matter if the teams of this class usually span sections.
+    // Different sections are a reason for doubt only if most teams of this class stay within one section.
     private bool AreSeparatedBySections(RosterStudent mate, RosterStudent author)
     {
         bool sectionsDiffer = mate.Section.Length > 0 && author.Section.Length > 0 && mate.Section != author.Section;
         return sectionsDiffer && roster.HasTeamsBySection;
     }
 
-    // Checks a member's claim on a submission that is named after the group, such as 'raft-team-7'.
-    private Claim WeakenIfNoTeam(Claim claim)
+    // A submission that is named after a group, such as 'raft-team-7', normally counts for all members. A member's claim becomes uncertain
+    // if the lab is not done in teams, or if several sections have a team of that name.
+    private Claim WeakenIfGroupIsNoTeam(Claim claim)
     {
         string name = claim.Member.Group;
         if (hasTeams == false)
@@ -115,17 +128,18 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
 
     private static string UnclearTeam(string groupName) => $"it is not clear whether {groupName} is a team";
 
-    // The work of a student without a group may be a team's: if it has a name such as 'team_2', or if the lab is done in teams, and the
-    // roster has none at all. Moodle is exempt, because it repeats a group's files for each member.
+    // Lists the submissions that have a single author without a group, but may still be a team's work. That is so if the submission has a
+    // name such as 'team_2' (and the author's login doesn't), or if the lab is done in teams but the roster lists none at all. Downloads
+    // from the platform Moodle are exempt, because Moodle repeats a group's files for each member.
     private IEnumerable<string> SubmissionsOfUnlistedTeams()
     {
         if (hasTeams == false) return [];
 
-        bool areAllUnlisted = hasTeams == true && roster.Members.All(member => member.Group.Length == 0);
+        bool rosterLacksAllTeams = hasTeams == true && roster.Members.All(member => member.Group.Length == 0);
         return
             from claim in DirectClaims
             where claim is { Kind: ClaimKind.SoleAuthor, Member.Group: "" } && claim.Author?.IdOf(IdKind.Moodle) is null
-            where areAllUnlisted || (Names.IsOfGroup(claim.Submission.Name) && !Names.IsOfGroup(claim.Member.Login))
+            where rosterLacksAllTeams || (Names.IsOfGroup(claim.Submission.Name) && !Names.IsOfGroup(claim.Member.Login))
             select claim.Submission.Name;
     }
 }

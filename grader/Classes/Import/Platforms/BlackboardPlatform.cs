@@ -3,7 +3,17 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Blackboard's <i>Assignment File Download</i>: the files and the receipt of each attempt, all in one folder.</summary>
+/// <summary>Reads the authors and submission times from an <i>Assignment File Download</i> of the learning platform Blackboard.</summary>
+/// <remarks>
+/// <para>All attempts are in one folder. Each attempt has the student's files, and a text file from Blackboard, the <i>receipt</i>:</para>
+/// <code>
+/// Lab 2_arivera_attempt_2026-10-15-21-10-05_lab.zip
+/// Lab 2_arivera_attempt_2026-10-15-21-10-05.txt
+/// </code>
+/// <para>A name begins with the assignment's title and the user name, which together are called its <i>head</i>: here, 'Lab 2_arivera'.
+/// Both may contain underscores, so a single head can't be split reliably, and <see cref="TitleOf"/> looks at the whole download. The
+/// receipt adds the student's full name, and the time once more, possibly with a time zone.</para>
+/// </remarks>
 internal sealed partial record BlackboardPlatform()
     : Platform("blackboard", "a download from Blackboard", "Lab 2_arivera_attempt_2026-10-15-21-10-05_lab.zip")
 {
@@ -14,26 +24,28 @@ internal sealed partial record BlackboardPlatform()
     /// <inheritdoc/>
     public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
     {
-        var names = entries.Select(entry => (Entry: entry, Form().Match(entry.Name).Groups)).Where(name => name.Groups[0].Success).ToList();
-        if (names.Count == 0) yield break;
-        var receipts = names.Where(name => !name.Groups["file"].Success && name.Entry is { IsContainer: false, IsLink: false })
-            .ToLookup(name => name.Groups["head"].Value, name => (Time: name.Groups["time"].Value, Lines: LinesOf(name.Entry)));
-        var authors = receipts.ToDictionary(own => own.Key, own => AuthorIn(own.First().Lines[0], own.Key));
+        var matches = entries.Select(entry => (Entry: entry, Form().Match(entry.Name).Groups))
+            .Where(name => name.Groups[0].Success).ToList();
+        if (matches.Count == 0) yield break;
+        // Both tables are keyed by the head. A user has one receipt for each attempt, and any of them shows the author.
+        var receipts = matches.Where(name => !name.Groups["file"].Success && name.Entry is { IsContainer: false, IsLink: false })
+            .ToLookup(name => name.Groups["head"].Value, name => (Time: name.Groups["time"].Value, Lines: FirstLinesOf(name.Entry)));
+        var authors = receipts.ToDictionary(ofHead => ofHead.Key, ofHead => AuthorIn(ofHead.First().Lines[0], ofHead.Key));
         string title = TitleOf(
-            [.. names.Select(name => name.Groups["head"].Value).Distinct()],
+            [.. matches.Select(name => name.Groups["head"].Value).Distinct()],
             authors.Select(receipt => receipt.Value is var (_, user) ? receipt.Key[..^user.Length] : null),
             settings.Roster);
-        foreach (var (entry, parts) in names)
+        foreach (var (entry, parts) in matches)
         {
             string user = parts["head"].Value[title.Length..];
             string author = authors.GetValueOrDefault(parts["head"].Value)?.Name ?? "";
-            var receipt = receipts[parts["head"].Value].Where(one => one.Time == parts["time"].Value).SelectMany(one => one.Lines);
+            var receiptLines = receipts[parts["head"].Value].Where(one => one.Time == parts["time"].Value).SelectMany(one => one.Lines);
             bool hasFile = parts["file"].Success;
             yield return new Upload(entry, user, [new Person(author, [new(IdKind.Login, user)])])
             {
                 FileName = hasFile ? parts["file"].Value : null,
                 At = Moment.TryParse(parts["time"].Value),
-                ReceiptAt = TimeIn(receipt),
+                ReceiptAt = TimeIn(receiptLines),
                 Aside = hasFile || entry.IsContainer ? null : "Blackboard's receipt",
             };
         }
@@ -41,15 +53,17 @@ internal sealed partial record BlackboardPlatform()
 
     /// <inheritdoc/>
     protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
-        entries.Count(entry => Form().Match(entry.Name) is { Success: true } match && IsTypical(match));
+        entries.Count(entry => Form().Match(entry.Name) is { Success: true } match && IsTypicalOfBlackboard(match));
 
-    // Blackboard translates the word 'attempt'. A receipt shows that it is from Blackboard in any language.
-    private static bool IsTypical(Match name) => !name.Groups["file"].Success
+    // Blackboard translates the word 'attempt', and AttemptWords has only some languages. A name without a student's file that ends in
+    // '.txt' is a receipt, which identifies Blackboard in any language.
+    private static bool IsTypicalOfBlackboard(Match name) => !name.Groups["file"].Success
         ? name.Value.EndsWith(".txt", StringComparison.Ordinal)
         : AttemptWords.Contains(Names.Letters(name.Groups["word"].Value));
 
-    // Both the assignment's title and a user name may have underscores. All names begin with the same title.
-    private static string TitleOf(string[] heads, IEnumerable<string?> fromReceipts, Roster roster)
+    // Returns the assignment's title with its trailing underscore, such as 'Lab 2_', or "" if there is no candidate. The candidates are the
+    // prefixes that all heads share and that end in an underscore.
+    private static string TitleOf(string[] heads, IEnumerable<string?> titlesFromReceipts, Roster roster)
     {
         string[] titles =
         [
@@ -58,22 +72,24 @@ internal sealed partial record BlackboardPlatform()
                     && heads.All(head => head.Length > title.Length && head.StartsWith(title, StringComparison.Ordinal))),
         ];
 
-        // Without a receipt, the title that leaves the most known users wins, and then the longest.
-        return fromReceipts.FirstOrDefault(titles.Contains)
+        // A receipt states the user name, and so settles the title. Otherwise take the candidate that leaves the most user names that the
+        // roster knows. The sort is stable, so the longest candidate wins a tie.
+        return titlesFromReceipts.FirstOrDefault(titles.Contains)
             ?? titles.OrderBy(title => heads.Count(head => roster.Knows(head[title.Length..]))).LastOrDefault()
             ?? "";
     }
 
-    // The first lines have the author, the assignment and the time. The student's own text comes later.
-    private static string[] LinesOf(ClassEntry receipt) =>
+    // The first three lines hold the author, the assignment and the time. The rest is skipped, because it has the student's own text.
+    private static string[] FirstLinesOf(ClassEntry receipt) =>
         [.. TextDecoder.Decode(receipt.File.Read(ReceiptBytesMax) ?? []).Text.Split('\n').Take(3).Select(line => line.TrimEnd())];
 
-    // The line is 'Date Submitted: Thursday, October 15, 2026 9:10:05 PM EDT', in the instructor's language.
+    // Finds the time in a line such as 'Date Submitted: Thursday, October 15, 2026 9:10:05 PM EDT'; null if there is none. The label is in
+    // the instructor's language, so each line after the author's is tried, from its first colon on. '：' is the colon in Chinese text.
     private static Moment? TimeIn(IEnumerable<string> receipt) => receipt.Skip(1)
         .Select(line => line.Split([':', '：'], 2)[^1]).Where(text => text.Contains(':'))
         .Select(text => Moment.TryParse(text.Replace(" o'clock", "", StringComparison.Ordinal))).LastOrDefault(at => at is not null);
 
-    // A receipt begins with a line such as 'Name: Ana Rivera (arivera)'.
+    // Parses a receipt's first line, such as 'Name: Ana Rivera (arivera)'. Returns null unless the head ends in that user name.
     private static (string Name, string User)? AuthorIn(string line, string head)
     {
         string user = line.EndsWith(')') ? line[(line.LastIndexOf('(') + 1)..^1] : "";
@@ -81,7 +97,8 @@ internal sealed partial record BlackboardPlatform()
         return (line[..^(user.Length + 1)].TrimEnd('(').Split([':', '：'], 2)[^1].Trim(), user);
     }
 
-    // The head is TITLE_USER, such as 'Lab 2_arivera'. A receipt's name ends in '.txt' after the time, and a file's in '_lab.zip'.
+    // Matches HEAD_WORD_TIME, where WORD is 'attempt' in any language, and TIME looks like '2026-10-15-21-10-05'. What follows is the
+    // student's name for the file ('_lab.zip'), just an extension (a receipt's '.txt'), or nothing.
     [GeneratedRegex(
         @"^(?<head>.+?_.+?)_(?<word>[\p{L} ]+)_(?<time>[0-9]{4}(-[0-9]{2}){5})(_(?<file>.+)|\.[a-z0-9.]+)?$",
         RegexOptions.ExplicitCapture,

@@ -2,8 +2,10 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Brightspace's download of an assignment: a folder for each attempt, or the files of all attempts in one folder.</summary>
-/// <remarks>A name has the author's and the assignment's number, the author, the time, and perhaps a file's name.</remarks>
+/// <summary>Reads the authors and submission times from the names in a download from the learning platform Brightspace.</summary>
+/// <remarks>The download has a folder for each attempt, or the files of all attempts in one folder. A name such as <c>1101-5501 - Ana
+/// Rivera - Oct 15, 2026 1024 PM - lab.zip</c> consists of the author's id, the assignment's id, the author, the time, and, for a student's
+/// file, its original name. The format of the time depends on the language, so it may be unreadable.</remarks>
 internal sealed partial record BrightspacePlatform()
     : Platform("brightspace", "a download from Brightspace", "1101-5501 - Ana Rivera - Oct 15, 2026 1024 PM")
 {
@@ -20,15 +22,18 @@ internal sealed partial record BrightspacePlatform()
             if (Form().Match(entry.Name) is not { Success: true, Groups: var parts }) continue;
             string[] who = parts["who"].Value.Split(Separator);
             bool hasFile = parts["file"].Success;
+            // If a file's name ends with the time, the pattern has captured the file's extension as part of the time.
             string time = hasFile || entry.IsFolder ? parts["time"].Value : Path.GetFileNameWithoutExtension(parts["time"].Value);
-            // A file's name can't have the colon of a time.
+            // A file's name can't contain a colon, so '10:24' arrives as '1024'. Put the colon back before parsing.
             var at = Moment.TryParse(TimeAtEnd().Replace(time, "${hour}:${minute}")) ?? Moment.TryParse(time);
-            // A group's name comes before the name of the member who handed in.
+            // For a group, "who" is the group's name and then the member who submitted, as in 'Team 1 - Ana Rivera'. Keep both if the
+            // roster knows the group, and otherwise only the member.
             string name = who[..^1].Any(settings.Roster.Knows) ? parts["who"].Value : who[^1];
             string id = parts["id"].Value;
             yield return new Upload(entry, $"{who[0]}_{id}", [new Person(name, [new(IdKind.Brightspace, id)])])
             {
-                // Attempts whose order is unknown are separate submissions, between which the instructor decides.
+                // Uploads with the same key are attempts of one submission. An attempt with an unreadable time can't be put in order, so
+                // its time goes into the key. That makes it a separate submission, and the instructor chooses which counts.
                 Key = $"{id}-{parts["assignment"].Value}{(at is null ? time : "")}",
                 FileName = hasFile ? parts["file"].Value : null,
                 At = at,
@@ -41,14 +46,17 @@ internal sealed partial record BrightspacePlatform()
     protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
         entries.Count(entry => Form().IsMatch(entry.Name));
 
-    // Finds the time in 'Oct 15, 2026 1024 PM', so that it can become '10:24 PM'.
+    // Finds the hour and the minute that follow the year at the end of a time, such as '1024' in 'Oct 15, 2026 1024 PM'. They may also be
+    // written as '10_24' or '10 24'.
     [GeneratedRegex(
         "(?<=20[0-9]{2}.* )(?<hour>[0-9]{1,2})[_ ]?(?<minute>[0-9]{2})(?=( [AP]M)?$)",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeAtEnd();
 
-    // The time has a year, and at least four more digits for the day and the time of day.
+    // Matches 'ID-ASSIGNMENT - WHO - TIME', optionally followed by ' - FILE'. WHO and FILE may themselves contain ' - ', so TIME is
+    // recognized by its content: it is a piece without ' - ' that has a year 20xx, and at least eight digits in all (the lookahead). Four
+    // of these are the year's, and the others give the day and the time of day.
     [GeneratedRegex(
         "^(?<id>[0-9]+)-(?<assignment>[0-9]+) ?- (?<who>.+?) - "
         + "(?<time>(?=(((?! - )[^0-9])*[0-9]){8})((?! - ).)*(?<![0-9])20[0-9]{2}(?![0-9])((?! - ).)*)( - (?<file>.+))?$",

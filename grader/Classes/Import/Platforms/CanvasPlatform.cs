@@ -3,10 +3,16 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Canvas's <i>Download Submissions</i>: the files of each student's latest attempt, all in one folder.</summary>
-/// <remarks>In <c>riveraana_11_2210_lab.zip</c>, 11 is the student's id in Canvas, and 2210 is the file's number. Some names have two
-/// <i>readings</i>: <c>team_1_123_456_lab.zip</c> is from <c>team</c> with the id 1, or from <c>team_1</c> with the id 123. The other files
-/// or the roster then decide. If they can't, the instructor is asked. But without a roster, the first reading is taken.</remarks>
+/// <summary>Reads the authors and attempts from the file names in a <i>Download Submissions</i> of the learning platform Canvas.</summary>
+/// <remarks>
+/// <para>The download has the files of each student's latest attempt, all in one folder. In <c>riveraana_11_2210_lab.zip</c>, 11 is the
+/// student's id in Canvas, and 2210 is the file's id (its <c>Number</c>). These names leave two things open.</para>
+/// <para>First, some names have two possible parses, or <i>readings</i>: <c>team_1_123_456_lab.zip</c> is from <c>team</c> with the id 1,
+/// or from <c>team_1</c> with the id 123. The other files or the roster then decide. If they can't, the instructor is asked, unless there
+/// is no roster, in which case the first reading is taken.</para>
+/// <para>Second, the names have no times. If the instructor unpacks several downloads into one folder, <see cref="Replaces"/> must infer
+/// which files belong to an earlier attempt.</para>
+/// </remarks>
 internal sealed partial record CanvasPlatform() : Platform("canvas", "a download from Canvas", "riveraana_11_2210_lab.zip")
 {
     /// <inheritdoc/>
@@ -41,7 +47,8 @@ internal sealed partial record CanvasPlatform() : Platform("canvas", "a download
         };
     }
 
-    // Picks one of a name's readings; null if nothing shows which of two is right.
+    // Picks one of a name's readings; returns null if nothing shows which of two is right. "certainSubmissions" holds the submissions, such
+    // as 'team_1_123', that have a file with only one reading.
     private static CanvasDownload? Choose(IReadOnlyList<CanvasDownload> readings, HashSet<string> certainSubmissions, Roster roster)
     {
         if (readings is not [var first, var second]) return readings[0];
@@ -52,40 +59,44 @@ internal sealed partial record CanvasPlatform() : Platform("canvas", "a download
         // Without a roster, only the name of the submission's folder depends on the choice.
         if (roster.Members.Count == 0) return first;
 
-        // An id without a matching name can confirm only the second reading. In team_1_123_456_lab.zip, the first reading's id, 1, may be
-        // the group's number, and equal some user's id by chance. If 123 were a file's number, it would hardly equal a user's id.
+        // A matching id without a matching name can confirm only the second reading. In team_1_123_456_lab.zip, the first reading's id, 1,
+        // may be the group's number, and equal some user's id by chance. But if 123 were a file's id, it would hardly equal a user's id.
         return roster.Index.Find(first.Person).Rows.Count == 0 && roster.Index.Find(second.Person).IsCertain ? second : null;
     }
 
-    // Whether the roster has a student or group of this name, and no other Canvas id for them.
+    // Whether the reading's author is the name of a student or a group on the roster, and the reading's id is possible for that student or
+    // for a member. The id is possible if the roster has the same Canvas id, or none.
     private static bool IsConfirmed(CanvasDownload reading, Roster roster)
     {
         var named = roster.Index.Find(reading.Person with { Ids = [] }).Rows.Concat(roster.Group(reading.Author));
         return named.Any(member => member.Person.IdOf(IdKind.Canvas) is not { } id || id == reading.AuthorId);
     }
 
-    // Whether one of a student's files is from a later attempt than another. Canvas's file numbers grow with time.
+    // Whether "later" supersedes "earlier", which is a file of the same author. It is called for every pair, in both orders, and relies on
+    // Canvas's file ids growing with time.
     private static bool Replaces(Upload later, Upload earlier)
     {
-        // If the class is in one archive, that is a single download, which has only one attempt of each student. Only a folder on the disk
-        // can mix several downloads.
+        // If the whole class is still in one archive, that is a single download, which has only one attempt of each student. Only a folder
+        // on the disk can mix several downloads.
         if (earlier.Entry.IsInArchive) return false;
         if (later.Canvas is not { } newer || earlier.Canvas is not { } older) return false;
 
-        // A whole attempt is late or not, so a late file replaces a punctual one, whatever their names.
+        // An attempt is late or on time as a whole, so a late file replaces an on-time file, whatever their names. But a late text or link
+        // (an Aside) replaces nothing.
         if (newer.IsLate != older.IsLate) return newer.IsLate && later.Aside is null && newer.Number >= older.Number;
 
         // Canvas renames a file whose name the student has used before: the second 'lab.zip' becomes 'lab-1.zip'.
-        string originalName = CopyNumber().Replace(newer.FileName, "");
+        string originalName = CopySuffix().Replace(newer.FileName, "");
         bool isLaterCopy = newer.Number > older.Number && newer.FileName != originalName;
         if (!isLaterCopy) return false;
         if (!earlier.Entry.IsContainer) return originalName == older.FileName;
 
-        // It does the same within one attempt, so two archives without a common source file are taken for two halves of the work.
-        return originalName == CopyNumber().Replace(older.FileName, "") && !AreDisjoint(later.Entry, earlier.Entry);
+        // Canvas also renames a file if one attempt has two files of the same name. So two archives without a common source file are taken
+        // for two halves of the work, and both are kept.
+        return originalName == CopySuffix().Replace(older.FileName, "") && !AreDisjoint(later.Entry, earlier.Entry);
     }
 
-    // Whether two archives have no C# file of the same name. A link counts as disjoint, and an unreadable archive as overlapping.
+    // Whether two archives have no C# file name in common. A symbolic link counts as disjoint, and an unreadable archive as overlapping.
     private static bool AreDisjoint(ClassEntry one, ClassEntry other)
     {
         try
@@ -104,5 +115,5 @@ internal sealed partial record CanvasPlatform() : Platform("canvas", "a download
 
     // The '-1' in 'lab-1.zip' or 'lab-1.tar.gz'.
     [GeneratedRegex(@"-[0-9]+(?=\.[^.]+$|\.tar\.gz$)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex CopyNumber();
+    private static partial Regex CopySuffix();
 }

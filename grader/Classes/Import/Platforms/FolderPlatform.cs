@@ -1,26 +1,33 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Folders, archives or clones that are named after their authors, such as <c>alice.zip</c> or <c>cs1-raft-alice</c>.</summary>
+/// <summary>Reads a download in which each folder, archive or Git clone is one submission, named after its author, such as <c>alice.zip</c>
+/// or <c>cs1-raft-alice</c>.</summary>
+/// <remarks>It also reads the entries that another platform's reader leaves over, such as an archive that the instructor has added by hand.
+/// <see cref="NamePatterns"/> compares all names to find the text around the author, such as <c>cs1-raft-</c>.</remarks>
 internal sealed record FolderPlatform(string Name, string Title, string Example) : Platform(Name, Title, Example)
 {
     /// <inheritdoc/>
     public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
     {
+        // A container is a folder or an archive, and its stem is its name without an archive's extension.
         ClassEntry[] containers = [.. entries.Where(entry => entry.IsContainer)];
         var patterns = new NamePatterns([.. containers.Select(entry => entry.Stem)], settings.Roster, settings.Lab);
         var uploads = containers.Select(entry => UploadOf(entry, entry.Stem, patterns.AuthorIn(entry.Stem))).ToList();
         if (containers.Length == entries.Count) return uploads;
 
-        // A single file such as 'alice.bundle' may be all that a student has handed in.
-        var authors = uploads.SelectMany(upload => settings.Roster.Index.Find(upload.Authors[0]).Rows).ToHashSet();
-        var ofAll = new NamePatterns([.. entries.Select(entry => entry.BareName)], settings.Roster, settings.Lab);
+        // Any other file, such as 'alice.bundle', may be all that a student has submitted, and must then not be overlooked. So it becomes a
+        // submission if its name matches exactly one student on the roster, and that student has no folder or archive.
+        var studentsWithContainer = uploads.SelectMany(upload => settings.Roster.Index.Find(upload.Authors[0]).Rows).ToHashSet();
+        var patternsOfAllEntries = new NamePatterns([.. entries.Select(entry => entry.BareName)], settings.Roster, settings.Lab);
         return uploads.Concat(
             from entry in entries
-            let author = ofAll.AuthorIn(entry.BareName)
-            where !entry.IsContainer && settings.Roster.Index.Find(Person.Called(author)).Rows is [var known] && !authors.Contains(known)
+            let author = patternsOfAllEntries.AuthorIn(entry.BareName)
+            where !entry.IsContainer && settings.Roster.Index.Find(Person.Called(author)).Rows is [var known]
+                && !studentsWithContainer.Contains(known)
             select UploadOf(entry, entry.BareName, author));
 
-        // The key is the path, so each entry is a separate submission. The slash keeps it apart from a platform's keys.
+        // Uploads with the same key form one submission. The path as the key makes each entry a separate submission, and the slash keeps
+        // the key apart from those of other platforms.
         static Upload UploadOf(ClassEntry entry, string name, string author) =>
             new(entry, name, [Person.Called(author)]) { Key = entry.Path + "/" + entry.IsFolder };
     }

@@ -5,8 +5,21 @@ using YamlDotNet.Core.Events;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The file of a Gradescope export that has the authors and the time of each submission.</summary>
-/// <remarks>It also has the full results of every earlier attempt, and so can have hundreds of megabytes. It is read as a stream.</remarks>
+/// <summary>Reads the authors and the time of each submission from the YAML file in an export of the platform Gradescope.</summary>
+/// <remarks>
+/// <para>The export's folders are only numbered, and this file says whose they are. The part that matters looks like this:</para>
+/// <code>
+/// submission_7:
+///   :submitters:
+///   - :name: Ana Rivera
+///     :sid: '4006831'
+///     :email: ana@uni.example
+///   :created_at: 2026-10-15 23:59:59.123456789 -07:00
+/// </code>
+/// <para>The file also has the full results of every earlier attempt, and can be hundreds of megabytes long. So it is read as a stream of
+/// parser events, and never loaded whole. Each helper that takes the parser must consume exactly one YAML value, even if that value has an
+/// unexpected shape, or else the rest of the file is misread.</para>
+/// </remarks>
 internal static class GradescopeMetadata
 {
     /// <summary>The file's name.</summary>
@@ -52,7 +65,8 @@ internal static class GradescopeMetadata
             }
             else if (key == "created_at")
             {
-                // Rails writes a time with a zone as a mapping. In YAML, a time without a zone is in UTC.
+                // The time is usually a scalar. But Ruby on Rails, which wrote the file, may write a time with a zone as a mapping with the
+                // key 'utc'. In YAML, a time without a zone is in UTC.
                 at = Moment.TryParse(parser.Accept<MappingStart>(out _) ? Texts(parser)["utc"].FirstOrDefault("") : Text(parser));
                 if (at is { Zone: null }) at = at with { Zone = NodaTime.DateTimeZone.Utc };
             }
@@ -65,11 +79,12 @@ internal static class GradescopeMetadata
         return (authors, at);
     }
 
-    private static Person Author(ILookup<string, string> texts) => new(
-        texts["name"].FirstOrDefault(""),
-        [new(IdKind.Email, texts["email"].FirstOrDefault("")), new(IdKind.Number, texts["sid"].FirstOrDefault(""))]);
+    private static Person Author(ILookup<string, string> fields) => new(
+        fields["name"].FirstOrDefault(""),
+        [new(IdKind.Email, fields["email"].FirstOrDefault("")), new(IdKind.Number, fields["sid"].FirstOrDefault(""))]);
 
-    // The caller consumes each key's value. Ruby writes a colon before each key.
+    // Yields the keys of a mapping, without the colon that Ruby writes before them. The caller must consume each key's value before it asks
+    // for the next key. A value that is not a mapping is skipped, and yields no keys.
     private static IEnumerable<string> Keys(Parser parser)
     {
         if (!parser.TryConsume<MappingStart>(out _))
@@ -81,8 +96,10 @@ internal static class GradescopeMetadata
         while (!parser.TryConsume<MappingEnd>(out _)) yield return Text(parser).TrimStart(':');
     }
 
+    // Reads a mapping of scalars. The lookup tolerates repeated and missing keys.
     private static ILookup<string, string> Texts(Parser parser) => Keys(parser).ToLookup(key => key, _ => Text(parser));
 
+    // Returns a scalar's text, or "" for YAML's null and for a value that is not a scalar.
     private static string Text(Parser parser)
     {
         if (!parser.TryConsume<Scalar>(out var scalar))
@@ -91,6 +108,7 @@ internal static class GradescopeMetadata
             return "";
         }
 
+        // A text outside ASCII, such as a Chinese name, may be written as Base64 with the tag '!binary'.
         if (!scalar.Tag.IsEmpty && scalar.Tag.Value.EndsWith("binary", StringComparison.Ordinal))
             return Encoding.UTF8.GetString(Convert.FromBase64String(scalar.Value));
         return scalar is { Style: ScalarStyle.Plain, Value: "~" or "null" } ? "" : scalar.Value.Trim();
