@@ -4,10 +4,22 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>A text file with edits of a solution, below a header of lines <c>key: value</c>.</summary>
+/// <summary>Parses and applies a file that describes a changed solution as search-and-replace edits, such as a <c>*.mutant</c>
+/// file.</summary>
 /// <remarks>
-/// <para>LAB-REFERENCE.md describes the format.</para>
-/// <para>A mutant is stored as edits, and not as a copy, so that it can't fall behind the reference solution unnoticed.</para>
+/// <para>A mutant is the reference solution with a deliberate bug, which the lab's tests must catch. A full copy could fall behind the
+/// reference unnoticed. Edits follow the reference, and fail with an error when they no longer match.</para>
+/// <para>The file has a header of <c>key: value</c> lines, followed by the edits. framework/LAB-REFERENCE.md describes the format.</para>
+/// <code>
+/// title: A server votes twice
+/// file: src/Raft.cs
+/// &lt;&lt;&lt;&lt;&lt;&lt;&lt;
+/// the text to find, which must occur exactly once
+/// =======
+/// its replacement
+/// &gt;&gt;&gt;&gt;&gt;&gt;&gt;
+/// </code>
+/// <para>With <c>new:</c> instead of <c>file:</c>, the block has no <c>=======</c> line, and holds the whole text of a new file.</para>
 /// </remarks>
 internal sealed class EditFile
 {
@@ -18,28 +30,31 @@ internal sealed class EditFile
 
     private readonly string[] _lines;
     private readonly Dictionary<string, string> _header = [];
-    private readonly List<(string Key, int Line)> _keys = [];
+    private readonly List<(string Key, int Line)> _keyLines = [];
     private readonly List<SourceEdit> _edits = [];
-    private string? _file;
-    private bool _isNew;
-    private int _at;
+
+    // The parser's state: the path in the latest 'file:' or 'new:' line, which of the two it was, and the current index into _lines.
+    private string? _targetFile;
+    private bool _isNewFile;
+    private int _lineIndex;
 
     private EditFile(string path, string text) => (Path, _lines) = (path, text.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n'));
 
+    /// <summary>The edit file's own path, as error messages show it.</summary>
     public string Path { get; }
 
-    /// <summary>The values above the first edit, by key.</summary>
+    /// <summary>The header's values by key. The <c>file:</c> and <c>new:</c> lines are not part of the header.</summary>
     public IReadOnlyDictionary<string, string> Header => _header;
 
     public IReadOnlyList<SourceEdit> Edits => _edits;
 
-    /// <summary>Reads a file.</summary>
-    /// <param name="required">The required keys of the header.</param>
+    /// <summary>Reads and parses a file.</summary>
+    /// <param name="required">The keys that the header must contain.</param>
     /// <exception cref="InputException">The file can't be read, or is malformed; the message names the line.</exception>
     public static EditFile Read(UserPath path, params IEnumerable<string> required) =>
         Parse(path.Shown, InputFile.ReadText(path, BytesMax), required);
 
-    /// <summary>Reads the text of a file.</summary>
+    /// <summary>Parses the text of a file. The path is used only in messages.</summary>
     /// <exception cref="InputException">The text is malformed; the message names the line.</exception>
     public static EditFile Parse(string path, string text, params IEnumerable<string> required)
     {
@@ -49,18 +64,19 @@ internal sealed class EditFile
         return file;
     }
 
-    /// <summary>Returns the items of a header line that commas separate; none if the line is missing.</summary>
+    /// <summary>Splits a header value at its commas; empty if the header lacks the key.</summary>
     public string[] ListOf(string key) =>
         _header.GetValueOrDefault(key, "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Returns a warning for each key of the header that is not among the known ones.</summary>
     public string[] UnknownKeys(IReadOnlyList<string> known) =>
     [
-        .. _keys.Where(one => !known.Contains(one.Key))
-            .Select(one => $"{Path}:{one.Line}: the unknown key '{one.Key}' is ignored; {Nearest.Hint(one.Key, known)}"),
+        .. _keyLines.Where(entry => !known.Contains(entry.Key))
+            .Select(entry => $"{Path}:{entry.Line}: the unknown key '{entry.Key}' is ignored; {Nearest.Hint(entry.Key, known)}"),
     ];
 
-    /// <summary>Applies the edits to a solution.</summary>
+    /// <summary>Applies the edits in order, and returns all files of the changed solution, sorted by path.</summary>
+    /// <remarks>Each edit sees the result of the earlier edits. All files come back in UTF-8 with LF line endings.</remarks>
     /// <param name="lab">The lab's name, which is the top folder of all paths.</param>
     /// <exception cref="InputException">An edit does not match the solution.</exception>
     public IReadOnlyList<SourceFile> Change(IReadOnlyList<SourceFile> solution, string lab)
@@ -71,8 +87,8 @@ internal sealed class EditFile
         {
             if (edit.Search is not null)
             {
-                string place = Resolve(edit, solution, lab);
-                texts[place] = Apply(edit, edit.Search, texts[place]);
+                string target = FindTarget(edit, solution, lab);
+                texts[target] = Apply(edit, edit.Search, texts[target]);
             }
             else if (!texts.TryAdd($"{lab}/{edit.File}", edit.Replacement))
             {
@@ -89,12 +105,12 @@ internal sealed class EditFile
 
     private void ReadLines()
     {
-        while (_at < _lines.Length)
+        while (_lineIndex < _lines.Length)
         {
-            string line = _lines[_at].TrimEnd();
+            string line = _lines[_lineIndex].TrimEnd();
             if (line == Begin) ReadEdit();
             else if (line.Length > 0) ReadHeader(line);
-            _at++;
+            _lineIndex++;
         }
     }
 
@@ -102,37 +118,39 @@ internal sealed class EditFile
     {
         int colon = line.IndexOf(':', StringComparison.Ordinal);
         if (colon <= 0 || line[..colon].Any(letter => !char.IsAsciiLetterLower(letter)))
-            throw Wrong(_at, $"'{line}' is neither 'key: value' nor the line {Begin} that begins an edit");
+            throw Wrong(_lineIndex, $"'{line}' is neither 'key: value' nor the line {Begin} that begins an edit");
         var (key, value) = (line[..colon], line[(colon + 1)..].Trim());
-        if (value.Length == 0) throw Wrong(_at, $"{key} is empty");
-        if (key is "file" or "new") (_file, _isNew) = (value, key == "new");
-        else if (_edits.Count > 0 || _file is not null) throw Wrong(_at, $"{key} belongs above the first file");
+        if (value.Length == 0) throw Wrong(_lineIndex, $"{key} is empty");
+        if (key is "file" or "new") (_targetFile, _isNewFile) = (value, key == "new");
+        else if (_edits.Count > 0 || _targetFile is not null) throw Wrong(_lineIndex, $"{key} belongs above the first file");
         else AddToHeader(key, value);
     }
 
     private void AddToHeader(string key, string value)
     {
-        if (_header.ContainsKey(key)) throw Wrong(_at, $"{key} occurs twice");
+        if (_header.ContainsKey(key)) throw Wrong(_lineIndex, $"{key} occurs twice");
         _header.Add(key, value);
-        _keys.Add((key, _at + 1));
+        _keyLines.Add((key, _lineIndex + 1));
     }
 
     private void ReadEdit()
     {
-        int begin = _at;
-        string file = _file ?? throw Wrong(begin, "an edit needs a line 'file: PATH' above it");
-        string? search = _isNew ? null : ReadUntil(Middle, begin);
+        int begin = _lineIndex;
+        string file = _targetFile ?? throw Wrong(begin, "an edit needs a line 'file: PATH' above it");
+        string? search = _isNewFile ? null : ReadUntil(Middle, begin);
         string replacement = ReadUntil(End, begin);
         if (search?.Trim().Length == 0) throw Wrong(begin, $"there is nothing to search for between {Begin} and {Middle}");
         _edits.Add(new SourceEdit(file, search, replacement, begin + 1));
     }
 
+    // Returns the lines between the current line and the next marker, which must be the given one, and stops on that marker. "begin" is the
+    // index of the edit's first line, for the error message.
     private string ReadUntil(string mark, int begin)
     {
         var block = new List<string>();
-        for (_at++; _at < _lines.Length; _at++)
+        for (_lineIndex++; _lineIndex < _lines.Length; _lineIndex++)
         {
-            string line = _lines[_at];
+            string line = _lines[_lineIndex];
             if (line.TrimEnd() == mark) return string.Join('\n', block);
             if (line.TrimEnd() is Begin or Middle or End) break;
             block.Add(line);
@@ -148,8 +166,9 @@ internal sealed class EditFile
         if (_edits.Count == 0) throw new InputException($"{Path} has no edit; write one between {Begin}, {Middle} and {End}");
     }
 
-    // Finds a file by its path in the lab's folder, or by any unique end of that path.
-    private string Resolve(SourceEdit edit, IReadOnlyList<SourceFile> solution, string lab)
+    // Finds the file that an edit changes. The full path within the lab's folder takes precedence. Otherwise, leading folders may be left
+    // out, as in "Raft.cs" for "src/Raft.cs", provided that only one file matches.
+    private string FindTarget(SourceEdit edit, IReadOnlyList<SourceFile> solution, string lab)
     {
         string wanted = edit.File.Replace('\\', '/');
         string[] found =
@@ -168,11 +187,12 @@ internal sealed class EditFile
 
     private string Apply(SourceEdit edit, string search, string text)
     {
-        var places = Regex.Matches(text, Regex.Escape(search));
-        if (places.Count == 0 && WithAnyComments(search) is { } pattern) places = Regex.Matches(text, pattern, RegexOptions.Multiline);
-        return places switch
+        var matches = Regex.Matches(text, Regex.Escape(search));
+        if (matches.Count == 0 && PatternIgnoringComments(search) is { } pattern)
+            matches = Regex.Matches(text, pattern, RegexOptions.Multiline);
+        return matches switch
         {
-            [var place] => text[..place.Index] + edit.Replacement + text[(place.Index + place.Length)..],
+            [var match] => text[..match.Index] + edit.Replacement + text[(match.Index + match.Length)..],
             [] => throw new InputException(
                 $"{Path}:{edit.Line}: {edit.File} does not contain the text to replace; compare them, including white space"),
             _ => throw new InputException(
@@ -180,8 +200,10 @@ internal sealed class EditFile
         };
     }
 
-    // The reference's comments can change without breaking an edit that contains code.
-    private static string? WithAnyComments(string search)
+    // Rewording a comment in the reference shouldn't break an edit. So this builds a fallback regex that matches the search text's code
+    // lines, with any whole-line comments between them. If the search text starts with a comment, the comments above its first code line
+    // are matched, too. Returns null if the search text contains no code.
+    private static string? PatternIgnoringComments(string search)
     {
         const string comments = @"(?:^[ \t]*//.*\n)*";
         string[] lines = search.Split('\n');
@@ -193,11 +215,11 @@ internal sealed class EditFile
         static bool IsComment(string line) => line.TrimStart().StartsWith("//", StringComparison.Ordinal);
     }
 
-    private InputException Wrong(int line, string what) => new($"{Path}:{line + 1}: {what}");
+    private InputException Wrong(int lineIndex, string problem) => new($"{Path}:{lineIndex + 1}: {problem}");
 }
 
-/// <summary>A change of one file.</summary>
-/// <param name="File">The file's path, as the edit names it.</param>
+/// <summary>One replacement in a solution's file, or the addition of a new file.</summary>
+/// <param name="File">The path as written after <c>file:</c> or <c>new:</c>.</param>
 /// <param name="Search">The text to replace, which must occur exactly once; null for a new file.</param>
-/// <param name="Line">The line number of the edit in its own file, for error messages.</param>
+/// <param name="Line">The line of the edit file at which the edit begins, counted from 1, for error messages.</param>
 internal sealed record SourceEdit(string File, string? Search, string Replacement, int Line);

@@ -4,14 +4,18 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Makes mutants of a solution from the changes that <see cref="MutationWalker"/> lists.</summary>
+/// <summary>Generates mutants (copies of a solution with one small change), to find bugs that a lab's tests miss and for which nobody has
+/// written a mutant by hand.</summary>
+/// <remarks><see cref="MutationWalker"/> proposes the changes. A mutant is named after its changed line, as in <c>raft/src/Log.cs: i++;
+/// =&gt; i--;</c>. Each lab's <c>equivalent.txt</c> and <c>gaps.txt</c> list known survivors by these names, so changing the format of a
+/// name invalidates those files.</remarks>
 internal static class GeneratedMutants
 {
     /// <summary>Generates all mutants, in the order of files and positions.</summary>
-    /// <remarks>Some may not compile.</remarks>
+    /// <remarks>Some of the mutants may not compile, and some may still be correct programs.</remarks>
     public static IReadOnlyList<Mutant> Of(IReadOnlyList<SourceFile> solution)
     {
-        var names = new Dictionary<string, int>();
+        var nameCounts = new Dictionary<string, int>();
         var mutants = new List<Mutant>();
         foreach (var source in solution)
         {
@@ -19,24 +23,25 @@ internal static class GeneratedMutants
             foreach (var mutation in MutationWalker.Find(CSharpSyntaxTree.ParseText(text)))
             {
                 string changed = text[..mutation.Span.Start] + mutation.Replacement + text[mutation.Span.End..];
-                string name = $"{source.Path}: {Difference(text, changed)}";
-                int nth = names[name] = names.GetValueOrDefault(name) + 1;
-                if (nth > 1) name += $" #{nth}";
-                var file = source with { Content = Encoding.UTF8.GetBytes(changed) };
-                mutants.Add(new Mutant(name, "", "", [], [.. solution.Select(other => other == source ? file : other)]));
+                string name = $"{source.Path}: {DescribeChange(text, changed)}";
+                // Identical lines in one file produce the same name, so repeats are numbered.
+                int occurrence = nameCounts[name] = nameCounts.GetValueOrDefault(name) + 1;
+                if (occurrence > 1) name += $" #{occurrence}";
+                var mutatedFile = source with { Content = Encoding.UTF8.GetBytes(changed) };
+                mutants.Add(new Mutant(name, "", "", [], [.. solution.Select(other => other == source ? mutatedFile : other)]));
             }
         }
 
         return mutants;
     }
 
-    // The name contains the text of the line, not its number, so it stays valid when other lines change.
-    private static string Difference(string before, string after)
+    // Returns "old line => new line" for the first line that differs. Unlike a line number, the text stays valid when other lines change.
+    private static string DescribeChange(string before, string after)
     {
-        string[] old = before.Split('\n');
-        string[] now = after.Split('\n');
+        string[] oldLines = before.Split('\n');
+        string[] newLines = after.Split('\n');
         int line = 0;
-        while (line < old.Length - 1 && line < now.Length - 1 && old[line] == now[line]) line++;
-        return $"{old[line].Trim()} => {now[line].Trim()}";
+        while (line < oldLines.Length - 1 && line < newLines.Length - 1 && oldLines[line] == newLines[line]) line++;
+        return $"{oldLines[line].Trim()} => {newLines[line].Trim()}";
     }
 }

@@ -5,7 +5,10 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Writes a kill matrix as JSON.</summary>
+/// <summary>Writes the result of mutation testing as JSON, for <c>mutants --json</c>: which scenarios detect (<i>kill</i>) which mutants
+/// (solutions with a deliberate bug).</summary>
+/// <remarks>Instructors' scripts read this file, and grader/reference/files.md documents it. The members of the anonymous objects below
+/// become its JSON names, so renaming a member changes the format.</remarks>
 internal static class KillFile
 {
     public const string Schema = "labs-mutants/1";
@@ -21,7 +24,8 @@ internal static class KillFile
 
     /// <summary>Writes the matrix.</summary>
     /// <remarks>Equal matrices give the same bytes.</remarks>
-    /// <param name="isComplete">Whether all mutants got all trials. If not, the file says only whether a mutant died, and how.</param>
+    /// <param name="isComplete">False if each mutant ran only until it was killed. Failure rates are meaningless then, so the file leaves
+    /// out the counts of trials and the estimates that are based on them.</param>
     public static void Write(Stream stream, string lab, ulong baseSeed, KillMatrix matrix, bool isComplete)
     {
         var file = new

@@ -3,10 +3,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The scenarios that detected each mutant, with the probability that the next grading detects it, too.</summary>
-/// <param name="Results">The result of each mutant, in the bank's order.</param>
+/// <summary>The result of mutation testing: which scenarios detect (<i>kill</i>) which mutants (solutions with a deliberate bug), and how
+/// reliably.</summary>
+/// <remarks>A scenario may catch a bug in only a few of its trials, so a single kill doesn't show that a grading with other seeds would
+/// catch the bug, too. The estimates here treat trials as independent, and use the binomial distribution. A mutant's <i>best</i> scenario
+/// is the one that kills it with the highest failure rate.</remarks>
+/// <param name="Results">The result of each mutant, in the order in which the mutants were given.</param>
 internal sealed record KillMatrix(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<MutantResult> Results)
 {
+    // The cap on TrialsNeeded.
     private const int TrialsMax = 10_000;
 
     /// <summary>The mutants that no scenario detected.</summary>
@@ -15,49 +20,56 @@ internal sealed record KillMatrix(IReadOnlyList<Scenario> Scenarios, IReadOnlyLi
     /// <summary>The scenarios that detected no mutant.</summary>
     public IReadOnlyList<Scenario> Idle => [.. Scenarios.Where(scenario => !Results.Any(result => result.IsKilledBy(scenario)))];
 
-    /// <summary>Calculates the probability that a grading with the usual trials detects a mutant.</summary>
-    /// <remarks>It is based on the lower 95 % bounds of the measured failure rates.</remarks>
+    /// <summary>Estimates the probability that a grading with the usual number of trials takes points from a mutant.</summary>
+    /// <remarks>The mutant escapes only if it passes every scenario. The estimate is cautious: it uses the lower 95 % confidence bounds of
+    /// the measured failure rates, and ignores the scenarios that the reference solution fails, too.</remarks>
     public double ChanceOfDeath(MutantResult result) =>
         1 - result.Tests.ExceptBy(result.ReferenceFailures.Keys, test => test.Name)
-            .Aggregate(1.0, (chance, test) => chance * ChanceOfPoints(result, test));
+            .Aggregate(1.0, (chance, test) => chance * ChanceOfPassing(result, test));
 
-    /// <summary>Calculates the fewest trials that a scenario needs for the mutants that no other scenario detects better.</summary>
-    /// <remarks>With this number, it detects each of them with a probability of 0.999, based on the lower 95 % bound of the measured
-    /// failure rate. The result is at least <see cref="MutantPlan.FirstTrials"/>. It is only a minimum for <c>lab.json</c>, because further
-    /// trials find the bugs for which there is no mutant.</remarks>
+    /// <summary>Estimates how many trials a scenario needs in order to reliably kill the mutants for which it is the best
+    /// scenario.</summary>
+    /// <remarks>With this number, the scenario kills each of these mutants with a probability of 0.999, based on the lower 95 % confidence
+    /// bound of the measured failure rate. The result is at least <see cref="MutantPlan.FirstTrials"/>. It is only a minimum for
+    /// <c>lab.json</c>, because further trials find the bugs for which there is no mutant.</remarks>
     public int TrialsNeeded(Scenario scenario) => Results
         .Where(result => result.Killers is [var best, ..] && best.Name == scenario.Name)
-        .Select(result => TrialsFor(scenario, result))
+        .Select(result => TrialsToKill(scenario, result))
         .Append(MutantPlan.FirstTrials)
         .Max();
 
-    /// <summary>Calculates the time that the best scenario needs to detect a dead mutant with a probability of 99 %.</summary>
+    /// <summary>Estimates how long a mutant's best scenario must run until a trial has failed with a probability of 99 %. The mutant must
+    /// have been killed.</summary>
     public static TimeSpan TimeToDeath(MutantResult result)
     {
         var best = result.Killers[0];
         var timeOfTrial = result.Times[result.Tests.ToList().IndexOf(best)] / best.Trials;
+        // Without the cap, a rate of 1 would lead to log(0) below, and so to zero trials.
         double rate = Math.Min((double)best.Failed / best.Trials, 0.99);
         // All of n trials pass with the probability (1 - rate)^n, which must fall to 0.01.
         return timeOfTrial * Math.Ceiling(Math.Log(0.01) / Math.Log(1 - rate));
     }
 
-    private static int TrialsFor(Scenario scenario, MutantResult result)
+    private static int TrialsToKill(Scenario scenario, MutantResult result)
     {
         var test = result.Killers[0];
         double rate = FailureRate.LowerBound(test.Failed, test.Trials);
         int trials = 1;
-        while (trials < TrialsMax && FailureRate.ChanceOfAtMost(Tolerated(scenario, result, trials), trials, rate) > 0.001) trials++;
+        while (trials < TrialsMax && FailureRate.ChanceOfAtMost(ToleratedFailures(scenario, result, trials), trials, rate) > 0.001)
+            trials++;
         return trials;
     }
 
-    private static int Tolerated(Scenario scenario, MutantResult result, int trials) =>
+    // Returns how many failed trials a grading forgives. It forgives a few if the mutant was only too slow or over budget, and none if any
+    // measured failure proves a bug.
+    private static int ToleratedFailures(Scenario scenario, MutantResult result, int trials) =>
         (int)VerdictRule.OfGrade(scenario).FailuresMax(result.Tallies[scenario.Name], trials);
 
-    private double ChanceOfPoints(MutantResult result, TestResult test)
+    private double ChanceOfPassing(MutantResult result, TestResult test)
     {
         if (test.Failed == 0) return 1;
         var scenario = Scenarios.Single(scenario => scenario.Name == test.Name);
-        int tolerated = Tolerated(scenario, result, scenario.Trials);
+        int tolerated = ToleratedFailures(scenario, result, scenario.Trials);
         return FailureRate.ChanceOfAtMost(tolerated, scenario.Trials, FailureRate.LowerBound(test.Failed, test.Trials));
     }
 }

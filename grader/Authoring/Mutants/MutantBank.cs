@@ -6,16 +6,19 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The mutants of a lab, as edits of its reference solution, and its other test solutions.</summary>
+/// <summary>Loads the solutions with which an author tests a lab's test suite: wrong solutions that must lose points, and correct solutions
+/// that must not.</summary>
 /// <remarks>
-/// <para>In the folder of the reference solution:</para>
+/// <para>Most are stored as edits of the reference solution (see <see cref="EditFile"/>). Each is loaded as a <see cref="Mutant"/>,
+/// whatever its kind. The kind depends on the subfolder of the reference solution's folder:</para>
 /// <list type="bullet">
-/// <item><c>mutants/*.mutant</c> is the bank: bugs that must cost points.</item>
-/// <item><c>advice/*.mutant</c> are bugs that only get advice.</item>
-/// <item><c>variants</c> has right solutions, and <c>vacuous</c> has those that must get no points. Each is a <c>*.variant</c> file with
-/// edits, or a folder with a whole solution.</item>
-/// <item><c>stubs/*.variant</c> are solutions that omit something; see <see cref="Stub"/>.</item>
+/// <item><c>mutants/*.mutant</c>, the <i>bank</i> in the comments below: each adds a bug that must cost points.</item>
+/// <item><c>advice/*.mutant</c>: each adds a bug that breaks only an advisory rule, and so costs no points.</item>
+/// <item><c>variants</c> holds other correct designs, and <c>vacuous</c> holds solutions that do next to nothing and must get no points.
+/// Each is either a <c>*.variant</c> file with edits, or a folder with a whole solution.</item>
+/// <item><c>stubs/*.variant</c>: each omits a feature, and must lose the points for that feature; see <see cref="Stub"/>.</item>
 /// </list>
+/// <para>An <i>attack</i> is an <c>*.attack</c> file with edits that try to get unearned points. It is loaded only by its path.</para>
 /// </remarks>
 internal sealed class MutantBank
 {
@@ -23,7 +26,9 @@ internal sealed class MutantBank
     private const string VariantExtension = ".variant";
     private const string StubsFolder = "stubs";
 
-    private static readonly string[] Kinds = [.. Enum.GetValues<FailureKind>().Select(FailureReport.Word)];
+    private static readonly string[] FailureKinds = [.. Enum.GetValues<FailureKind>().Select(FailureReport.Word)];
+
+    // The known header keys of each kind of file. Other keys cause a warning.
     private static readonly string[] MutantKeys = ["title", "rule", "expect", "breaks", "shows", "share"];
     private static readonly string[] VariantKeys = ["title", "base"];
     private static readonly string[] StubKeys = [.. VariantKeys, "part", "fails", "passes", "breaks"];
@@ -31,16 +36,17 @@ internal sealed class MutantBank
 
     private readonly LabCatalog _catalog;
     private readonly Lab _lab;
-    private readonly string _solution;
+    private readonly string _solutionFolder;
 
-    private MutantBank(LabCatalog catalog, Lab lab, string solution)
+    private MutantBank(LabCatalog catalog, Lab lab, string solutionFolder)
     {
-        (_catalog, _lab, _solution) = (catalog, lab, solution);
+        (_catalog, _lab, _solutionFolder) = (catalog, lab, solutionFolder);
         Reference = SubmissionLocator.ReadSolution(catalog, lab).Files;
     }
 
-    public string Folder => Path.Combine(_solution, "mutants");
+    public string Folder => Path.Combine(_solutionFolder, "mutants");
 
+    /// <summary>The files of the unchanged reference solution.</summary>
     public IReadOnlyList<SourceFile> Reference { get; }
 
     /// <summary>Opens the mutant bank of a lab.</summary>
@@ -53,7 +59,7 @@ internal sealed class MutantBank
         return new MutantBank(catalog, lab, solution);
     }
 
-    /// <summary>Reads all mutants of the bank, sorted by name. Those in <c>advice</c> are not among them.</summary>
+    /// <summary>Reads all mutants of the bank, sorted by name, without those in <c>advice</c>.</summary>
     /// <exception cref="InputException">The bank is empty, or a mutant is malformed or does not match the reference.</exception>
     public IReadOnlyList<Mutant> All()
     {
@@ -66,18 +72,18 @@ internal sealed class MutantBank
     /// <summary>Reads the mutants of the bank, and those in <c>advice</c>.</summary>
     /// <exception cref="InputException">A mutant is malformed or does not match the reference.</exception>
     public IReadOnlyList<Mutant> WithAdvice() =>
-        [.. Files(Folder, Extension).Concat(Files(Path.Combine(_solution, "advice"), Extension)).Select(path => LoadMutant(path))];
+        [.. Files(Folder, Extension).Concat(Files(Path.Combine(_solutionFolder, "advice"), Extension)).Select(path => LoadMutant(path))];
 
     /// <summary>Reads all variants, vacuous solutions and stubs.</summary>
-    /// <exception cref="InputException">There are none, or one is malformed or does not match the reference.</exception>
+    /// <exception cref="InputException">There are none, or a file is malformed or does not match the reference.</exception>
     public IReadOnlyList<Mutant> VariantsOfAllKinds()
     {
-        string folder = Path.Combine(_solution, "variants");
+        string folder = Path.Combine(_solutionFolder, "variants");
         IReadOnlyList<Mutant> variants =
         [
             .. VariantsIn(folder),
-            .. VariantsIn(Path.Combine(_solution, "vacuous")).Select(vacuous => vacuous with { IsVacuous = true }),
-            .. Files(Path.Combine(_solution, StubsFolder), VariantExtension).Select(path => LoadStub(path)),
+            .. VariantsIn(Path.Combine(_solutionFolder, "vacuous")).Select(vacuous => vacuous with { IsVacuous = true }),
+            .. Files(Path.Combine(_solutionFolder, StubsFolder), VariantExtension).Select(path => LoadStub(path)),
         ];
         return variants.Count > 0
             ? variants
@@ -85,11 +91,12 @@ internal sealed class MutantBank
     }
 
     /// <summary>Reads the variants, if there are any, without the vacuous solutions and stubs.</summary>
-    /// <exception cref="InputException">One is malformed or does not match the reference.</exception>
-    public IEnumerable<Mutant> CorrectVariants() => VariantsIn(Path.Combine(_solution, "variants"));
+    /// <exception cref="InputException">A variant is malformed or does not match the reference.</exception>
+    public IEnumerable<Mutant> CorrectVariants() => VariantsIn(Path.Combine(_solutionFolder, "variants"));
 
-    /// <summary>Reads an attack or a variant.</summary>
-    /// <remarks>Unlike a mutant, it is graded like a student's submission, with all checks.</remarks>
+    /// <summary>Reads an attack or a variant. Unlike a mutant, such a solution is graded like a student's submission, with all
+    /// checks.</summary>
+    /// <remarks>A stub's file is accepted, too, but is read as a plain variant: <see cref="Mutant.Stub"/> stays null.</remarks>
     /// <exception cref="InputException">The file is malformed or does not match the reference.</exception>
     public Mutant LoadAttackOrVariant(UserPath path)
     {
@@ -116,7 +123,9 @@ internal sealed class MutantBank
         throw new InputException($"there is no mutant or file '{nameOrFile}'; {hint}");
     }
 
-    /// <summary>Whether a file is an attack or a variant, which is graded as a submission.</summary>
+    /// <summary>Whether a path names an existing attack or <c>*.variant</c> file, and so a solution that can be graded as a
+    /// submission.</summary>
+    /// <remarks>This includes stubs, so a caller that treats stubs differently must ask <see cref="IsStub"/> first.</remarks>
     public static bool IsSubmission(string path) =>
         (IsAttack(path) || path.EndsWith(VariantExtension, StringComparison.Ordinal)) && File.Exists(path);
 
@@ -130,8 +139,8 @@ internal sealed class MutantBank
         return ApplyEdits(path, edits, StubKeys) with { Stub = Stub.Of(edits) };
     }
 
-    // The edits apply to the reference, unless the line 'base:' names a folder with another solution.
-    private Mutant ApplyEdits(UserPath path, EditFile edits, string[] keys)
+    // The edits apply to the reference, unless the header line 'base:' names a folder with another solution, relative to the edit file.
+    private Mutant ApplyEdits(UserPath path, EditFile edits, string[] knownKeys)
     {
         string? name = edits.Header.GetValueOrDefault("base");
         string? baseFolder = name is null ? null : Path.GetFullPath(Path.Combine(Path.GetDirectoryName(path)!, name));
@@ -140,7 +149,7 @@ internal sealed class MutantBank
         var files = edits.Change(baseFolder is null ? Reference : LoadFolder(baseFolder).Files, _lab.Name);
         return new Mutant(Path.GetFileNameWithoutExtension(path), edits.Header["title"], "", [], files)
         {
-            Warnings = edits.UnknownKeys(keys),
+            Warnings = edits.UnknownKeys(knownKeys),
         };
     }
 
@@ -160,23 +169,26 @@ internal sealed class MutantBank
     {
         var file = EditFile.Read(path, "title", "rule", "expect");
         var header = file.Header;
-        if (file.ListOf("expect").FirstOrDefault(kind => !Kinds.Contains(kind)) is { } unknown)
-            throw new InputException($"{path}: 'expect' names an unknown kind '{unknown}'; kinds are {string.Join(", ", Kinds)}");
+        if (file.ListOf("expect").FirstOrDefault(kind => !FailureKinds.Contains(kind)) is { } unknown)
+            throw new InputException($"{path}: 'expect' names an unknown kind '{unknown}'; kinds are {string.Join(", ", FailureKinds)}");
         var files = file.Change(Reference, _lab.Name);
         return new Mutant(Path.GetFileNameWithoutExtension(path), header["title"], header["rule"], file.ListOf("expect"), files)
         {
             Warnings = file.UnknownKeys(MutantKeys),
             Breaks = file.ListOf("breaks"),
             Share = header.GetValueOrDefault("share") is { } share ? FailureShare.Parse(path.Shown, share) : null,
+            // The scenario's name may be followed by an explanation, as in "shows: Scenario_name: what happens there".
             ShownIn = header.GetValueOrDefault("shows")?.Split(':', ' ', ',')[0],
         };
     }
 }
 
-/// <summary>Picks some mutants of a bank, by a key such as a commit's hash.</summary>
+/// <summary>Picks a repeatable pseudo-random sample of mutants, for runs that have no time for all of them.</summary>
+/// <remarks>The mutants are ranked by a hash of their name and a key, such as a commit's hash. So the same key gives the same sample on
+/// every machine, and a larger sample contains the smaller one.</remarks>
 internal static class MutantSample
 {
-    /// <summary>Picks the same mutants for the same key on every machine, and keeps their order.</summary>
+    /// <summary>Picks up to <paramref name="count"/> mutants, and keeps their original order.</summary>
     public static IReadOnlyList<Mutant> Of(IReadOnlyList<Mutant> mutants, int count, string key)
     {
         var picked = mutants.OrderBy(Rank, StringComparer.Ordinal).Take(count).ToHashSet();

@@ -4,39 +4,47 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Compiles the mutants of a lab in parallel, in this process.</summary>
-/// <remarks>Mutants are the instructors' own code, so they need no sandboxed compiler.</remarks>
-/// <param name="checksBans">Whether to refuse the code that is forbidden to students.</param>
-/// <param name="models">The lower labs that the suite's models replace.</param>
+/// <summary>Compiles the solutions that test a lab's suite, such as mutants (the reference solution with a deliberate bug), so that trials
+/// can run on them.</summary>
+/// <remarks>These solutions are the instructors' own code. So unlike submissions, they need no sandboxed compiler, and are compiled in
+/// parallel in this process. If the lab builds on earlier labs, every solution runs on top of the reference solutions of those
+/// labs.</remarks>
+/// <param name="checksBans">Whether to refuse code that is forbidden to students, such as threads or the real clock.</param>
+/// <param name="models">The earlier labs for which the suite's own stand-in (its <i>model</i> of that lab) replaces the reference solution;
+/// null for none.</param>
 internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool checksBans, IReadOnlyList<string>? models = null)
 {
-    private readonly IReadOnlyList<CompiledSubmission> _below = LoadedSubmission.CompileBelow(suite, catalog, models);
+    private readonly IReadOnlyList<CompiledSubmission> _earlierLabs = LoadedSubmission.CompileBelow(suite, catalog, models);
 
     /// <summary>Compiles mutants that must all compile.</summary>
-    /// <param name="kind">The word for one of them in a message.</param>
-    /// <exception cref="InputException">One does not compile, or breaks a rule.</exception>
+    /// <param name="kind">The noun for a mutant in an error message, such as "mutant" or "solution".</param>
+    /// <exception cref="InputException">A mutant does not compile, uses forbidden code, or has a header that doesn't fit the
+    /// suite.</exception>
     public CompiledMutant[] All(IReadOnlyList<Mutant> mutants, string kind, CancellationToken cancel) =>
-        [.. Try(mutants, cancel).Select(one => one.Compiled ?? throw new InputException($"{kind} {one.Name}: {one.Error}"))];
+        [.. TryCompile(mutants, cancel)
+            .Select(outcome => outcome.Compiled ?? throw new InputException($"{kind} {outcome.Name}: {outcome.Error}"))];
 
-    /// <summary>Compiles mutants, and leaves out those that don't compile.</summary>
+    /// <summary>Compiles mutants, and silently leaves out those that don't compile, as is normal for generated mutants.</summary>
     public CompiledMutant[] Some(IReadOnlyList<Mutant> mutants, CancellationToken cancel) =>
-        [.. Try(mutants, cancel).Select(one => one.Compiled).OfType<CompiledMutant>()];
+        [.. TryCompile(mutants, cancel).Select(outcome => outcome.Compiled).OfType<CompiledMutant>()];
 
     /// <summary>Compiles a mutant, and loads it into this process.</summary>
-    /// <exception cref="InputException">It does not compile, or breaks a rule.</exception>
+    /// <exception cref="InputException">The mutant does not compile, or uses forbidden code.</exception>
     public Subject Load(Mutant mutant) => Subject.Load(Compile(mutant).Job.Images).WithModels(models ?? []);
 
     /// <summary>Compiles the unchanged reference solution in the same way.</summary>
-    /// <exception cref="InputException">It does not compile.</exception>
+    /// <exception cref="InputException">The reference does not compile.</exception>
     public WorkerJob Reference(MutantBank bank) => Compile(new Mutant("the reference", "", "", [], bank.Reference)).Job;
 
     private LoadedSubmission Compile(Mutant mutant) =>
-        LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, _below, checksBans, models);
+        LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, _earlierLabs, checksBans, models);
 
-    private (string Name, CompiledMutant? Compiled, string Error)[] Try(IReadOnlyList<Mutant> mutants, CancellationToken cancel) =>
-        [.. mutants.AsParallel().AsOrdered().WithCancellation(cancel).Select(Try)];
+    private (string Name, CompiledMutant? Compiled, string Error)[] TryCompile(
+        IReadOnlyList<Mutant> mutants, CancellationToken cancel) =>
+        [.. mutants.AsParallel().AsOrdered().WithCancellation(cancel).Select(TryCompile)];
 
-    private (string Name, CompiledMutant? Compiled, string Error) Try(Mutant mutant)
+    // Compiled is null if the mutant is refused, and Error then says why.
+    private (string Name, CompiledMutant? Compiled, string Error) TryCompile(Mutant mutant)
     {
         try
         {
@@ -50,13 +58,15 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
         }
     }
 
+    // Finds the scenario that the mutant's header names. 'share:' takes precedence over 'shows:'. An unknown name is an error only after
+    // 'share:', whose minimum failure rate would otherwise go unchecked.
     private Scenario? ShownIn(Mutant mutant)
     {
         if (mutant.Share is not { Scenario: var name })
             return mutant.ShownIn is null ? null : suite.Suite.Find(mutant.ShownIn);
 
         var found = suite.Suite.Find(name);
-        // A course may have dropped the scenario with its part.
+        // If the course has dropped parts of the lab, the name may be right, and belong to a scenario of a dropped part.
         if (found is not null || suite.Suite.DroppedParts.Count > 0)
             return found;
 
@@ -70,6 +80,6 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
 /// scenario to which the rate applies.</param>
 internal sealed record CompiledMutant(Mutant Mutant, LoadedSubmission Submission, Scenario? ShownIn)
 {
-    /// <summary>What the suite must do with a stub; null for other solutions.</summary>
+    /// <summary>For a stub (a solution that omits a feature), the scenarios that it must fail and pass; null for other solutions.</summary>
     public StubDemands? Demands { get; init; }
 }

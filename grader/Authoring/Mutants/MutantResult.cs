@@ -3,30 +3,38 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The result of running a suite on a mutant, or on another solution of the bank.</summary>
-/// <remarks>A mutant must fail at least one scenario, which then <i>kills</i> it.
-/// <see cref="VariantVerdict"/> judges the other solutions.</remarks>
-/// <param name="Tests">The results of the scenarios, as in a grade.</param>
-/// <param name="Times">The wall-clock time of each scenario, on one processor.</param>
+/// <summary>The result of running a lab's suite on a mutant: the reference solution with a deliberate bug, which the suite must
+/// detect.</summary>
+/// <remarks>A scenario that the mutant fails <i>kills</i> it, and a mutant with at least one such scenario is <i>dead</i>. The record also
+/// holds the results of the other solutions that test a suite, such as correct variants. <see cref="VariantVerdict"/> judges
+/// those.</remarks>
+/// <param name="Tests">The result of each scenario, as in a grade.</param>
+/// <param name="Times">The total wall-clock time of each scenario's trials, in the same order as <paramref name="Tests"/>.</param>
 internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tests, IReadOnlyList<TimeSpan> Times)
 {
-    /// <summary>The scenarios in which the reference fails the same trial, with the reference's result.</summary>
+    /// <summary>The reference solution's result, by scenario name, wherever the reference also fails the mutant's first failed
+    /// trial.</summary>
+    /// <remarks>Such a failure shows a bug in the reference or in the suite, and says nothing about the mutant.</remarks>
     public IReadOnlyDictionary<string, TrialResult> ReferenceFailures { get; init; } = new Dictionary<string, TrialResult>();
 
-    /// <summary>The trials of each scenario, by its name.</summary>
+    /// <summary>The counts of each scenario's trial outcomes, by scenario name.</summary>
     public IReadOnlyDictionary<string, TrialTally> Tallies { get; init; } = new Dictionary<string, TrialTally>();
 
-    /// <summary>The trials in which the suite has thrown an exception. They cost the points, but tell a student no rule.</summary>
+    /// <summary>The trials in which the suite's own code threw an exception.</summary>
+    /// <remarks>Such a trial costs the scenario's points, but wouldn't tell a student which rule was broken. So it doesn't kill the
+    /// mutant.</remarks>
     public IReadOnlyList<(string Scenario, TrialResult Trial)> SuiteExceptions { get; init; } = [];
 
-    /// <summary>What the suite must do with a stub; null for other solutions.</summary>
+    /// <summary>For a stub (a solution that omits a feature), the scenarios that it must fail and pass; null for other solutions.</summary>
     public StubDemands? Demands { get; init; }
 
-    /// <summary>The number of trials that must fail to reach the mutant's minimum failure rate, by the scenario's name.</summary>
+    /// <summary>How many trials must fail to reach the minimum rate in the mutant's <c>share:</c> line, by scenario name; 0 for a scenario
+    /// without a minimum.</summary>
     public IReadOnlyDictionary<string, int> FailuresMin { get; init; } = new Dictionary<string, int>();
 
-    /// <summary>The scenarios that detected the bug, the one with the highest rate of failures first.</summary>
-    /// <remarks>A scenario doesn't count if it fails because an optional part is missing, or if the reference fails it, too.</remarks>
+    /// <summary>The scenarios that detected the bug, sorted by failure rate, highest first.</summary>
+    /// <remarks>A scenario doesn't count if it fails because an optional part of the lab is not implemented, or if the reference fails it,
+    /// too.</remarks>
     public IReadOnlyList<TestResult> Killers =>
     [
         .. Tests.Where(test => test.Verdict == TestVerdict.Failed && !test.IsLeftOut && !ReferenceFailures.ContainsKey(test.Name))
@@ -35,10 +43,10 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
 
     public bool IsDead => Killers.Count > 0;
 
-    /// <summary>The scenario in which a mutant fails less often than its line <c>share:</c> demands; null if there is none.</summary>
+    /// <summary>The scenario that has fewer failures than <see cref="FailuresMin"/> demands; null if there is none.</summary>
     public TestResult? TooRare => Tests.FirstOrDefault(test => test.Failed < FailuresMin.GetValueOrDefault(test.Name));
 
-    /// <summary>The kinds of its failures, the most frequent first.</summary>
+    /// <summary>The kinds of the mutant's failures, such as <c>safety</c>, the most frequent first.</summary>
     public IReadOnlyList<string> Kinds =>
     [
         .. Tests.Where(test => !test.IsLeftOut).SelectMany(test => test.Failures)

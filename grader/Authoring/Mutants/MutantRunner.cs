@@ -4,14 +4,20 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Runs a suite on several mutants at a time.</summary>
-/// <remarks>The mutants share workers, because starting one takes as long as many trials.</remarks>
+/// <summary>Runs a lab's suite on many mutants (solutions with a deliberate bug) in parallel, to see which scenarios detect (<i>kill</i>)
+/// each mutant.</summary>
+/// <remarks>
+/// <para>Trials run in worker processes. Starting a worker takes as long as many trials, so all mutants share one pool, in which each
+/// thread uses its own worker. A thread usually takes a whole mutant, and <see cref="MutantTrials"/> decides which trials to run.</para>
+/// <para>A failed trial proves nothing if correct code fails it, too. So each kill is double-checked on the reference solution.</para>
+/// </remarks>
+/// <param name="jobs">The number of threads, and so of trials that run at the same time.</param>
 internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLimits limits)
 {
     /// <summary>Runs the suite on all mutants.</summary>
-    /// <param name="reference">The reference solution, which must pass the trials that kill mutants; null for variants.</param>
-    /// <param name="tried">Called for each finished trial, from any thread.</param>
-    /// <param name="finished">Called for each finished mutant, in any order and from any thread.</param>
+    /// <param name="reference">The reference solution; null to skip the double check, as for solutions that are not mutants.</param>
+    /// <param name="tried">Called for each planned trial that has run or was skipped, from any thread.</param>
+    /// <param name="finished">Called with the index and result of each mutant, in any order and from any thread.</param>
     /// <returns>The results, in the order of the mutants.</returns>
     public MutantResult[] Run(
         IReadOnlyList<CompiledMutant> mutants,
@@ -20,28 +26,31 @@ internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLim
         Action<int, MutantResult> finished,
         CancellationToken cancel)
     {
-        // If there are fewer mutants than processors, the scenarios of each are divided, so that no processor is idle.
+        // With fewer mutants than threads, each mutant's scenarios are split into shards, so that no thread is idle. That is impossible
+        // with plan.Best, which must compare all scenarios of a mutant in the middle of the run.
         int shards = mutants.Count < jobs && plan.Best is null ? jobs : 1;
-        var open = mutants.Select(mutant => new MutantTrials(plan, mutant, shards)).ToArray();
-        // A mutant that runs until it dies usually needs only a few trials.
-        int trials = (plan.StopsAtDeath ? MutantPlan.FirstTrials : plan.TrialsOfAll) * mutants.Count;
-        using var pool = new WorkerPool(jobs, limits, ExpectedWork.IsLong(lab, trials));
+        var mutantTrials = mutants.Select(mutant => new MutantTrials(plan, mutant, shards)).ToArray();
+        // This estimate only chooses the kind of worker: a long run gets workers that start more slowly, but run each trial faster. A
+        // mutant that runs only until it is killed usually needs few trials.
+        int expectedTrials = (plan.StopsAtDeath ? MutantPlan.FirstTrials : plan.TrialsOfAll) * mutants.Count;
+        using var pool = new WorkerPool(jobs, limits, ExpectedWork.IsLong(lab, expectedTrials));
         var results = new MutantResult[mutants.Count];
+        // All mutants get the same seeds, so several may fail the same trial. The cache saves repeating that trial on the reference.
         var referenceRuns = new ConcurrentDictionary<(string Scenario, ulong Seed), TrialResult>();
-        Threads.ForEach(Enumerable.Range(0, mutants.Count * shards), jobs, Work, cancel);
+        Threads.ForEach(Enumerable.Range(0, mutants.Count * shards), jobs, RunShard, cancel);
         return results;
 
-        void Work(int number, int workerIndex, CancellationToken stop)
+        void RunShard(int workItem, int workerIndex, CancellationToken stop)
         {
-            var (mutant, shard) = Math.DivRem(number, shards);
-            var result = open[mutant].Run(shard, (job, request) => pool.RunWithRetry(workerIndex, job, request, stop), tried);
+            var (mutant, shard) = Math.DivRem(workItem, shards);
+            var result = mutantTrials[mutant].Run(shard, (job, request) => pool.RunWithRetry(workerIndex, job, request, stop), tried);
             if (result is null) return;
-            results[mutant] = result with { ReferenceFailures = ReferenceFailures(result, workerIndex, stop) };
+            results[mutant] = result with { ReferenceFailures = CheckOnReference(result, workerIndex, stop) };
             finished(mutant, results[mutant]);
         }
 
-        // Runs the reference on the first failed trial of each scenario that has killed a mutant.
-        Dictionary<string, TrialResult> ReferenceFailures(MutantResult result, int workerIndex, CancellationToken stop)
+        // Runs the reference on the first failed trial of each scenario that has killed the mutant, and returns the runs that fail.
+        Dictionary<string, TrialResult> CheckOnReference(MutantResult result, int workerIndex, CancellationToken stop)
         {
             Dictionary<string, TrialResult> failures = [];
             if (reference is null) return failures;
@@ -57,20 +66,21 @@ internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLim
     }
 }
 
-/// <summary>The trials that each mutant gets.</summary>
+/// <summary>Says which trials to run on each mutant, and when to stop early.</summary>
 /// <param name="Scenarios">The scenarios, in the suite's order.</param>
 /// <param name="Trials">The number of trials of each scenario; null for the number in <c>lab.json</c>.</param>
-/// <param name="StopsAtDeath">Whether to stop the trials of a mutant as soon as it loses points. Its other figures are meaningless
+/// <param name="StopsAtDeath">Whether to stop a mutant's trials as soon as it has failed a scenario. Its failure rates are meaningless
 /// then.</param>
-/// <param name="Best">The number of scenarios to continue after <see cref="FirstTrials"/> trials, those with the most failures first; null
-/// for all.</param>
+/// <param name="Best">If not null, only this many scenarios continue after the first <see cref="FirstTrials"/> trials: those in which the
+/// mutant has failed most often.</param>
 internal sealed record MutantPlan(IReadOnlyList<Scenario> Scenarios, ulong BaseSeed, int? Trials, bool StopsAtDeath, int? Best)
 {
-    /// <summary>The number of trials of each scenario before only the best ones continue.</summary>
+    /// <summary>The number of trials that each scenario runs before <see cref="Best"/> applies.</summary>
     public const int FirstTrials = 20;
 
-    /// <summary>The maximum number of trials for one mutant.</summary>
+    /// <summary>The number of planned trials for one mutant, over all scenarios.</summary>
     public int TrialsOfAll => Scenarios.Sum(TrialsOf);
 
+    /// <summary>Returns a scenario's number of planned trials. A scenario that replays a saved list of steps has only one trial.</summary>
     public int TrialsOf(Scenario scenario) => scenario.Plan is not null ? 1 : Trials ?? scenario.Trials;
 }

@@ -4,9 +4,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The trials of one mutant, variant or stub. Its scenarios are divided into shards, for several workers.</summary>
-/// <remarks>A shard's thread alone touches the <see cref="ScenarioTrials"/> of its scenarios, and the last one to end combines them all.
-/// A plan that keeps only its best scenarios compares them, so it must have a single shard.</remarks>
+/// <summary>Runs the trials of one mutant (a solution with a deliberate bug), and skips the trials that the plan makes
+/// unnecessary.</summary>
+/// <remarks>
+/// <para>The solution may also be a correct variant, or a <i>stub</i>, which omits a feature. A stub's <see cref="StubDemands"/> decide
+/// which of its trials run.</para>
+/// <para>The scenarios are split into shards, each of which runs on one thread. There are no locks: only a shard's own thread may touch the
+/// <see cref="ScenarioTrials"/> of its scenarios, until the last shard to finish combines them all. <see cref="MutantPlan.Best"/> compares
+/// all scenarios during the run, so it requires a single shard.</para>
+/// </remarks>
 internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int shards)
 {
     private readonly ScenarioTrials[] _scenarios =
@@ -15,15 +21,18 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
     private bool _hasChosenBest;
     private int _shardsDone;
 
-    // Whether any shard has found a scenario that the mutant fails. An inconclusive one doesn't count.
+    // Whether any shard has found a scenario that the mutant fails. An inconclusive scenario doesn't count.
     private volatile bool _isDead;
 
-    /// <summary>Runs the scenarios of one shard.</summary>
-    /// <returns>The mutant's result if this was the last shard to end; null otherwise.</returns>
+    /// <summary>Runs the scenarios of one shard. Call it exactly once for each shard.</summary>
+    /// <param name="run">Runs one trial on the compiled solution.</param>
+    /// <param name="tried">Called for each trial of the original plan, even if the trial is skipped, so that a progress bar reaches its
+    /// end.</param>
+    /// <returns>The mutant's result if this was the last shard to finish; null otherwise.</returns>
     public MutantResult? Run(int shard, Func<WorkerJob, TrialRequest, TrialResult> run, Action tried)
     {
         ScenarioTrials[] ofShard = [.. _scenarios.Where((trials, index) => ShardOf(trials, index) == shard)];
-        foreach (var (trials, number) in InOrder(ofShard))
+        foreach (var (trials, number) in InRunOrder(ofShard))
         {
             if (number >= MutantPlan.FirstTrials && plan.Best is { } best && !_hasChosenBest) KeepOnlyBest(best);
             if (IsNeeded(trials, number)) RunTrial(trials, number, run);
@@ -34,14 +43,15 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
         return Interlocked.Increment(ref _shardsDone) == shards ? Combine() : null;
     }
 
-    // A stub tries the other scenarios of its part only until it passes one. Which of them run must not depend on the number of shards.
+    // To show that it works at all, a stub tries the other scenarios of its part of the lab until it passes one. These scenarios all go to
+    // the same shard, so that the number of shards doesn't affect which of them run.
     private int ShardOf(ScenarioTrials trials, int index) => IsOtherOfPart(trials) ? 0 : index % shards;
 
     private bool IsOtherOfPart(ScenarioTrials trials) => mutant.Demands?.OthersOfPart.Contains(trials.Scenario.Name) == true;
 
-    // One trial of each scenario, then the second of each, because most mutants fail early in some scenario. If only the first failure
-    // matters, all trials of the scenario that is known to show the bug come before them.
-    private IEnumerable<(ScenarioTrials Trials, int Number)> InOrder(ScenarioTrials[] scenarios) => scenarios
+    // Most mutants fail early in some scenario, so the order is round robin: the first trial of every scenario, then the second, and so on.
+    // But if the run stops at the first failed scenario, all trials of the scenario that is known to catch the bug come first.
+    private IEnumerable<(ScenarioTrials Trials, int Number)> InRunOrder(ScenarioTrials[] scenarios) => scenarios
         .SelectMany(trials => Enumerable.Range(0, trials.Planned), (trials, number) => (trials, number))
         .OrderByDescending(next => plan.StopsAtDeath && next.trials.Scenario == mutant.ShownIn)
         .ThenBy(next => next.number);
@@ -50,11 +60,12 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
     {
         if (trials.IsDropped || trials.IsGivenUp) return false;
         if (mutant.Demands is { } stub) return IsNeededForStub(stub, trials, number);
-        bool isDecided = plan.StopsAtDeath && _isDead;
-        return !isDecided || trials.FailsTooRarely;
+        bool canStopEarly = plan.StopsAtDeath && _isDead;
+        // Even after the mutant has failed a scenario, a scenario with a minimum failure rate continues until it has enough failures.
+        return !canStopEarly || trials.FailsTooRarely;
     }
 
-    // A scenario that a stub must lose runs until it is lost. Of those that it should pass, only the first trial runs.
+    // A scenario that the stub must fail runs until its points are lost. A scenario that the stub should pass runs only its first trial.
     private bool IsNeededForStub(StubDemands stub, ScenarioTrials trials, int number)
     {
         if (IsOtherOfPart(trials)) return number == 0 && !_scenarios.Any(other => IsOtherOfPart(other) && other.HasPassedTrial);
@@ -64,13 +75,16 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
 
     private void RunTrial(ScenarioTrials trials, int number, Func<WorkerJob, TrialRequest, TrialResult> run)
     {
+        // The seed doesn't depend on the mutant, so all mutants face the same trials.
         ulong seed = Seeds.Derive(plan.BaseSeed, trials.Scenario.SeedName, number);
         long start = Stopwatch.GetTimestamp();
+        // Probing reads a server's state only to explain a failure. It never changes a verdict, so it is turned off.
         var result = run(mutant.Submission.Job, new TrialRequest(trials.Scenario.Name, number, seed) { Probing = Probing.Never });
         trials.Add(number, result, Stopwatch.GetElapsedTime(start));
         if (trials.VerdictSoFar == Verdict.Failed) _isDead = true;
     }
 
+    // Runs extra trials of a scenario that has missed its minimum failure rate, in case that was bad luck.
     private void RunLargerSample(ScenarioTrials trials, Func<WorkerJob, TrialRequest, TrialResult> run)
     {
         int first = trials.Planned;
@@ -78,7 +92,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
         for (int number = first; number < trials.Planned && IsNeeded(trials, number); number++) RunTrial(trials, number, run);
     }
 
-    // The scenarios with the most failures continue, and so does one that has a minimum failure rate.
+    // Drops all scenarios except those with the most failures so far, and the scenario with a minimum failure rate, if there is one.
     private void KeepOnlyBest(int count)
     {
         _hasChosenBest = true;

@@ -6,16 +6,27 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Prints a kill matrix: first the progress, then the matrix and the surviving mutants.</summary>
-/// <param name="areVariants">Whether the solutions are variants, vacuous solutions and stubs.</param>
-/// <param name="isQuiet">Whether to print only the summary, and what is wrong or was not checked.</param>
+/// <summary>Prints the progress and results of the <c>mutants</c> command, which tests a lab's suite on solutions whose correct grade is
+/// known.</summary>
+/// <remarks>
+/// <para>Usually these solutions are <i>mutants</i>, each with a deliberate bug. A scenario that a mutant fails <i>kills</i> it, and a
+/// mutant that fails no scenario <i>survives</i>.</para>
+/// <para>In the other mode, the solutions are <i>variants</i> (correct, and must pass everything), <i>vacuous</i> solutions (do next to
+/// nothing, and must pass nothing) and <i>stubs</i> (omit a feature, and must lose the points for that feature).</para>
+/// <para>Only <see cref="Tried"/> and <see cref="Finished"/> may be called from several threads at once.</para>
+/// </remarks>
+/// <param name="areVariants">Whether the solutions are variants, vacuous solutions and stubs, instead of mutants.</param>
+/// <param name="isQuiet">Whether to leave out the progress, the matrix and everything that goes through <see cref="PrintDetail"/>.</param>
 internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool isQuiet)
 {
     private const int DefectsListedMax = 3;
 
-    private readonly SortedDictionary<int, MutantResult> _early = [];
+    // Results that are waiting, by index, for an earlier mutant to finish. _next is the index of the next result to report.
+    private readonly SortedDictionary<int, MutantResult> _waitingResults = [];
     private readonly Lock _lock = new();
     private int _next;
+
+    // Null unless a progress bar is showing, which needs an interactive terminal and no isQuiet.
     private ProgressTask? _progress;
 
     /// <summary>Prints a line, unless only the summary is wanted.</summary>
@@ -26,24 +37,25 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
 
     public void PrintUnchecked(string what) => console.Print($"Not checked: {what}.");
 
-    /// <summary>Prints how many generated mutants a list keeps out of the run, because the summary doesn't count them.</summary>
+    /// <summary>Prints how many generated mutants were skipped as known survivors, because the summary doesn't count them.</summary>
     public void PrintSkipped(SurvivorList list, int count) =>
         console.Print($"{count:N0} generated mutants are skipped because they are {list.Judgment}; see {list.FileName} for the reasons.");
 
-    /// <summary>Updates the progress when a trial ends.</summary>
+    /// <summary>Advances the progress bar by one trial.</summary>
     public void Tried()
     {
         lock (_lock) _progress?.Increment(1);
     }
 
-    /// <summary>Prints a finished mutant.</summary>
-    /// <remarks>The lines are in the bank's order, even if later mutants end first.</remarks>
+    /// <summary>Reports a finished mutant: as the progress bar's label if there is a bar, and otherwise as a line with the
+    /// outcome.</summary>
+    /// <remarks>Mutants finish in any order, but are reported in the order of their indexes.</remarks>
     public void Finished(int index, MutantResult result)
     {
         lock (_lock)
         {
-            _early.Add(index, result);
-            while (_early.Remove(_next, out var ready))
+            _waitingResults.Add(index, result);
+            while (_waitingResults.Remove(_next, out var ready))
             {
                 _next++;
                 if (_progress is null) PrintDetail($"{ready.Mutant.Name}: {Fate(ready)}");
@@ -52,8 +64,8 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         }
     }
 
-    /// <summary>Shows the progress.</summary>
-    /// <param name="trials">The maximum number of trials.</param>
+    /// <summary>Runs the action while showing a progress bar.</summary>
+    /// <param name="trials">The number of trials that fill the bar.</param>
     public void Watch(int trials, Action run) => console.Watch(isQuiet, "Starting workers", trials, bar =>
     {
         _progress = bar;
@@ -61,8 +73,9 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         _progress = null;
     });
 
-    /// <summary>Prints the matrix, with a row for each mutant and a sign for each scenario.</summary>
-    /// <remarks>For a single mutant, it lists the scenarios that detected it.</remarks>
+    /// <summary>Prints a grid with a row for each mutant and a character for each scenario, then a line for each scenario, and then a table
+    /// of how reliably each mutant is killed.</summary>
+    /// <remarks>For a single mutant, it only lists the scenarios that killed the mutant.</remarks>
     public void PrintMatrix(KillMatrix matrix)
     {
         if (isQuiet) return;
@@ -75,26 +88,27 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         int width = matrix.Results.Max(result => result.Mutant.Name.Length);
         console.Print("");
         console.Print("Failed trials by scenario: '.' none, '1' to '9' up to that many tenths, '#' all. The digits above count scenarios by tens.");
+        // A ruler above the grid, with 1 over the 10th scenario, 2 over the 20th, and so on.
         console.Print($"{new string(' ', width)}  {string.Concat(matrix.Scenarios.Select((_, i) => (i + 1) % 10 == 0 ? $"{(i + 1) / 10 % 10}" : " "))}");
         foreach (var result in matrix.Results)
-            console.Print($"{result.Mutant.Name.PadRight(width)}  {string.Concat(result.Tests.Select(Sign))}");
+            console.Print($"{result.Mutant.Name.PadRight(width)}  {string.Concat(result.Tests.Select(GridSymbol))}");
         console.Print("");
         for (int i = 0; i < matrix.Scenarios.Count; i++) PrintScenario(matrix, i);
         console.Write(Table(matrix));
     }
 
-    /// <summary>Prints the scenarios that detected none of several mutants.</summary>
+    /// <summary>Prints the scenarios that killed no mutant, unless only one mutant ran.</summary>
     public void PrintIdle(KillMatrix matrix)
     {
         if (matrix.Results.Count > 1 && matrix.Idle.Count > 0)
             PrintDetail($"kill no mutant: {string.Join(", ", matrix.Idle.Select(scenario => scenario.Name))}");
     }
 
-    /// <summary>Prints the surviving mutants and the summary.</summary>
+    /// <summary>Prints the surviving mutants and other findings, and then the summary line.</summary>
     public void PrintSummary(KillMatrix matrix, string lab, TimeSpan time)
     {
-        foreach (var result in matrix.Survivors) PrintDetail($"survives: {result.Mutant.Name}{Colon(result.Mutant.Title)}");
-        foreach (var result in matrix.Results.Where(DiesDifferently))
+        foreach (var result in matrix.Survivors) PrintDetail($"survives: {result.Mutant.Name}{TitleSuffix(result.Mutant.Title)}");
+        foreach (var result in matrix.Results.Where(FailsWithUnexpectedKind))
             PrintDetail($"dies differently: {result.Mutant.Name} was expected to fail on {string.Join(" or ", result.Mutant.Expect)}, but failed on {string.Join(", ", result.Kinds)}");
         foreach (var result in matrix.Results) PrintShare(result);
         PrintReferenceFailures(matrix);
@@ -104,19 +118,20 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         console.Print($"{lab}: {dead:N0} of {mutants} die{(matrix.Results.Count == 1 ? "s" : "")}, in {time.TotalSeconds:0.0} s.");
     }
 
-    /// <summary>Prints the scenarios that judge a variant, a vacuous solution or a stub wrongly, and the summary.</summary>
-    /// <inheritdoc cref="PrintSummary"/>
+    /// <summary>Prints the scenarios that judge a variant, a vacuous solution or a stub wrongly, and then the summary line.</summary>
     public void PrintVariants(KillMatrix matrix, string lab, TimeSpan time)
     {
         foreach (var result in matrix.Results)
         {
             var stub = result.Mutant.Stub;
             string name = result.Mutant.Name;
-            string lazy = stub is null ? "does nothing useful" : $"is a stub of part {stub.Part}";
-            string right = stub is null ? "is correct" : $"must be right before part {stub.Part}";
+            string whyMustFail = stub is null ? "does nothing useful" : $"is a stub of part {stub.Part}";
+            string whyMustPass = stub is null ? "is correct" : $"must be right before part {stub.Part}";
             var verdict = VariantVerdict.Of(result);
-            PrintList($"{name} {lazy}, but passes:", verdict.Unearned);
-            PrintList($"{name} {right}, but fails:", verdict.Unfair);
+            PrintList($"{name} {whyMustFail}, but passes:", verdict.Unearned);
+            PrintList($"{name} {whyMustPass}, but fails:", verdict.Unfair);
+            // A stub that is simply broken would lose its points, too. So the run must also show that the rest of the stub works. A Defect
+            // means that the stub is broken, and a Gap means that the run can't tell.
             if (verdict.Proof is StubProof.Defect defect)
                 PrintList($"{name} must work apart from its subject, but {defect.Reason}:", [.. defect.Tests.Take(DefectsListedMax)]);
             if (verdict.Proof is StubProof.Gap gap) PrintUnchecked($"whether {name} works apart from its subject, because {gap.Reason}");
@@ -126,15 +141,16 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         var vacuous = matrix.Results.Where(result => result.Mutant.IsVacuous).ToList();
         var stubs = matrix.Results.Where(result => result.Mutant.Stub is not null).ToList();
         var variants = matrix.Results.Except(vacuous).Except(stubs).ToList();
-        string ofStubs = stubs.Count == 0 ? "" : $"{stubs.Count(IsAsExpected):N0} of {Count(stubs.Count, "stub")} lose their points, ";
+        string stubSummary = stubs.Count == 0 ? "" : $"{stubs.Count(IsAsExpected):N0} of {Count(stubs.Count, "stub")} lose their points, ";
         console.Print(
             $"{lab}: {variants.Count(IsAsExpected):N0} of {Count(variants.Count, "variant")} pass all trials, "
-            + $"{vacuous.Count(IsAsExpected):N0} of {Count(vacuous.Count, "vacuous solution")} get no points, {ofStubs}in {time.TotalSeconds:0.0} s.");
+            + $"{vacuous.Count(IsAsExpected):N0} of {Count(vacuous.Count, "vacuous solution")} get no points, {stubSummary}in {time.TotalSeconds:0.0} s.");
 
         static bool IsAsExpected(MutantResult result) => VariantVerdict.Of(result).IsRight;
     }
 
-    /// <summary>Prints the parts of the chosen scenarios that have no stub. Generated and hidden scenarios need none.</summary>
+    /// <summary>Warns about each part of the lab that has scenarios in this run, but no stub.</summary>
+    /// <remarks>Scenarios that are generated from a declaration, or hidden from students, need no stub.</remarks>
     public void PrintPartsWithoutStub(IReadOnlyList<Scenario> scenarios, IReadOnlyList<Mutant> solutions)
     {
         var stubbed = solutions.Select(solution => solution.Stub?.Part).OfType<string>();
@@ -143,9 +159,11 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             console.Print($"Part {part} has no stub, so nothing shows that its points must be earned; see framework/LAB-REFERENCE.md#stubs.");
     }
 
-    private static bool DiesDifferently(MutantResult result) =>
+    private static bool FailsWithUnexpectedKind(MutantResult result) =>
         result.IsDead && result.Mutant.Expect.Count > 0 && !result.Kinds.Any(result.Mutant.Expect.Contains);
 
+    // Reports on the minimum failure rate that a mutant's file may demand after 'share:'. The required number of failures is rounded down,
+    // so with too few trials it is 0, and nothing is checked.
     private void PrintShare(MutantResult result)
     {
         if (result.Mutant.Share is not { } share) return;
@@ -191,17 +209,17 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     {
         string name = matrix.Scenarios[index].Name;
         int kills = matrix.Results.Count(result => result.IsKilledBy(matrix.Scenarios[index]));
-        int best = matrix.Results.Count(result => result.Killers is [var first, ..] && first.Name == name);
+        int bestFor = matrix.Results.Count(result => result.Killers is [var first, ..] && first.Name == name);
         int needed = matrix.TrialsNeeded(matrix.Scenarios[index]);
         string part = matrix.Scenarios[index].Part;
-        console.Print($"{index + 1,4}  {part}  kills {kills,3}, best for {best,2}, needs at least {needed,3} trials  {name}");
+        console.Print($"{index + 1,4}  {part}  kills {kills,3}, best for {bestFor,2}, needs at least {needed,3} trials  {name}");
     }
 
     private void PrintFailures(IEnumerable<TestResult> tests)
     {
         foreach (var test in tests)
         {
-            // An undecided trial detects no bug, but a variant must pass it.
+            // An inconclusive trial doesn't help to kill a mutant. But a variant must pass every trial, so it counts against a variant.
             int count = areVariants ? test.Trials - test.Passed : test.Failed;
             console.Print($"{count,6:N0} of {test.Trials:N0}  {test.Part}  {test.Name}");
             if (test.Failures is not [var failure, ..]) continue;
@@ -233,16 +251,18 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         return table;
     }
 
-    // Rounding up to 100 % would claim a certainty that was not measured.
+    // The chance is a lower bound, so it is rounded down and capped. Printing 100 % would claim a certainty that was not measured.
     private static string Percent(double chance) => $"> {Math.Min(99.99, Math.Floor(chance * 10_000) / 100):0.00} %";
 
-    private static char Sign(TestResult test)
+    // Apart from '.' for none and '#' for all, the digit is the share of failed trials in tenths, rounded up, but at most 9.
+    private static char GridSymbol(TestResult test)
     {
         if (test.Failed == 0) return '.';
         if (test.Failed == test.Trials) return '#';
         return (char)('0' + Math.Clamp((test.Failed * 10 + test.Trials - 1) / test.Trials, 1, 9));
     }
 
+    // Describes in a few words how the suite has judged a solution, for the line that is printed when the solution finishes.
     private string Fate(MutantResult result)
     {
         var verdict = VariantVerdict.Of(result);
@@ -256,5 +276,5 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         return $"dies in {best.Name}, {best.Failed:N0} of {best.Trials:N0} ({string.Join(", ", result.Kinds)}){others}";
     }
 
-    private static string Colon(string title) => title.Length == 0 ? "" : $": {title}";
+    private static string TitleSuffix(string title) => title.Length == 0 ? "" : $": {title}";
 }

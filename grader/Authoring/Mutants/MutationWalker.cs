@@ -6,10 +6,18 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Finds possible mutations in a program: operators, bounds, numbers, Booleans, conditions and statements.</summary>
+/// <summary>Lists small changes to a C# file that are likely to introduce a bug, such as replacing <c>&lt;</c> with <c>&lt;=</c>, negating
+/// a condition, or removing a statement.</summary>
+/// <remarks>
+/// <para>These are the <i>mutation operators</i> of mutation testing. Each change is meant to be applied alone. The walker looks only at
+/// syntax, so a changed file may fail to compile, or may still be correct.</para>
+/// <para>Each lab's <c>equivalent.txt</c> and <c>gaps.txt</c> list mutations that its tests don't catch. If you remove or alter an
+/// operator, update these files, because an entry that is no longer generated is an error.</para>
+/// </remarks>
 internal sealed class MutationWalker
 {
-    private static readonly Dictionary<SyntaxKind, string[]> Operators = new()
+    // The replacements for each binary operator. An inequality gets two: an off-by-one error, and its negation.
+    private static readonly Dictionary<SyntaxKind, string[]> OperatorReplacements = new()
     {
         [SyntaxKind.LessThanExpression] = ["<=", ">="],
         [SyntaxKind.LessThanOrEqualExpression] = ["<", ">"],
@@ -22,7 +30,8 @@ internal sealed class MutationWalker
         [SyntaxKind.DivideExpression] = ["*"],
     };
 
-    private static readonly Dictionary<string, string> Opposites = new()
+    // Calls such as Math.Min(a, b) or items.Any(...) are changed to the opposite method.
+    private static readonly Dictionary<string, string> OppositeMethods = new()
     {
         ["Min"] = "Max",
         ["Max"] = "Min",
@@ -65,6 +74,7 @@ internal sealed class MutationWalker
             case ExpressionStatementSyntax when !IsLog(node):
             case ReturnStatementSyntax { Expression: null }:
             case ContinueStatementSyntax:
+                // Remove the statement. An empty block is valid even where a statement is required, such as the body of an "if".
                 Replace(node, "{ }");
                 break;
             case PostfixUnaryExpressionSyntax postfix:
@@ -75,15 +85,16 @@ internal sealed class MutationWalker
                 else Step(prefix.OperatorToken);
                 break;
             case InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name: IdentifierNameSyntax name } }:
-                if (Opposites.TryGetValue(name.Identifier.Text, out string? other)) Replace(name.Identifier, other);
+                if (OppositeMethods.TryGetValue(name.Identifier.Text, out string? other)) Replace(name.Identifier, other);
                 break;
         }
     }
 
     private void VisitBinary(BinaryExpressionSyntax node)
     {
-        foreach (string other in Operators.GetValueOrDefault(node.Kind(), []))
+        foreach (string other in OperatorReplacements.GetValueOrDefault(node.Kind(), []))
             Replace(node.OperatorToken, other);
+        // Also drop operands: "a && b" becomes "a" or "b", and "a + 1" becomes "a".
         if (node.Kind() is SyntaxKind.LogicalAndExpression or SyntaxKind.LogicalOrExpression)
         {
             Replace(node, node.Left.ToString());
@@ -95,6 +106,7 @@ internal sealed class MutationWalker
         }
     }
 
+    // Booleans are flipped. The integers 0, 1 and 2 become off by one, and larger integers become 0.
     private void VisitLiteral(LiteralExpressionSyntax node)
     {
         if (node.IsKind(SyntaxKind.TrueLiteralExpression)) Replace(node, "false");
@@ -121,6 +133,7 @@ internal sealed class MutationWalker
 
     private void Replace(SyntaxNodeOrToken node, string text) => _found.Add(new Mutation(node.Span, text));
 
+    /// <summary>Returns the name of the called method, such as "Log" for <c>node.Log(...)</c>; empty for other forms of call.</summary>
     public static string MethodOf(InvocationExpressionSyntax call) => call.Expression switch
     {
         MemberAccessExpressionSyntax access => access.Name.Identifier.Text,
@@ -129,5 +142,5 @@ internal sealed class MutationWalker
     };
 }
 
-/// <summary>A change of a source text.</summary>
+/// <summary>A change of a source file: the text in <paramref name="Span"/> is replaced.</summary>
 internal readonly record struct Mutation(TextSpan Span, string Replacement);

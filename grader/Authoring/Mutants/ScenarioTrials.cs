@@ -3,33 +3,37 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The trials of one mutant in one scenario, so far.</summary>
+/// <summary>Accumulates the results of one scenario's trials on one mutant (a solution with a deliberate bug).</summary>
+/// <remarks><see cref="MutantTrials"/> consults the totals before each trial, to decide whether that trial is still needed. The class is
+/// not thread-safe.</remarks>
 internal sealed class ScenarioTrials(Scenario scenario, int planned, CompiledMutant mutant)
 {
     private const int LargerSampleFactor = 4;
 
-    private int _costly;
+    private int _costlyTrials;
 
     public Scenario Scenario => scenario;
 
-    /// <summary>The most trials that will run, unless <see cref="PlanLargerSample"/> raises it.</summary>
+    /// <summary>The maximum number of trials, unless <see cref="PlanLargerSample"/> raises it.</summary>
     public int Planned { get; private set; } = planned;
 
     public List<(int Trial, TrialResult Result)> Results { get; } = [];
 
-    /// <summary>Counts the results, without those that only show that an optional part is missing.</summary>
+    /// <summary>The counts of the outcomes so far, without the trials that only show that an optional part is not implemented.</summary>
     public TrialTally Tally { get; private set; } = TrialTally.Empty;
 
-    /// <summary>The best verdict that a grade can still give, with the tally and the remaining trials.</summary>
+    /// <summary>The best verdict that the scenario can still get, which is its verdict if all remaining trials pass.</summary>
     public Verdict VerdictSoFar { get; private set; } = Verdict.Passed;
 
+    /// <summary>The total wall-clock time of the trials.</summary>
     public TimeSpan Time { get; private set; }
 
-    /// <summary>Whether it stops because other scenarios detect the mutant better.</summary>
+    /// <summary>Whether the remaining trials are skipped because other scenarios detect the mutant better.</summary>
     public bool IsDropped { get; set; }
 
-    /// <summary>Whether it stops because too many of its trials were killed at a limit, or had an endless loop.</summary>
-    public bool IsGivenUp => _costly >= ScenarioProgress.CostlyMax;
+    /// <summary>Whether the remaining trials are skipped because too many trials were costly, for example by running into a limit on time
+    /// or memory, or into an endless loop.</summary>
+    public bool IsGivenUp => _costlyTrials >= ScenarioProgress.CostlyMax;
 
     public bool HasLostPoints => VerdictSoFar != Verdict.Passed;
 
@@ -37,15 +41,19 @@ internal sealed class ScenarioTrials(Scenario scenario, int planned, CompiledMut
 
     public int Failures => Results.Count(trial => trial.Result.Verdict == Verdict.Failed);
 
-    /// <summary>The number of failures that the minimum rate after <c>share:</c> in the mutant's file demands here; 0 without
-    /// one.</summary>
+    /// <summary>How many trials must fail to reach the minimum rate in the mutant's <c>share:</c> line; 0 if the mutant has no such line
+    /// for this scenario.</summary>
+    /// <remarks>The rate applies to all planned trials. But once the scenario is given up, it applies only to the trials that have
+    /// run.</remarks>
     public int FailuresMin => mutant.Mutant.Share is { } rate && scenario == mutant.ShownIn
         ? rate.FailuresMin(IsGivenUp ? Results.Count : Planned)
         : 0;
 
     public bool FailsTooRarely => Tally.Failed < FailuresMin;
 
-    /// <summary>A few failures often miss their rate by chance, so a larger sample decides. The mutant must have died without it.</summary>
+    /// <summary>Whether the mutant has missed its minimum failure rate, and gets more trials to reach it.</summary>
+    /// <remarks>When only a few failures are expected, a mutant often falls short by chance. The extra trials only measure the rate, so the
+    /// mutant must already have lost the scenario's points without them.</remarks>
     public bool NeedsLargerSample => Tally.Failed > 0 && HasLostPoints && FailsTooRarely;
 
     public void PlanLargerSample() => Planned *= LargerSampleFactor;
@@ -55,7 +63,7 @@ internal sealed class ScenarioTrials(Scenario scenario, int planned, CompiledMut
         Time += time;
         Results.Add((number, result));
         if (FailureReport.IsLeftOut(scenario, result)) return;
-        if (ScenarioProgress.IsCostly(result)) _costly++;
+        if (ScenarioProgress.IsCostly(result)) _costlyTrials++;
         Tally = Tally.Add(result);
         long trialsLeft = Planned - Tally.Count;
         VerdictSoFar = VerdictRule.OfGrade(scenario).Judge(Tally, trialsLeft);

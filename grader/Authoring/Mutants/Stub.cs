@@ -3,17 +3,24 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The header of a solution that omits one part, or a feature of it, and is right otherwise.</summary>
-/// <remarks>With only <c>part: C</c>, it must lose all scenarios of C, and pass the first trial of those of A and B. <c>passes: x</c>
-/// exempts the scenario x of C. With <c>fails: y</c> instead, y is the only one that it must lose. <c>breaks: r</c> demands that it fails
-/// by the rule r. An instructor's hidden scenario may test any detail of a part, so a stub must lose it only if the header selects
-/// nothing else.</remarks>
-/// <param name="File">The solution's file, for error messages.</param>
-/// <param name="Fails">The scenarios that promise the feature, as names or patterns; empty if the whole part is omitted.</param>
-/// <param name="Passes">The scenarios that a stub of the whole part may pass.</param>
+/// <summary>Works out which scenarios a <i>stub</i> must fail and pass, from the header of the stub's file.</summary>
+/// <remarks>
+/// <para>A stub is a solution that omits one part of a lab, or one feature of a part, and is otherwise correct. It shows that students
+/// can't get the points without doing the work. A solution that is simply broken would lose these points as well, so a stub must also show
+/// that the rest of it works.</para>
+/// <para>With only <c>part: C</c>, the stub must fail every scenario of part C, and pass the first trial of each scenario of parts A and B.
+/// <c>passes: x</c> exempts scenario x of part C. With <c>fails: y</c> instead, y is the only scenario that the stub must fail. <c>breaks:
+/// r</c> demands a failure that breaks the lab's rule r.</para>
+/// <para>A scenario that is hidden from students may test any detail of a part. So the stub must fail hidden scenarios only where the part,
+/// or a pattern after <c>fails:</c>, contains no other scenarios.</para>
+/// </remarks>
+/// <param name="File">The stub's file, for error messages.</param>
+/// <param name="Fails">The scenarios that test the omitted feature, as names or wildcard patterns; empty if the whole part is
+/// omitted.</param>
+/// <param name="Passes">The scenarios that a stub of the whole part may pass, as names or wildcard patterns.</param>
 internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fails, IReadOnlyList<string> Passes)
 {
-    /// <summary>The ids of rules, one of which it must break; empty for any.</summary>
+    /// <summary>The ids of rules, at least one of which the stub must break; empty if any failure will do.</summary>
     public IReadOnlyList<string> Breaks { get; init; } = [];
 
     /// <summary>Reads the header of a stub's file.</summary>
@@ -26,7 +33,7 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
         return stub;
     }
 
-    /// <summary>Finds the scenarios that the stub must lose, and those that it must pass.</summary>
+    /// <summary>Resolves the header against a suite, into the scenarios that the stub must fail and those that it must pass.</summary>
     /// <exception cref="InputException">The header names something unknown, or leaves the stub too many points.</exception>
     public StubDemands DemandsIn(Suite suite)
     {
@@ -39,34 +46,35 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
             throw new InputException($"{File}: {suite.Lab.Name} has no rule '{unknown}'; {Nearest.Hint(unknown, rules, "the README lists them")}");
 
         Scenario[] ofPart = [.. suite.Scenarios.Where(scenario => scenario.Part == Part)];
-        var lost = Fails.Count > 0 ? Named(Fails, ofPart) : AllButPassed(ofPart);
+        var mustLose = Fails.Count > 0 ? Matching(Fails, ofPart) : AllButExempted(ofPart);
         var earlierParts = parts.TakeWhile(part => part != Part).ToHashSet(StringComparer.Ordinal);
         var earlier = suite.Scenarios.Where(scenario => earlierParts.Contains(scenario.Part));
-        // Something must show that the stub works. A broken rule does, and so do the earlier parts for a stub of a whole part. In all other
-        // cases, it should pass one of the remaining scenarios of its own part.
+        // Something must show that the stub works. A failure by a rule named after 'breaks:' does. For a stub of a whole part, so does
+        // passing the earlier parts. In all other cases, the stub should pass one of the remaining scenarios of its own part.
         bool isProvedByEarlierParts = Fails.Count == 0 && earlierParts.Count > 0;
-        var others = Breaks.Count == 0 && !isProvedByEarlierParts ? ofPart.Except(lost).Where(scenario => !scenario.IsHidden) : [];
-        return new StubDemands(MustLose: NamesOf(lost), MustPass: NamesOf(earlier), OthersOfPart: NamesOf(others), Breaks);
+        var others = Breaks.Count == 0 && !isProvedByEarlierParts ? ofPart.Except(mustLose).Where(scenario => !scenario.IsHidden) : [];
+        return new StubDemands(MustLose: NamesOf(mustLose), MustPass: NamesOf(earlier), OthersOfPart: NamesOf(others), Breaks);
     }
 
-    private List<Scenario> AllButPassed(Scenario[] ofPart)
+    // Returns the scenarios that a stub of the whole part must fail. The exempted ones may be worth at most a quarter of the part's points.
+    private List<Scenario> AllButExempted(Scenario[] ofPart)
     {
-        var passed = Named(Passes, ofPart);
-        int kept = passed.Sum(scenario => scenario.Points);
+        var exempted = Matching(Passes, ofPart);
+        int exemptedPoints = exempted.Sum(scenario => scenario.Points);
         int total = ofPart.Sum(scenario => scenario.Points);
-        if (4 * kept > total)
+        if (4 * exemptedPoints > total)
         {
             throw new InputException(
-                $"{File}: the scenarios after 'passes:' give {kept} of the {total} points of part {Part}, but a stub may get at most a quarter; "
+                $"{File}: the scenarios after 'passes:' give {exemptedPoints} of the {total} points of part {Part}, but a stub may get at most a quarter; "
                 + "let them check that their situation happened, or give them fewer points");
         }
 
-        return [.. WithoutHiddenUnlessAll(ofPart).Except(passed)];
+        return [.. WithoutHiddenUnlessAll(ofPart).Except(exempted)];
     }
 
-    private List<Scenario> Named(IReadOnlyList<string> patterns, Scenario[] ofPart)
+    private List<Scenario> Matching(IReadOnlyList<string> patterns, Scenario[] ofPart)
     {
-        List<Scenario> named = [];
+        List<Scenario> matching = [];
         foreach (string pattern in patterns)
         {
             Scenario[] matches = [.. ofPart.Where(scenario => FileSystemName.MatchesSimpleExpression(pattern, scenario.Name))];
@@ -76,10 +84,10 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
                 throw new InputException($"{File}: no scenario of part {Part} matches '{pattern}'; {hint}");
             }
 
-            named.AddRange(WithoutHiddenUnlessAll(matches).Except(named).ToList());
+            matching.AddRange(WithoutHiddenUnlessAll(matches).Except(matching).ToList());
         }
 
-        return named;
+        return matching;
     }
 
     private static IEnumerable<Scenario> WithoutHiddenUnlessAll(Scenario[] scenarios) =>
@@ -89,11 +97,11 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
         scenarios.Select(scenario => scenario.Name).ToHashSet(StringComparer.Ordinal);
 }
 
-/// <summary>What a suite must do with a stub. Scenarios in none of the sets don't run.</summary>
-/// <param name="MustLose">The names of the scenarios that must give it no points.</param>
-/// <param name="MustPass">The names of the earlier parts' scenarios, whose first trials it must pass.</param>
-/// <param name="OthersOfPart">The names of other scenarios of its part. Passing the first trial of one shows that it works. It is empty
-/// if there are <paramref name="Breaks"/>.</param>
-/// <param name="Breaks">The ids of rules, one of which it must break; empty for any.</param>
+/// <summary>The names of the scenarios that a stub must fail and pass. A scenario that is in none of the sets doesn't run.</summary>
+/// <param name="MustLose">The scenarios that must give the stub no points.</param>
+/// <param name="MustPass">The scenarios of the earlier parts, whose first trials the stub must pass.</param>
+/// <param name="OthersOfPart">Other scenarios of the stub's own part. Passing the first trial of any of them shows that the stub works. The
+/// set is empty if <paramref name="Breaks"/> or the earlier parts provide that evidence.</param>
+/// <param name="Breaks">The ids of rules, at least one of which the stub must break; empty if any failure will do.</param>
 internal sealed record StubDemands(
     IReadOnlySet<string> MustLose, IReadOnlySet<string> MustPass, IReadOnlySet<string> OthersOfPart, IReadOnlyList<string> Breaks);

@@ -3,8 +3,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The text of a page, from which sections, folds, tables and sentences can be cut. All other lines stay as they are.</summary>
-/// <remarks>A <i>fold</i> is a <c>&lt;details&gt;</c> block. The page is a list of lines, and a range of them excludes its end.</remarks>
+/// <summary>Edits a Markdown page for the students' handout, by cutting out what a course omits, such as a dropped part or the
+/// hints.</summary>
+/// <remarks>
+/// <para>Lines that an edit doesn't touch must stay exactly as they are. So the page is not parsed and printed again. It is kept as a list
+/// of lines, and headings, lists and tables are recognized line by line. This covers only a subset of Markdown: for example, a heading must
+/// begin with <c>#</c>, and a table row with <c>|</c>.</para>
+/// <para>A <i>fold</i> is a collapsible <c>&lt;details&gt;</c> block. A range of lines includes its begin, and excludes its end. Every edit
+/// shifts the later lines, so a method that makes several edits either searches again after each edit, or works from the bottom up.</para>
+/// </remarks>
 internal sealed partial class MarkdownText
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture;
@@ -14,75 +21,80 @@ internal sealed partial class MarkdownText
 
     public MarkdownText(string text)
     {
+        // The backticks or tildes that opened the current code block; null outside a block.
         string? fence = null;
         foreach (string line in text.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n'))
         {
             string mark = Fence().Match(line).Groups["mark"].Value;
             _lines.Add(new Line(line, IsCode: fence is not null || mark.Length > 0));
+            // A block is closed by a line that contains only a fence of the same character, at least as long as the opening fence.
             if (fence is null) fence = mark.Length > 0 ? mark : null;
             else if (line.Trim().StartsWith(fence, StringComparison.Ordinal) && line.Trim() == mark) fence = null;
         }
     }
 
-    /// <summary>The headings, with their marks.</summary>
+    /// <summary>The heading lines, including their leading <c>#</c> characters.</summary>
     public IEnumerable<string> Headings => _lines.Where(line => line.Level > 0).Select(line => line.Text);
 
     /// <summary>The headings that have no text and no subsection.</summary>
     public IEnumerable<string> EmptyHeadings => _lines.Index()
-        .Where(line => line.Item.Level > 0 && _lines[(line.Index + 1)..EndOf(line.Index)].TrueForAll(below => below.IsBlank))
+        .Where(line => line.Item.Level > 0 && _lines[(line.Index + 1)..EndOfSection(line.Index)].TrueForAll(below => below.IsBlank))
         .Select(line => line.Item.Text);
 
-    /// <summary>The anchors of the headings, and those of <c>&lt;a id="..."&gt;</c>.</summary>
+    /// <summary>The anchors to which a link can point: those of the headings, and the explicit <c>&lt;a id="..."&gt;</c> tags.</summary>
     public IEnumerable<string> Anchors => Headings.Select(Handout.AnchorOf).OfType<string>()
-        .Concat(_lines.Where(line => !line.IsCode).SelectMany(line => Anchor().Matches(line.Text)).Select(one => one.Groups["id"].Value));
+        .Concat(_lines.Where(line => !line.IsCode).SelectMany(line => Anchor().Matches(line.Text)).Select(tag => tag.Groups["id"].Value));
 
-    /// <summary>Removes the sections with certain headings, including their subsections.</summary>
+    /// <summary>Removes each section whose heading line is unwanted, including its subsections.</summary>
     public void RemoveSections(Func<string, bool> isUnwanted)
     {
-        while (_lines.FindIndex(line => line.Level > 0 && isUnwanted(line.Text)) is >= 0 and var begin) Remove(begin, EndOf(begin));
+        while (_lines.FindIndex(line => line.Level > 0 && isUnwanted(line.Text)) is >= 0 and var begin)
+            Remove(begin, EndOfSection(begin));
     }
 
-    /// <summary>Removes the tables that follow certain lines, including these lines.</summary>
+    /// <summary>Removes each unwanted line outside code blocks, together with the table rows directly below that line.</summary>
     public void RemoveTables(Func<string, bool> isUnwanted)
     {
         while (_lines.FindIndex(line => !line.IsCode && isUnwanted(line.Text)) is >= 0 and var begin)
             Remove(begin, begin + 1 + _lines.Skip(begin + 1).TakeWhile(line => line.Text.StartsWith('|')).Count());
     }
 
-    /// <summary>Removes certain rows of tables, and certain items of lists with all that is nested in them.</summary>
-    /// <remarks>The later items of a numbered list get lower numbers, so that no gap shows the removal.</remarks>
-    /// <param name="isUnwanted">Gets a row, or the first paragraph of an item.</param>
+    /// <summary>Removes the unwanted table rows and list items. An item is removed with everything that is nested in it.</summary>
+    /// <remarks>The later items of a numbered list are renumbered, so that no gap reveals the removal.</remarks>
+    /// <param name="isUnwanted">Receives a whole row, or the first paragraph of an item, including its bullet or number.</param>
     public void RemoveEntries(Func<string, bool> isUnwanted)
     {
         _lines.RemoveAll(line => !line.IsCode && line.Text.StartsWith('|') && isUnwanted(line.Text));
         foreach (var (begin, end) in Paragraphs().Where(paragraph => Item().IsMatch(_lines[paragraph.Begin].Text)).Reverse())
         {
             if (!isUnwanted(TextOf(begin, end))) continue;
-            LowerNumbersAfter(begin);
+            RenumberItemsAfter(begin);
             Remove(begin, EndOfItem(begin));
         }
     }
 
-    /// <summary>Removes certain lines of code blocks, and each class that loses all its members.</summary>
+    /// <summary>Removes the unwanted lines of fenced or indented code. A class that loses its last member is removed, too.</summary>
     public void RemoveCode(Func<string, bool> isUnwanted)
     {
         while (_lines.FindIndex(line => (line.IsCode || line.IsIndented) && isUnwanted(line.Text)) is >= 0 and var at)
         {
-            // A class with one member takes four lines of a code block: its header, "{", the member and "}".
+            // A class with a single member takes four lines of a fenced block: its header, "{", the member (at index "at") and "}".
             bool isOnlyMember = _lines[..at] is [.., { IsCode: true }, _, { Text: "{" }] && _lines.ElementAtOrDefault(at + 1)?.Text == "}";
             if (isOnlyMember) RemoveClass(at - 2, at + 2);
             else _lines.RemoveAt(at);
         }
     }
 
-    /// <summary>Removes each <c>&lt;details&gt;</c> block, and the sentence with a colon that leads to it.</summary>
-    /// <param name="isKept">Whether a heading inside a block must stay.</param>
+    /// <summary>Removes every <c>&lt;details&gt;</c> block.</summary>
+    /// <remarks>If nothing remains in the place of a block, the sentence that introduces the block with a colon is removed as
+    /// well.</remarks>
+    /// <param name="isKept">Whether a heading inside a block must stay on the page, for example because links point to it.</param>
     public void RemoveFolds(Func<string, bool> isKept)
     {
         while (_lines.FindIndex(line => line.FoldTags.Any(IsOpening)) is >= 0 and var begin)
         {
             var (end, after) = EndOfFold(begin);
-            var kept = KeptOfFold(_lines[begin..end], after, isKept);
+            var kept = RemainsOfFold(_lines[begin..end], after, isKept);
             Remove(begin, end);
             int gap = Math.Min(begin, _lines.Count);
             if (kept.Count == 0) RemoveLeadIn(gap);
@@ -90,21 +102,24 @@ internal sealed partial class MarkdownText
         }
     }
 
-    /// <summary>Removes certain sentences. An item of a list that begins with such a sentence is removed as a whole.</summary>
-    /// <remarks>A sentence stays if the next one begins with a word such as "It", or if it has only one half of a pair of
-    /// parentheses.</remarks>
+    /// <summary>Removes the unwanted sentences. If the first sentence of a list item is unwanted, the item's whole paragraph
+    /// goes.</summary>
+    /// <remarks>Otherwise, an unwanted sentence stays if removing it would damage the text around it: if the next sentence refers back to
+    /// it with a word such as "It", or if its parentheses are unbalanced.</remarks>
     public void RemoveSentences(Func<string, bool> isUnwanted) => ChangeParagraphs(text =>
         Item().Match(text) is { Success: true } item && isUnwanted(SentenceEnd().Split(text[item.Length..])[0])
             ? ""
             : Without(text, isUnwanted));
 
-    /// <summary>Changes the text of each paragraph, and of each item of a list. An empty text removes it.</summary>
+    /// <summary>Rewrites each paragraph and each list item. If the function returns an empty string, the paragraph is removed.</summary>
     public void ChangeParagraphs(Func<string, string> change)
     {
         foreach (var paragraph in Paragraphs().Reverse()) Change(paragraph, change);
     }
 
-    /// <summary>Adds a paragraph below a heading; with null, below the title or at the top.</summary>
+    /// <summary>Inserts a paragraph directly below a heading.</summary>
+    /// <param name="heading">The whole heading line; null for the page's title. If the page has no such heading, the paragraph goes to the
+    /// top.</param>
     public void Add(string? heading, string paragraph)
     {
         int place = _lines.FindIndex(line => heading is null ? line.Level == 1 : line.Level > 0 && line.Text == heading) + 1;
@@ -114,21 +129,23 @@ internal sealed partial class MarkdownText
 
     public override string ToString() => string.Join('\n', _lines.Select(line => line.Text)).TrimEnd('\n');
 
+    // Returns the paragraph without its unwanted sentences, apart from those that the text around them needs.
     private static string Without(string paragraph, Func<string, bool> isUnwanted)
     {
-        // The pieces are sentences and the spaces between them, in turn.
+        // The regex captures the separator, so even indexes hold sentences, and odd indexes hold the white space between them.
         string[] pieces = SentenceEnd().Split(paragraph);
         string kept = "";
-        // The last line break since the last kept sentence. It outlasts removed sentences, so that no two lines are joined.
+        // The latest separator with a line break since the last kept sentence. It is carried across removed sentences, because dropping it
+        // would join two lines.
         string? lineBreak = null;
         for (int i = 0; i < pieces.Length; i += 2)
         {
             string sentence = pieces[i];
             string space = i > 0 ? pieces[i - 1] : "";
             if (space.Contains('\n')) lineBreak = space;
-            bool hasLoneBracket = sentence.Count('(') != sentence.Count(')');
+            bool hasUnbalancedParentheses = sentence.Count('(') != sentence.Count(')');
             bool isReferredTo = i + 2 < pieces.Length && Pronoun().IsMatch(pieces[i + 2]);
-            if (isUnwanted(sentence) && !hasLoneBracket && !isReferredTo) continue;
+            if (isUnwanted(sentence) && !hasUnbalancedParentheses && !isReferredTo) continue;
             kept = kept.Length == 0 ? sentence : kept + (lineBreak ?? space) + sentence;
             lineBreak = null;
         }
@@ -136,16 +153,17 @@ internal sealed partial class MarkdownText
         return kept;
     }
 
-    // The text before the opening tag, the headings that must stay, and the text after the closing tag.
-    private static List<string> KeptOfFold(List<Line> fold, string after, Func<string, bool> isKept)
+    // Returns what remains of a removed fold: the text before the opening tag on its line, the headings that must stay, and the text after
+    // the closing tag.
+    private static List<string> RemainsOfFold(List<Line> fold, string after, Func<string, bool> isKept)
     {
         string before = fold[0].Text[..fold[0].FoldTags.First(IsOpening).Index];
         var headings = fold.Where(line => line.Level > 0 && isKept(line.Text)).Select(line => line.Text);
         return [.. headings.Prepend(before.TrimEnd()).Append(after.TrimStart()).Where(text => text.Length > 0)];
     }
 
-    // Also returns the rest of the fold's last line, where another fold may begin. Folds can be nested. One that is never closed ends with
-    // the page.
+    // Finds the end of the fold that opens in line "begin". Folds can be nested, and a fold that is never closed ends with the page.
+    // "After" is the text that follows the closing tag on its line, where another fold may begin.
     private (int End, string After) EndOfFold(int begin)
     {
         int depth = 0;
@@ -164,21 +182,22 @@ internal sealed partial class MarkdownText
 
     private static bool IsOpening(Match tag) => tag.Groups["opening"].Success;
 
-    // Removes a sentence such as "Here are some hints:" from the paragraph right above a removed fold.
+    // Removes a sentence such as "Here are some hints:" from the paragraph right above line "gap", where a fold has been removed.
     private void RemoveLeadIn(int gap)
     {
+        // If no paragraph precedes the gap, LastOrDefault returns (0, 0).
         if (Paragraphs().LastOrDefault(paragraph => paragraph.End <= gap) is not { End: > 0 } above) return;
         if (_lines[above.End..gap].TrueForAll(line => line.IsBlank))
             Change(above, text => Without(text, sentence => sentence.EndsWith(':')));
     }
 
-    // A section ends at the next heading that is not below its own.
-    private int EndOf(int heading) =>
+    // A section ends at the next heading of the same or an outer level.
+    private int EndOfSection(int heading) =>
         _lines.FindIndex(heading + 1, line => line.Level > 0 && line.Level <= _lines[heading].Level) is >= 0 and var next
             ? next
             : _lines.Count;
 
-    // An item has its first paragraph, and the later lines that are indented further. Blank lines at its end don't belong to it.
+    // A list item consists of its first paragraph and the following lines that are indented further, without trailing blank lines.
     private int EndOfItem(int item)
     {
         int end = EndOfParagraph(item);
@@ -190,7 +209,8 @@ internal sealed partial class MarkdownText
         return end;
     }
 
-    private void LowerNumbersAfter(int item)
+    // Closes the gap that removing a numbered item will leave, by decrementing the numbers that continue its sequence.
+    private void RenumberItemsAfter(int item)
     {
         if (_lines[item].Number is not { } number) return;
         for (int at = NextItem(item); at >= 0 && _lines[at].Number == number + 1; at = NextItem(at), number++)
@@ -207,7 +227,8 @@ internal sealed partial class MarkdownText
 
     private string TextOf(int begin, int end) => string.Join('\n', _lines[begin..end].Select(line => line.Text));
 
-    // Each item of a list counts as a paragraph. An indented line can continue one, but not begin it.
+    // Lists the line ranges of the paragraphs. Each list item starts a new paragraph. A line that is indented by four or more spaces may be
+    // code, so it can continue a paragraph, but not start one.
     private IEnumerable<(int Begin, int End)> Paragraphs()
     {
         for (int begin = 0; begin < _lines.Count; begin++)
@@ -233,46 +254,50 @@ internal sealed partial class MarkdownText
         _lines.InsertRange(begin, changed.Split('\n').Select(text => new Line(text)));
     }
 
-    // An empty line above the class goes with it.
+    // Also removes an empty line above the class.
     private void RemoveClass(int begin, int end)
     {
         int first = _lines[begin - 1].Text.Length == 0 ? begin - 1 : begin;
         _lines.RemoveRange(first, end - first);
     }
 
-    // Only one of the two blank lines around the removed ones stays.
+    // If the removed lines have a blank line on both sides, one of the two blank lines is removed as well.
     private void Remove(int begin, int end)
     {
         bool isBetweenBlanks = begin > 0 && _lines[begin - 1].IsBlank && end < _lines.Count && _lines[end].IsBlank;
         _lines.RemoveRange(begin, end - begin + (isBetweenBlanks ? 1 : 0));
     }
 
-    // The line that opens or closes a code block, such as ```csharp or ~~~.
+    // The line that opens or closes a code block, such as ```csharp or ~~~. Backticks that are followed by more backticks later in the line
+    // are inline code, and not a fence.
     [GeneratedRegex(@"^\s*(?<mark>```+(?!.*`)|~~~+)", Options, Timeout)]
     private static partial Regex Fence();
 
     [GeneratedRegex("""<a (id|name)="(?<id>[^"]+)">""", Options, Timeout)]
     private static partial Regex Anchor();
 
-    // A tag after a backtick is quoted code, and no fold.
+    // An opening or closing tag of a fold. A tag directly after a backtick is only quoted as inline code, and is skipped.
     [GeneratedRegex(@"(?<!`)((?<opening><details\b[^>]*>)|</details>)", Options | RegexOptions.IgnoreCase, Timeout)]
     private static partial Regex FoldTag();
 
-    // The mark of a list's item: "- ", "* " or "1. ".
+    // The bullet or number that starts a list item: "- ", "* " or "1. ".
     [GeneratedRegex(@"^ *([-*]|[0-9]+\.) +", Options, Timeout)]
     private static partial Regex Item();
 
-    // The space in "ends. Next" or "ends.) `Next`", but not in "e.g. this", nor after the "1." that begins an item.
+    // The white space between two sentences, as in "ends. Next" or "ends.) `Next`". It doesn't match in "e.g. this", or after the "1." that
+    // starts a list item.
     [GeneratedRegex(@"(?<=[.!?][)*]*)(?<!^ *[0-9]+\.)(?<space>\s+)(?=[A-Z\[(`*<])", Options, Timeout)]
     private static partial Regex SentenceEnd();
 
+    // A first word with which a sentence probably refers to the previous sentence.
     [GeneratedRegex(@"^(Its?|They|Their|That|This|These)\b", Options, Timeout)]
     private static partial Regex Pronoun();
 
-    // A row of a table, a comment, or a tag of a fold.
+    // The start of a line that is not prose: a table row, an HTML comment, or a <details> or <summary> tag.
     [GeneratedRegex(@"^\s*(\||<!--|</?(details|summary)\b)", Options, Timeout)]
     private static partial Regex Markup();
 
+    // IsCode is true for the lines of a fenced block, including the fences. Indented code is recognized separately, by IsIndented.
     private sealed record Line(string Text, bool IsCode = false)
     {
         public bool IsBlank => !IsCode && string.IsNullOrWhiteSpace(Text);
@@ -286,7 +311,7 @@ internal sealed partial class MarkdownText
 
         public bool IsProse => !IsCode && !IsBlank && Level == 0 && !Markup().IsMatch(Text);
 
-        // The level of a heading; 0 for any other line.
+        // The level of a heading, which is its number of leading # characters; 0 for any other line.
         public int Level => !IsCode && Text.TrimStart('#') is [' ', ..] title ? Text.Length - title.Length : 0;
 
         public IEnumerable<Match> FoldTags => IsCode ? [] : FoldTag().Matches(Text);

@@ -2,72 +2,82 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Removes the links to files that students don't get, such as the instructors' pages and labs that come later.</summary>
+/// <summary>Finds the links in the Markdown pages of the students' handout, and removes those that would lead nowhere.</summary>
+/// <remarks>A link breaks if its target is a file that students don't get, such as an instructors' page or a later lab, or a section that
+/// was cut. Only inline links within the repository are recognized. Targets are resolved to paths from the repository's root, with forward
+/// slashes.</remarks>
 internal static partial class PageLinks
 {
+    // [text](path#anchor). The anchor is optional, and the path is empty for a link within the page. A path can't contain a colon, which
+    // excludes URLs.
     private const string LinkPattern = @"\[(?<text>[^\[\]]*)\]\((?<path>[^()#:]*)(#(?<anchor>[^()]*))?\)";
+
+    // A link, with the anchor tag that may precede it.
     private const string EntryPattern = """(<a id="[^"]*"></a>)?""" + LinkPattern;
 
-    /// <summary>Returns a file in which each such link is plain text.</summary>
-    /// <param name="file">The file, which is changed only if it is Markdown.</param>
-    /// <param name="isLeftOut">Whether students don't get the file with a path from the repository's root.</param>
+    /// <summary>Replaces each link to a file that students don't get with the link's text.</summary>
+    /// <param name="file">The file, which is returned unchanged if it isn't Markdown or has no such link.</param>
+    /// <param name="isLeftOut">Receives a target's path from the repository's root, and returns true if students don't get that
+    /// file.</param>
     public static SourceFile Without(SourceFile file, Func<string, bool> isLeftOut)
     {
         if (!file.Path.EndsWith(".md", StringComparison.Ordinal)) return file;
         string original = file.Text();
-        string text = AsText(original, link => link.Groups["path"].Length > 0 && isLeftOut(Resolve(file.Path, link)));
+        string text = ReplaceWithText(original, link => link.Groups["path"].Length > 0 && isLeftOut(Resolve(file.Path, link)));
         return text == original ? file : file.WithText(text);
     }
 
-    /// <summary>Returns a page without its links to sections and pages that were cut.</summary>
-    /// <remarks>Such a link is removed from a list of contents, and so is a sentence that begins with it. Elsewhere it becomes plain
-    /// text.</remarks>
-    /// <param name="cut">The paths of these pages, and the sections as <c>PATH#ANCHOR</c>.</param>
+    /// <summary>Returns a page's text without its links to the sections and pages that were cut.</summary>
+    /// <remarks>Such a link usually becomes plain text. But in a table of contents, such as <c>[Rules](#rules) · [Part C](#part-c)</c>, the
+    /// entry is removed. A sentence that begins with such a link is removed, too.</remarks>
+    /// <param name="cut">The paths of the pages that were cut, and the sections as <c>PATH#ANCHOR</c>.</param>
     public static string WithoutCut(string path, string text, IReadOnlySet<string> cut)
     {
         var page = new MarkdownText(text);
-        page.ChangeParagraphs(paragraph => LastEntry().Replace(Entry().Replace(paragraph, Removed), Removed));
-        page.RemoveSentences(sentence => FirstWords().Match(sentence) is { Success: true } link && IsCut(link));
-        return AsText(page.ToString(), IsCut);
+        // An entry is removed with the "·" after it. The last entry has none, so a second pass removes it with the "·" before it.
+        page.ChangeParagraphs(paragraph => DotThenEntry().Replace(EntryThenDot().Replace(paragraph, RemoveIfCut), RemoveIfCut));
+        page.RemoveSentences(sentence => LeadingLink().Match(sentence) is { Success: true } link && IsCut(link));
+        return ReplaceWithText(page.ToString(), IsCut);
 
-        string Removed(Match link) => IsCut(link) ? "" : link.Value;
+        string RemoveIfCut(Match link) => IsCut(link) ? "" : link.Value;
 
         bool IsCut(Match link) =>
             Resolve(path, link) is var target && (cut.Contains(target) || cut.Contains($"{target}#{link.Groups["anchor"]}"));
     }
 
-    /// <summary>Lists the paths to which a page links; none for any other file.</summary>
+    /// <summary>Lists the paths to which a file links; empty if the file isn't Markdown.</summary>
     public static IEnumerable<string> TargetsOf(SourceFile file) =>
         Path.GetExtension(file.Path) == ".md" ? TargetsOf(file.Path, file.Text()) : [];
 
     /// <summary>Lists the paths to which a piece of a page links.</summary>
-    /// <param name="path">The page's path, where the links begin.</param>
+    /// <param name="path">The page's own path, against which relative links are resolved.</param>
     public static IEnumerable<string> TargetsOf(string path, string text) => Link().Matches(text).Select(link => Resolve(path, link));
 
-    private static string AsText(string text, Func<Match, bool> isDead) =>
+    private static string ReplaceWithText(string text, Func<Match, bool> isDead) =>
         Link().Replace(text, link => isDead(link) ? link.Groups["text"].Value : link.Value);
 
+    // Returns the target's path, without the anchor. On the page labs/raft/README.md, "../README.md" resolves to labs/README.md.
     private static string Resolve(string page, Match link)
     {
         if (link.Groups["path"].Length == 0) return page;
-        var names = new Stack<string>(page.Split('/')[..^1]);
-        foreach (string name in link.Groups["path"].Value.Split('/').Where(name => name != "."))
+        var segments = new Stack<string>(page.Split('/')[..^1]);
+        foreach (string segment in link.Groups["path"].Value.Split('/').Where(segment => segment != "."))
         {
-            if (name != ".." || !names.TryPop(out _)) names.Push(name);
+            if (segment != ".." || !segments.TryPop(out _)) segments.Push(segment);
         }
 
-        return string.Join('/', names.Reverse());
+        return string.Join('/', segments.Reverse());
     }
 
     [GeneratedRegex(LinkPattern, RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Link();
 
     [GeneratedRegex(EntryPattern + @"\s*·\s*", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Entry();
+    private static partial Regex EntryThenDot();
 
     [GeneratedRegex(@"\s*·\s*" + EntryPattern, RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex LastEntry();
+    private static partial Regex DotThenEntry();
 
     [GeneratedRegex("^" + EntryPattern, RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex FirstWords();
+    private static partial Regex LeadingLink();
 }
