@@ -1,27 +1,29 @@
 namespace Labs.Testing;
 
-/// <summary>A lock between threads and processes. The system releases it when its process ends.</summary>
-/// <remarks>The lock is an open file, which .NET protects with a sharing mode on Windows, and with <c>flock</c> elsewhere. A file that
-/// nobody has open locks nothing.</remarks>
+/// <summary>A lock that keeps threads and processes from using the same files at once, such as two builds in one folder.</summary>
+/// <remarks>Holding the lock means having a lock file open. .NET enforces this with a sharing mode on Windows, and with <c>flock</c>
+/// elsewhere. So the operating system releases the lock when its process ends, and a lock file that a crashed process left behind blocks
+/// nobody.</remarks>
 internal static class FileLock
 {
+    // The time between two attempts to take the lock.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Takes the lock without waiting, and holds it until the result is disposed.</summary>
-    /// <param name="isShared">Whether others may hold the lock at the same time, provided that they share it, too.</param>
-    /// <exception cref="IOException">The lock is not free.</exception>
+    /// <param name="isShared">True for a reader's lock, which others may hold at the same time if they also ask for a shared lock.</param>
+    /// <exception cref="IOException">Someone else holds the lock, or the file can't be opened.</exception>
     public static IDisposable Take(string path, FileOptions options = FileOptions.None, bool isShared = false)
     {
-        // On a network's file system, .NET takes a shared lock only for a file that is not open for writing.
+        // A shared lock opens the file read-only, because on a network file system .NET skips the shared lock of a writable file.
         var (access, share) = isShared ? (FileAccess.Read, FileShare.Read) : (FileAccess.ReadWrite, FileShare.None);
         return new FileStream(path, FileMode.OpenOrCreate, access, share, bufferSize: 0, options);
     }
 
-    /// <summary>Waits until the lock is free, and holds it until the result is disposed.</summary>
-    /// <param name="patience">The longest wait.</param>
-    /// <param name="waiting">Called once if the lock is not free.</param>
+    /// <summary>Blocks until the lock is free, and holds it until the result is disposed.</summary>
+    /// <param name="patience">The timeout. With zero, the lock is tried once.</param>
+    /// <param name="waiting">Called if the first attempt fails, so that the caller can tell the user about the wait.</param>
     /// <param name="isShared">As for <see cref="Take"/>.</param>
-    /// <returns>The lock; null if it has not become free in time.</returns>
+    /// <returns>The lock, or null after the timeout.</returns>
     public static IDisposable? TryTake(
         string path, TimeSpan patience, Action? waiting = null, bool isShared = false, CancellationToken cancel = default)
     {
@@ -35,6 +37,7 @@ internal static class FileLock
             }
             catch (IOException) when (File.Exists(path))
             {
+                // The lock file exists, so assume that someone holds it. Without the file, the error has another cause, and propagates.
                 if (waited == TimeSpan.Zero) waiting?.Invoke();
                 Thread.Sleep(Pause);
             }

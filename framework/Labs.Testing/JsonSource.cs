@@ -4,40 +4,44 @@ using System.Text.Json;
 
 namespace Labs.Testing;
 
-/// <summary>A JSON file that people may have edited. It can have comments and trailing commas, and it knows the line of each
-/// value.</summary>
+/// <summary>Parses a JSON file that people edit by hand, so that an error message can name the line of a wrong value.</summary>
+/// <remarks>
+/// <para>Comments, trailing commas and a byte order mark are allowed.</para>
+/// <para><see cref="JsonDocument"/> doesn't report positions. But it doesn't copy the bytes that it parses, so the raw text of each value
+/// is a slice of <c>_bytes</c>, and the offset of that slice gives the line. Parsing a string or a stream instead would break this.</para>
+/// </remarks>
 internal sealed class JsonSource : IDisposable
 {
-    private const int ShownMax = 40;
+    private const int ShownLengthMax = 40;
 
     private static readonly JsonDocumentOptions Options = new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
     private readonly byte[] _bytes;
     private readonly JsonDocument _document;
 
-    /// <summary>Parses a text.</summary>
-    /// <exception cref="JsonException">The text is not JSON, or one of its strings is not Unicode.</exception>
+    /// <exception cref="JsonException">The text is not JSON, or one of its strings is not valid Unicode.</exception>
     public JsonSource(string text)
     {
         _bytes = Encoding.UTF8.GetBytes(text.TrimStart('\uFEFF'));
-        CheckStrings();
+        RejectLoneSurrogates();
         _document = JsonDocument.Parse(_bytes, Options);
     }
 
     public JsonElement Root => _document.RootElement;
 
-    /// <summary>Returns the beginning of a value's text, for a message.</summary>
+    /// <summary>Returns a value's JSON text for an error message, truncated if it is long.</summary>
     public static string Show(JsonElement value) =>
-        value.GetRawText() is { Length: <= ShownMax } all ? all : $"{value.GetRawText()[..ShownMax]}...";
+        value.GetRawText() is { Length: <= ShownLengthMax } all ? all : $"{value.GetRawText()[..ShownLengthMax]}...";
 
-    /// <summary>Returns the line in which a value begins, from 1.</summary>
+    /// <summary>Returns the 1-based line on which a value begins. A value that is not from this document gives 1.</summary>
     public int LineOf(JsonElement value) =>
         _bytes.AsSpan().Overlaps(JsonMarshal.GetRawUtf8Value(value), out int offset) ? LinesBefore(offset) + 1 : 1;
 
     public void Dispose() => _document.Dispose();
 
-    // A document finds half of a surrogate pair only when the string is used, and then throws an exception without a line.
-    private void CheckStrings()
+    // JsonDocument accepts an escape for half of a surrogate pair, such as "\uD800". It throws only when the string is read, and without a
+    // line number. So decode each escaped string in advance, while its position is known.
+    private void RejectLoneSurrogates()
     {
         var reader = new Utf8JsonReader(_bytes, new() { CommentHandling = Options.CommentHandling, AllowTrailingCommas = true });
         while (reader.Read())
@@ -48,6 +52,7 @@ internal sealed class JsonSource : IDisposable
             }
             catch (InvalidOperationException error)
             {
+                // JsonException counts lines from 0.
                 int line = LinesBefore((int)reader.TokenStartIndex);
                 throw new JsonException(error.Message, path: null, line, bytePositionInLine: null, error);
             }

@@ -2,11 +2,12 @@ using System.Text;
 
 namespace Labs.Testing;
 
-/// <summary>Writes files atomically, so that readers see the old content or the new one, never a part.</summary>
-/// <remarks>The content goes into a new file beside the old one, and that file is then renamed.</remarks>
+/// <summary>Writes files atomically, so that readers see either the old content or the new, and never a half-written file.</summary>
+/// <remarks>The content goes into a temporary file, which is then renamed over the target. The temporary file is in the same folder,
+/// because a rename is atomic only within one file system.</remarks>
 internal static class WholeFile
 {
-    /// <summary>The extension of an incomplete file.</summary>
+    /// <summary>The extension of the temporary files. A process that is killed may leave such a file behind.</summary>
     public const string PartEnding = ".part";
 
     /// <summary>Writes a file, and creates its folder if that is missing.</summary>
@@ -16,28 +17,26 @@ internal static class WholeFile
     public static void Write(string path, Action<Stream> write)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        Replace(path, write, ending: null, rename: part => File.Move(part, path, overwrite: true));
+        Replace(path, write, ending: null, rename: temporaryPath => File.Move(temporaryPath, path, overwrite: true));
     }
 
-    /// <summary>Writes a file into a folder that exists. The file keeps its permissions.</summary>
-    /// <param name="path">The file.</param>
-    /// <param name="write">Writes the new content.</param>
-    /// <param name="ending">The extension of the new file while it is incomplete. If it is null, it is random, because other processes may
-    /// write the same file, even from a container with the same process numbers.</param>
-    /// <param name="rename">Moves the complete file from the given path to its place.</param>
+    /// <summary>Writes a file into a folder that exists. On Unix, a file that is replaced keeps its permissions.</summary>
+    /// <param name="ending">The suffix that turns the path into the temporary file's path. Pass null for a random suffix, if other
+    /// processes may write the same file. A process id would not be unique enough, because containers can have the same ids.</param>
+    /// <param name="rename">Moves the complete temporary file, whose path it receives, to <paramref name="path"/>.</param>
     public static void Replace(string path, Action<FileStream> write, string? ending, Action<string> rename)
     {
-        string part = path + (ending ?? $".{Path.GetRandomFileName()}{PartEnding}");
+        string temporaryPath = path + (ending ?? $".{Path.GetRandomFileName()}{PartEnding}");
         try
         {
-            using (var file = File.Create(part))
+            using (var file = File.Create(temporaryPath))
                 write(file);
-            if (!OperatingSystem.IsWindows() && File.Exists(path)) File.SetUnixFileMode(part, File.GetUnixFileMode(path));
-            rename(part);
+            if (!OperatingSystem.IsWindows() && File.Exists(path)) File.SetUnixFileMode(temporaryPath, File.GetUnixFileMode(path));
+            rename(temporaryPath);
         }
         catch
         {
-            File.Delete(part);
+            File.Delete(temporaryPath);
             throw;
         }
     }

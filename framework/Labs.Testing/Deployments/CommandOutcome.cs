@@ -1,14 +1,15 @@
 namespace Labs.Testing;
 
-/// <summary>The outcome of a <see cref="CommandCall"/>.</summary>
+/// <summary>How a command at the prompt of <c>labs run</c> has ended.</summary>
 public enum CommandOutcome
 {
-    /// <summary>The service has done it.</summary>
+    /// <summary>The service has carried out the command.</summary>
     Done,
 
-    /// <summary>The service has not done it, or has not said so in time.</summary>
+    /// <summary>The service has declined the command, or has not confirmed it in time. An unconfirmed command may still take
+    /// effect.</summary>
     NotDone,
 
-    /// <summary>The call is wrong, so a script that contains it fails.</summary>
+    /// <summary>The user has made a mistake, such as a wrong argument. A script that contains the command fails.</summary>
     Invalid,
 }

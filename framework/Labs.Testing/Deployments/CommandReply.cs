@@ -1,4 +1,4 @@
 namespace Labs.Testing;
 
-/// <summary>The answer to a <see cref="CommandCall"/>.</summary>
+/// <summary>The result of a command at the prompt of <c>labs run</c>, with the lines to print for the user.</summary>
 public sealed record CommandReply(CommandOutcome Outcome, params IReadOnlyList<string> Lines);

@@ -4,16 +4,20 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-// A change must keep this rule: the labs of instructors derive from this class, so a new member must be virtual, with a default that keeps
-// their behaviour.
+// Instructors derive from this class in their own labs, which must still work after an upgrade. So a new member must be virtual, with a
+// default that preserves their behaviour.
 
-/// <summary>Describes how a lab's submission runs as a real service, for <c>labs run</c>: its servers, its clients, and the faults that
+/// <summary>Tells <c>labs run</c> how to run a lab's submission as real processes: how to start its servers and clients, and which faults
 /// it survives.</summary>
 /// <remarks>
-/// <para>A suite has one class that derives from this one, with a public constructor without parameters. A lab whose suite has none can't
-/// be run, unless it declares a <see cref="Service{TClerk, TState}"/> or a <see cref="Protocol{TServer}"/>.</para>
-/// <para>The solution's code is the same as in the simulation; it only gets another <see cref="INode"/>. <see cref="RealRun"/> can also run
-/// some of the lab's scenarios on the real processes.</para>
+/// <para>The student's code is the same as in the simulation. It only gets another <see cref="INode"/>, with a real clock, network and
+/// disk. The user can then type commands at a prompt, run a load test with injected faults, or run some of the lab's scenarios on the
+/// processes (see <see cref="RealRun"/>).</para>
+/// <para>A lab's test assembly, its <i>suite</i>, has at most one concrete subclass, with a public parameterless constructor. A lab that
+/// declares a <see cref="Service{TClerk, TState}"/> or a <see cref="Protocol{TServer}"/> needs no subclass, because
+/// <see cref="Find(Assembly)"/> derives a deployment from the declaration. A lab with neither can't be run as a service.</para>
+/// <para>Each process creates its own instance, so fields are not shared between servers. The <c>Start...</c> methods run in the process of
+/// the node that they start, and get the loaded submission as a <see cref="Subject"/>.</para>
 /// </remarks>
 public abstract class Deployment
 {
@@ -24,7 +28,8 @@ public abstract class Deployment
     /// <summary>The address of the <see cref="Coordinator"/>.</summary>
     public string CoordinatorAddress => $"{Coordinator}/0";
 
-    /// <summary>The legal behaviour of the service. Clients can ask for the operations that this model knows.</summary>
+    /// <summary>The specification against which the clients' results are checked. It also defines which operations clients can
+    /// call.</summary>
     public abstract ServiceModel Model { get; }
 
     /// <summary>Whether clients can call the operations of the <see cref="Model"/>. Otherwise there is no load test.</summary>
@@ -39,33 +44,32 @@ public abstract class Deployment
     /// <summary>The number of servers that run unless the command line says otherwise.</summary>
     public virtual int ServersDefault => Math.Min(3, ServersMax);
 
-    /// <summary>The group name of one more process that decides over the servers, such as a view service; null if the lab has none. It
-    /// may be paused and cut off, but it never crashes.</summary>
+    /// <summary>The name of an additional process that manages the servers, such as a view service; null if the lab has none.</summary>
+    /// <remarks>The name is the first part of the process's address. The process may be paused and cut off, but is never killed.</remarks>
     public virtual string? Coordinator => null;
 
-    /// <summary>The group names of all processes like the <see cref="Coordinator"/>; by default, only that one.</summary>
+    /// <summary>The names of all such additional processes, for a lab that has more than one <see cref="Coordinator"/>.</summary>
     public virtual IReadOnlyList<string> Coordinators => Coordinator is null ? [] : [Coordinator];
 
-    /// <summary>The faults that the service promises to survive, each with the scenarios of the suite that create it; the simplest
-    /// scenario comes first.</summary>
+    /// <summary>The faults that the service promises to survive, and that the user may therefore inject.</summary>
+    /// <remarks>Each fault maps to the names of the scenarios that simulate it, simplest first. They are suggested to the user.</remarks>
     public virtual IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; } =
         new Dictionary<FaultKind, IReadOnlyList<string>>();
 
-    /// <summary>The reason why the service does not survive the faults that <see cref="Faults"/> lacks: a sentence without a full
+    /// <summary>The reason that the user is given on asking for a fault that is not in <see cref="Faults"/>, as a clause without a full
     /// stop.</summary>
     public virtual string Weakness => "";
 
-    /// <summary>The time for which all servers must run without a fault before the next one; null if the service survives any number of
-    /// faults at once.</summary>
+    /// <summary>How long all servers must run undisturbed between two faults; null if the service survives overlapping faults.</summary>
     public virtual TimeSpan? Recovery => null;
 
     /// <summary>Creates the submission's server on its node.</summary>
-    /// <returns>A function that returns the server's state; it is called on the node's thread.</returns>
+    /// <returns>A function that reports the server's current status. It is called on the node's thread.</returns>
     public abstract Func<ServerStatus> StartServer(Subject subject, INode node);
 
-    /// <summary>Creates the submission's server on its node, for a lab with <see cref="ReadModes"/> or
+    /// <summary>Creates the submission's server with the run's settings. Override it if the lab has <see cref="ReadModes"/> or
     /// <see cref="FaultKind.Members"/>.</summary>
-    /// <returns>A function that returns the server's state; it is called on the node's thread.</returns>
+    /// <returns>A function that reports the server's current status. It is called on the node's thread.</returns>
     public virtual Func<ServerStatus> StartServer(Subject subject, INode node, ServiceOptions options) => StartServer(subject, node);
 
     /// <summary>Creates the submission's <see cref="Coordinator"/> on its node.</summary>
@@ -81,23 +85,27 @@ public abstract class Deployment
     /// operation has returned.</returns>
     public abstract Func<Operation, Task<Operation>> StartClient(Subject subject, INode node, IReadOnlyList<string> servers);
 
-    /// <summary>The names of the ways in which servers can answer gets, for <c>--reads</c>; none if there is only one way.</summary>
+    /// <summary>The ways in which the servers can serve reads, as values for the option <c>--reads</c>; empty if there is no
+    /// choice.</summary>
     public virtual IReadOnlyList<string> ReadModes => [];
 
-    /// <summary>The lab's commands for the prompt; none if the prompt should offer the operations of the <see cref="Model"/>.</summary>
+    /// <summary>The lab's own commands for the prompt. If it is empty, the prompt offers the operations of the
+    /// <see cref="Model"/>.</summary>
     public virtual IReadOnlyList<ServiceCommand> Commands => [];
 
-    /// <summary>Whether the user chooses the client and the server for each of the <see cref="Commands"/>.</summary>
+    /// <summary>Whether the user can choose which client sends each of the <see cref="Commands"/> (<c>session N</c>), and to which server
+    /// (<c>at N</c>).</summary>
     public virtual bool HasSessions => false;
 
-    /// <summary>Finds the commands and read modes that belong to an optional part which the submission lacks.</summary>
-    /// <returns>For each such name, a message that says which part is needed.</returns>
+    /// <summary>Finds the commands and read modes that are unavailable, because the submission lacks an optional part of the lab.</summary>
+    /// <returns>For the name of each such command or mode, a message that says which part is needed.</returns>
     public virtual IReadOnlyDictionary<string, string> FindMissing(Subject subject) => new Dictionary<string, string>();
 
-    /// <summary>Prepares a client for <see cref="Commands"/>, and for the calls of <see cref="FaultKind.Members"/>.</summary>
+    /// <summary>Prepares a client to carry out the <see cref="Commands"/>, and the membership commands of
+    /// <see cref="CommandCall"/>.</summary>
     /// <param name="servers">The addresses of all servers.</param>
     /// <param name="perform">The function that <see cref="StartClient"/> has returned for this node.</param>
-    /// <returns>A function that carries out a call. It is called only while the client has nothing else to do.</returns>
+    /// <returns>A function that carries out a command. It is called only while the client is idle.</returns>
     public virtual Func<CommandCall, Task<CommandReply>> StartCommands(
         Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) =>
         _ => throw new NotSupportedException("the lab has no commands for the prompt");
@@ -105,14 +113,16 @@ public abstract class Deployment
     /// <summary>The names of the suite's scenarios that also run on real processes.</summary>
     public virtual IReadOnlyList<string> Scenarios => [];
 
-    /// <summary>Creates the stand-in that a scenario gets instead of an object of the submission, if the servers are real.</summary>
-    /// <param name="contract">The interface of the lab's contract that the object implements.</param>
-    /// <param name="arguments">The arguments for the constructor of the submission's class.</param>
-    /// <param name="run">The real servers and clients.</param>
+    /// <summary>Creates a proxy for one of the <see cref="Scenarios"/> to use in place of an object of the submission, which lives in
+    /// another process.</summary>
+    /// <param name="contract">The lab's interface that the proxy must implement.</param>
+    /// <param name="arguments">The arguments that the scenario meant for the constructor of the submission's class.</param>
+    /// <param name="run">Gives the proxy access to the real servers and clients.</param>
     public virtual object CreateStandIn(Type contract, IReadOnlyList<object> arguments, RealRun run) =>
         throw new NotSupportedException("the lab has no scenario that runs on real processes");
 
-    /// <summary>Carries out the operations of <see cref="SequentialModel.Kv"/> with the three methods of a clerk.</summary>
+    /// <summary>Builds the result of <see cref="StartClient"/> for a key/value store (<see cref="SequentialModel.Kv"/>) from the three
+    /// methods of its <i>clerk</i>, the student's client object.</summary>
     protected static Func<Operation, Task<Operation>> KvOperations(
         Func<string, Task<string>> get, Func<string, string, Task> put, Func<string, string, Task> append) => async operation =>
         {
@@ -130,8 +140,8 @@ public abstract class Deployment
             return operation;
         };
 
-    /// <summary>Finds the deployment of a suite.</summary>
-    /// <returns>The deployment; null if the suite has none.</returns>
+    /// <summary>Creates the deployment of a suite: its own subclass, or else a deployment derived from its declaration.</summary>
+    /// <returns>The deployment; null if the suite has neither.</returns>
     public static Deployment? Find(Assembly suite) => Find<Deployment>(suite) ?? DeclaredSuite.ClassIn(suite) switch
     {
         null => null,
@@ -139,6 +149,7 @@ public abstract class Deployment
         var type => new ServiceDeployment(type),
     };
 
+    // Instantiates the suite's concrete subclass of T. Returns null if there is none, and throws if there are several.
     internal static T? Find<T>(Assembly suite)
         where T : class
     {

@@ -9,11 +9,12 @@ public enum FaultKind
     /// <summary>Pauses a server's process for a while; the server doesn't notice it.</summary>
     Pause,
 
-    /// <summary>Drops all messages between servers for a while; clients still reach every server.</summary>
+    /// <summary>Partitions the network for a while. Only messages between servers are dropped; clients still reach every server.</summary>
     Cut,
 
     /// <summary>Adds or removes a member of the group, or transfers the leadership.</summary>
-    /// <remarks>The group gets as many spare servers as it has members. <see cref="Deployment.StartCommands"/> must carry out the three
-    /// calls that <see cref="CommandCall"/> names, and each leader must report <see cref="ServerStatus.Members"/>.</remarks>
+    /// <remarks>To have servers to add, the run gets as many spare servers as initial members. A lab that lists this fault must handle the
+    /// three membership commands of <see cref="CommandCall"/> in <see cref="Deployment.StartCommands"/>, and its leaders must report
+    /// <see cref="ServerStatus.Members"/>.</remarks>
     Members,
 }

@@ -2,11 +2,13 @@ using Labs.Checking;
 
 namespace Labs.Testing;
 
-/// <summary>The servers and clients of a <see cref="RealRun"/>, which run as real processes.</summary>
-/// <remarks>Servers are numbered from 0. A <see cref="RealRun"/> calls all members on one thread.</remarks>
+/// <summary>Lets a <see cref="RealRun"/> control the real processes on which it runs a scenario.</summary>
+/// <remarks>Servers are numbered from 0. The methods that inject or end faults, and <see cref="AskAsync"/>, are called one at a time on a
+/// background thread, and may block. <see cref="Failure"/> and <see cref="StatusOf"/> are read meanwhile from the simulation's
+/// thread.</remarks>
 public interface IRealServers
 {
-    /// <summary>The reason why a process ended by itself; null if none has.</summary>
+    /// <summary>Why a process has exited unexpectedly; null if none has.</summary>
     string? Failure { get; }
 
     /// <summary>The last known state of a server; null while it starts or is down.</summary>
@@ -24,7 +26,8 @@ public interface IRealServers
     /// <summary>Resumes paused servers.</summary>
     void Unpause(params IReadOnlyList<int> servers);
 
-    /// <summary>Drops all messages between these pairs of servers, and ends all other cuts.</summary>
+    /// <summary>Drops all messages between the given pairs of servers, and restores all other links. An empty list heals the
+    /// network.</summary>
     void CutOnly(IReadOnlyCollection<(int One, int Other)> pairs);
 
     /// <summary>Performs an operation with any idle client, and waits for the service's answer.</summary>

@@ -3,9 +3,13 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>Describes how a lab's submission works on a folder of files as real processes, for <c>labs run LAB --input DIR</c>: a
-/// coordinator, and workers that can be killed.</summary>
-/// <remarks>A suite has at most one class that derives from this one, with a public constructor without parameters.</remarks>
+/// <summary>Tells <c>labs run LAB --input DIR</c> how to run a batch job, such as MapReduce, as real processes.</summary>
+/// <remarks>
+/// <para>The command starts a coordinator and several workers on a folder of files, and kills some of the workers. It then compares the
+/// job's output with the result of <see cref="Compute"/>.</para>
+/// <para>A lab's test assembly, its <i>suite</i>, has at most one concrete subclass, with a public parameterless constructor. For a lab
+/// whose servers answer clients, derive from <see cref="Deployment"/> instead.</para>
+/// </remarks>
 public abstract class JobDeployment
 {
     /// <summary>The address of the coordinator. Its process is never killed.</summary>
@@ -25,7 +29,7 @@ public abstract class JobDeployment
     /// <returns>A task that completes when the worker has ended.</returns>
     public abstract Task RunWorkerAsync(Subject subject, INode node, ISharedFolder files);
 
-    /// <summary>Computes the right output in one process, one step after the other.</summary>
+    /// <summary>Computes the expected output sequentially, without the submission.</summary>
     /// <param name="inputs">The text of each input file, by name.</param>
     /// <returns>The text of each output file, by name.</returns>
     public abstract IReadOnlyDictionary<string, string> Compute(IReadOnlyDictionary<string, string> inputs);

@@ -3,21 +3,33 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>The deployment of a declared protocol: the prompt gives requests to servers, and they print their upcalls and views.</summary>
-/// <remarks>For example, the user types <c>broadcast 1 7</c>. <see cref="StartCommands"/> runs in the client's process, and sends a
-/// <see cref="TypedRequest"/> to server 1. In that server's process, <see cref="PerformAsync"/> reads the inputs and calls the student's
-/// code. Each input has a <i>word</i>, which is its type and syntax.</remarks>
+/// <summary>Lets <c>labs run</c> run a protocol, such as a broadcast, as real processes, using only the lab's declaration of the
+/// protocol.</summary>
+/// <remarks>
+/// <para>A protocol has no client operations whose results could be checked. Instead, the user types requests at the prompt, and watches
+/// the servers print their <i>upcalls</i>, the notifications to their application, such as deliveries.</para>
+/// <para>For example, the user types <c>broadcast 1 7</c>. <see cref="StartCommands"/> runs in the client's process, and sends the unparsed
+/// input "7" to server 1 in a <see cref="TypedRequest"/>. In that server's process, <see cref="PerformAsync"/> parses the input and calls
+/// the student's code. Each parameter of a request is described by a <i>word</i> (<see cref="IStepWord"/>), which has its type and
+/// parser.</para>
+/// </remarks>
+/// <param name="type">The lab's subclass of <see cref="Protocol{TServer}"/>.</param>
 internal sealed class ProtocolDeployment(Type type) : Deployment
 {
-    private static readonly (FaultKind Kind, Harm Harm)[] RealFaults =
+    // The simulated faults to which each real fault corresponds. A Crash is followed by a restart, whereas a Stop is permanent.
+    private static readonly (FaultKind Kind, Harm Harm)[] SimulatedEquivalents =
         [(FaultKind.Kill, Harm.Crash), (FaultKind.Kill, Harm.Stop), (FaultKind.Pause, Harm.Pause), (FaultKind.Cut, Harm.Cut)];
 
-    // In a simulation, Labs chooses the value of a NewNumber. At the prompt, the user types it.
+    // A NewNumber parameter takes a positive number that no request has had before. In a simulation, Labs chooses the number. At the
+    // prompt, the user types it, so this word parses it, and _usedNumbers serves to reject a repetition.
     private static readonly StepWord<int> TypedNumber = StepWord.Number(1, int.MaxValue);
 
-    private readonly ProtocolDeclaration _protocol = Declare(type, Subject.None, servers: 3);
+    // This declaration has no submission and an arbitrary number of servers, so it can only describe the protocol. StartServer creates
+    // another with the real values.
+    private readonly ProtocolDeclaration _protocol = CreateDeclaration(type, Subject.None, servers: 3);
     private readonly HashSet<int> _usedNumbers = [];
 
+    // A placeholder, because the base class requires a model.
     public override ServiceModel Model { get; } = new Model<int>("no operations", 0);
 
     public override bool HasOperations => false;
@@ -28,13 +40,15 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
 
     public override int ServersDefault => _protocol.GroupSizes[0];
 
-    public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults => RealFaults
+    // Ladder.NameOf gives the name of the generated scenario that tests one fault in isolation.
+    public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults => SimulatedEquivalents
         .Where(fault => _protocol.Faults.HasFlag(fault.Harm))
         .GroupBy(fault => fault.Kind, fault => Ladder.NameOf(_protocol, fault.Harm))
         .ToDictionary(names => names.Key, IReadOnlyList<string> (names) => [.. names]);
 
     public override string Weakness => "its README doesn't allow this fault";
 
+    // Each request becomes a command. Its first argument, N, is the server that gets the request.
     public override IReadOnlyList<ServiceCommand> Commands => _protocol.Requests.ConvertAll(request => new ServiceCommand(
         string.Join(' ', [request.Name, "N", .. request.Words.Select(ServiceDeployment.ParameterOf)]),
         $"gives server N the request {request.Name}",
@@ -42,10 +56,11 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
 
     public override Func<ServerStatus> StartServer(Subject subject, INode node)
     {
-        var protocol = Declare(type, subject, node.GroupSize);
+        var protocol = CreateDeclaration(type, subject, node.GroupSize);
         protocol.Recorder.Print = Console.WriteLine;
         object server = protocol.Servers.Start(node);
         node.Handle((TypedRequest typed) => PerformAsync(protocol, server, node.Id, typed));
+        // A view is a value that the declaration reads from the student's server. The status lists the current values of all views.
         return () => new ServerStatus(string.Join(", ", protocol.Recorder.ViewTexts.Select(text => text(server)).DefaultIfEmpty("is up")));
     }
 
@@ -63,20 +78,22 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
         if (numbers.FindAll(_usedNumbers.Contains) is [var used, ..])
             return new CommandReply(CommandOutcome.Invalid, $"{used} has already been used, and this lab never repeats a number; write a new one");
         var reply = await node.Connect(servers[id]).CallAsync(typed);
+        // A null reply means that the call failed. The server may still have performed the request, so its numbers count as used.
         if (reply?.Outcome != CommandOutcome.Invalid)
             _usedNumbers.UnionWith(numbers);
         return reply ?? new CommandReply(CommandOutcome.NotDone, $"server {id} has not answered; 'status' shows the servers");
     };
 
-    // NewNumber and OtherServer are single objects of a declaration, so an input is recognized as one of them by reference.
+    // Lists the numbers that were typed for NewNumber parameters. Malformed ones are skipped, because the server reports them. Each
+    // declaration has its own single NewNumber and OtherServer objects, so such a parameter is recognized by reference.
     private List<int> NewNumbersIn(TypedRequest typed)
     {
         var words = _protocol.Requests.First(declared => declared.Name == typed.Name).Words;
-        var read = typed.Inputs.Where((_, i) => ReferenceEquals(words[i], _protocol.NewNumber)).Select(TypedNumber.Read);
-        return [.. read.Where(number => number.IsRight).Select(number => number.Value)];
+        var parsed = typed.Inputs.Where((_, i) => ReferenceEquals(words[i], _protocol.NewNumber)).Select(TypedNumber.Read);
+        return [.. parsed.Where(number => number.IsRight).Select(number => number.Value)];
     }
 
-    private static ProtocolDeclaration Declare(Type type, Subject subject, int servers) =>
+    private static ProtocolDeclaration CreateDeclaration(Type type, Subject subject, int servers) =>
         ((IDeclaredProtocol)DeclaredSuite.Create(type, subject, servers)).Declaration;
 
     private static async Task<CommandReply> PerformAsync(ProtocolDeclaration protocol, object server, int id, TypedRequest typed)
@@ -86,7 +103,7 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
         foreach (var (i, text) in typed.Inputs.Index())
         {
             var word = ReferenceEquals(request.Words[i], protocol.NewNumber) ? TypedNumber : request.Words[i];
-            // A text needs no quotation marks at the prompt, so the second try adds them.
+            // The parser expects strings in quotation marks, but the user may omit them. So the second attempt adds them.
             bool fits = word.TryRead(text, out inputs[i]) || word.TryRead(StepWord.Text.Write(text), out inputs[i]);
             if (!fits)
                 return new CommandReply(CommandOutcome.Invalid, $"'{text}' doesn't fit into {typed.Name}; write {word.Expected}");

@@ -6,26 +6,39 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Runs a suite's scenario on real processes.</summary>
+/// <summary>Runs a scenario that was written for the simulator against real server processes.</summary>
 /// <remarks>
-/// <para>The scenario and its cluster are the same as in the simulation. Their world has nodes without the student's code. Its time is
-/// real time, each fault of a node is injected into the real server, and a real client carries out each operation.</para>
-/// <para>Only wrong answers and failed processes count. A busy machine may delay anything, so the scenario's waits never time out, and
-/// other failures make the result inconclusive.</para>
+/// <para>The scenario runs unchanged in a simulated world, but the nodes of that world contain only proxies (<i>stand-ins</i>) for the
+/// student's objects. The proxies forward each operation to a real client. A polling loop keeps virtual time in step with real time, and
+/// mirrors the simulated faults: when the scenario crashes a node, the loop kills the real process.</para>
+/// <para>A busy machine may delay anything, so only wrong answers and failed processes fail the run. The scenario's waits never time out,
+/// and any other failure makes the result inconclusive.</para>
+/// <para>The simulated world is single-threaded, and must not stall while a process is killed or started. So a control thread does that
+/// work. The two sides communicate through queues, and only the world's thread may touch the world. An instance can run only one
+/// scenario.</para>
 /// </remarks>
-/// <param name="deployment">Creates the objects that replace the student's.</param>
-/// <param name="servers">The processes.</param>
+/// <param name="deployment">Creates the proxies.</param>
+/// <param name="servers">Controls the real processes.</param>
 public sealed class RealRun(Deployment deployment, IRealServers servers) : IStandIns
 {
+    // The interval of the polling loop.
     private static readonly TimeSpan Step = 1.Milliseconds();
-    private static readonly State FirstState = new(1, false);
 
-    // The world's thread must not block, so another thread controls the processes.
-    private readonly BlockingCollection<Action> _orders = [];
-    private readonly ConcurrentQueue<Action> _answers = [];
-    private readonly Dictionary<int, State> _states = [];
-    private HashSet<(int, int)> _cuts = [];
-    private volatile string? _problem;
+    // All real servers are already running when the scenario begins.
+    private static readonly State InitialState = new(1, false);
+
+    // Work for the control thread, which does it in order.
+    private readonly BlockingCollection<Action> _processActions = [];
+
+    // Work for the world's thread: each action completes the task of an operation that a real client has finished.
+    private readonly ConcurrentQueue<Action> _completions = [];
+
+    // The servers' states and the cut links, as last passed on to the control thread. A pair has the lower server number first.
+    private readonly Dictionary<int, State> _mirroredStates = [];
+    private HashSet<(int, int)> _mirroredCuts = [];
+
+    // The message of the first exception from a call to the real processes. It makes the run inconclusive.
+    private volatile string? _controlError;
     private CancellationToken _cancel;
 
     /// <summary>Runs a scenario to its end.</summary>
@@ -35,11 +48,13 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
     public TrialResult Run(Scenario scenario, ulong seed, CancellationToken cancel)
     {
         _cancel = cancel;
-        var operating = new Thread(Operate) { IsBackground = true, Name = "operator" };
-        operating.Start();
+        var controlThread = new Thread(Operate) { IsBackground = true, Name = "operator" };
+        controlThread.Start();
+        // A probe inspects the state of the student's objects, which are not in this process.
         var result = TrialRunner.Run(scenario, new Subject(this), seed, new TrialOptions { Probing = Probing.Never });
-        _orders.CompleteAdding();
-        operating.Join();
+        _processActions.CompleteAdding();
+        controlThread.Join();
+        // A Safety failure is a wrong answer, and a failed process is reported as an Exception. Other failures may be due to timing.
         return result.Run.Failure is not { } failure || failure.Kind is FailureKind.Safety or FailureKind.Exception
             ? result
             : result with { Verdict = Verdict.Inconclusive, Run = result.Run with { Failure = null, Inconclusive = failure.Reason } };
@@ -49,11 +64,12 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
     public ServerStatus? StatusOf(int server) => servers.StatusOf(server);
 
     /// <summary>Performs an operation with a real client.</summary>
-    /// <returns>The operation with its result. The task completes in the world.</returns>
+    /// <returns>The operation with its result. The task completes on the world's thread, so a scenario can await it. If the call throws,
+    /// the task never completes, and the run ends.</returns>
     public Task<Operation> AskAsync(Operation operation)
     {
         var answer = new TaskCompletionSource<Operation>();
-        _orders.Add(() => _ = ForwardAsync());
+        _processActions.Add(() => _ = ForwardAsync());
         return answer.Task;
 
         async Task ForwardAsync()
@@ -61,84 +77,90 @@ public sealed class RealRun(Deployment deployment, IRealServers servers) : IStan
             try
             {
                 var result = await servers.AskAsync(operation).ConfigureAwait(false);
-                _answers.Enqueue(() => answer.SetResult(result));
+                _completions.Enqueue(() => answer.SetResult(result));
             }
             catch (Exception error)
             {
-                _problem ??= error.Message;
+                _controlError ??= error.Message;
             }
         }
     }
 
     object IStandIns.Create(Type contract, object[] arguments) => deployment.CreateStandIn(contract, arguments, this);
 
-    /// <summary>Starts an activity of the tester that keeps the world's time equal to real time.</summary>
+    /// <summary>Starts the polling loop that connects the simulated world to the real processes. It runs until the trial ends.</summary>
     void IStandIns.Begin(World world) => world.Tester.Start(async () =>
     {
         var clock = Stopwatch.StartNew();
         while (true)
         {
             await world.Tester.Delay(Step);
-            PassOnFaults(world);
+            MirrorFaults(world);
+            // A simulated delay takes no real time, so sleep whenever the virtual clock is ahead.
             if (world.Now > clock.Elapsed)
                 Thread.Sleep(Step);
-            while (_answers.TryDequeue(out var answer))
-                answer();
+            while (_completions.TryDequeue(out var complete))
+                complete();
             if (servers.Failure is { } failure)
                 throw new FailureException(FailureKind.Exception, failure);
-            if (_problem is { } problem)
+            if (_controlError is { } problem)
                 throw new InconclusiveException(problem);
             if (_cancel.IsCancellationRequested)
                 throw new InconclusiveException("the run was cancelled");
         }
     });
 
-    private void PassOnFaults(World world)
+    // Compares the simulated servers and links with their last mirrored state, and queues the actions that make the real ones match.
+    private void MirrorFaults(World world)
     {
         var nodes = world.Nodes.Where(node => node.Address == Deployment.ServerAddress(node.Id)).ToList();
-        var changes = nodes.Select(node => (node.Id, Before: _states.GetValueOrDefault(node.Id, FirstState), Now: StateOf(node)))
+        var changes = nodes.Select(node => (node.Id, Before: _mirroredStates.GetValueOrDefault(node.Id, InitialState), Now: StateOf(node)))
             .Where(change => change.Before != change.Now)
             .ToList();
-        Order(servers.Kill, change => change.Before.IsUp && change.Before.Incarnation != change.Now.Incarnation);
-        Order(servers.Start, change => change.Now.IsUp && change.Before.Incarnation != change.Now.Incarnation);
-        Order(servers.Pause, change => change.Now.IsPaused);
-        Order(servers.Unpause, change => change.Before.IsPaused && change.Now == change.Before with { IsPaused = false });
+        // A node that has crashed and restarted since the last poll is still up, but has a new incarnation. It matches both Kill and Start,
+        // so the order of these lines matters.
+        EnqueueFor(servers.Kill, change => change.Before.IsUp && change.Before.Incarnation != change.Now.Incarnation);
+        EnqueueFor(servers.Start, change => change.Now.IsUp && change.Before.Incarnation != change.Now.Incarnation);
+        EnqueueFor(servers.Pause, change => change.Now.IsPaused);
+        // Only the incarnation that was paused is resumed. If the node has crashed meanwhile, its process has been killed.
+        EnqueueFor(servers.Unpause, change => change.Before.IsPaused && change.Now == change.Before with { IsPaused = false });
         foreach (var (id, _, now) in changes)
-            _states[id] = now;
+            _mirroredStates[id] = now;
 
         var cuts = nodes.SelectMany(one => nodes.Where(other => one.Id < other.Id && !world.Network.IsConnected(one, other))
             .Select(other => (one.Id, other.Id))).ToHashSet();
-        if (cuts.SetEquals(_cuts))
+        if (cuts.SetEquals(_mirroredCuts))
             return;
-        _cuts = cuts;
-        _orders.Add(() => servers.CutOnly(cuts));
+        _mirroredCuts = cuts;
+        _processActions.Add(() => servers.CutOnly(cuts));
 
-        void Order(Action<IReadOnlyList<int>> order, Func<(int Id, State Before, State Now), bool> isDue)
+        void EnqueueFor(Action<IReadOnlyList<int>> action, Func<(int Id, State Before, State Now), bool> isAffected)
         {
-            int[] due = [.. changes.Where(isDue).Select(change => change.Id)];
-            if (due.Length > 0)
-                _orders.Add(() => order(due));
+            int[] affected = [.. changes.Where(isAffected).Select(change => change.Id)];
+            if (affected.Length > 0)
+                _processActions.Add(() => action(affected));
         }
     }
 
-    // A server that is down has no incarnation.
     private static State StateOf(SimulatedNode node) => node.IsUp ? new State(node.Incarnation, node.IsPaused) : new State(0, false);
 
+    // The body of the control thread.
     private void Operate()
     {
-        foreach (var order in _orders.GetConsumingEnumerable())
+        foreach (var action in _processActions.GetConsumingEnumerable())
         {
             try
             {
-                order();
+                action();
             }
             catch (Exception error)
             {
-                _problem ??= error.Message;
+                _controlError ??= error.Message;
             }
         }
     }
 
+    // Incarnation counts the starts of a node: 1 at first, and one more after each restart. Here it is 0 while the node is down.
     private readonly record struct State(int Incarnation, bool IsPaused)
     {
         public bool IsUp => Incarnation > 0;

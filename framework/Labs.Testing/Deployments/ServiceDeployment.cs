@@ -7,10 +7,15 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>The deployment of a declared service, which <see cref="Deployment.Find"/> returns if the suite has no other.</summary>
-/// <remarks>Operations pass between processes, and into history files, with their input as JSON: see <see cref="Encode"/>. The field
-/// <c>_service</c> is declared without a submission, and only describes the service. So a method that starts a node declares it again, with
-/// the submission and the real number of servers.</remarks>
+/// <summary>Lets <c>labs run</c> run a service as real processes, using only the lab's declaration of the service.</summary>
+/// <remarks>
+/// <para>The declaration is a subclass of <see cref="Service{TClerk, TState}"/>. It lists the operations, gives a model of their correct
+/// results, and says how to create the servers and the <i>clerk</i>, the student's client object. Each parameter of an operation is
+/// described by a <i>word</i> (<see cref="IStepWord"/>), which has its type and parser.</para>
+/// <para>Operations are sent between processes and saved in history files, so <see cref="Encode"/> reduces each to its name and its
+/// arguments as JSON. Before such an operation can be checked, <see cref="InModel"/> must link it to the model again. Histories that
+/// earlier releases saved must stay readable.</para>
+/// </remarks>
 public sealed class ServiceDeployment : Deployment
 {
     private static readonly JsonSerializerOptions Json = new()
@@ -20,20 +25,26 @@ public sealed class ServiceDeployment : Deployment
         Converters = { new JsonStringEnumConverter() },
     };
 
-    private static readonly (FaultKind Kind, Harm Harm)[] RealFaults =
+    // The simulated fault to which each real fault corresponds.
+    private static readonly (FaultKind Kind, Harm Harm)[] SimulatedEquivalents =
         [(FaultKind.Kill, Harm.Crash), (FaultKind.Pause, Harm.Pause), (FaultKind.Cut, Harm.Cut)];
 
-    private readonly Type _type;
+    private readonly Type _declaringClass;
+
+    // This declaration has no submission and an arbitrary number of servers, so it can only describe the service. Each method that starts a
+    // node creates another with the real values.
     private readonly ServiceDeclaration _service;
-    // The values that clients have got from the service, which a load uses as later inputs.
+
+    // Values that the service has returned, such as versions, which a load test passes to later calls.
     private readonly KnownResults _knownResults;
     private ServiceLoad? _load;
 
     internal ServiceDeployment(Type type)
     {
-        (_type, _service) = (type, Declare(type, Subject.None, servers: 3));
+        (_declaringClass, _service) = (type, CreateDeclaration(type, Subject.None, servers: 3));
         _knownResults = new KnownResults(_service.Operations);
-        Faults = RealFaults.Where(one => _service.Servers.Faults.HasFlag(one.Harm))
+        // Ladder.NameOf gives the name of the generated scenario that tests one fault in isolation.
+        Faults = SimulatedEquivalents.Where(one => _service.Servers.Faults.HasFlag(one.Harm))
             .ToDictionary(one => one.Kind, IReadOnlyList<string> (one) => [Ladder.NameOf(_service, one.Harm)]);
     }
 
@@ -64,14 +75,15 @@ public sealed class ServiceDeployment : Deployment
         $"calls the clerk's operation {operation.Name}",
         EndsWithText: TypedWordsOf(operation) is [.., { HasTexts: true, IsKey: false }]))];
 
-    /// <summary>Whether a load uses only new keys, so that it can run on the disks of an earlier run.</summary>
+    /// <summary>Whether a load test can avoid all existing data by using fresh keys, so that it can run on the disks of an earlier
+    /// run.</summary>
     public bool HasOnlyNewKeys => _service.HasOnlyTextKeys;
 
     /// <inheritdoc/>
     public override Func<ServerStatus> StartServer(Subject subject, INode node)
     {
         ArgumentNullException.ThrowIfNull(node);
-        Declare(_type, subject, node.GroupSize).Servers.Start(node);
+        CreateDeclaration(_declaringClass, subject, node.GroupSize).Servers.Start(node);
         return () => new ServerStatus("is up");
     }
 
@@ -79,21 +91,21 @@ public sealed class ServiceDeployment : Deployment
     public override void StartCoordinator(Subject subject, INode node, string name, ServiceOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        Declare(_type, subject, options.Servers).Given.First(given => given.Name == name).Start(node);
+        CreateDeclaration(_declaringClass, subject, options.Servers).Given.First(given => given.Name == name).Start(node);
     }
 
     /// <inheritdoc/>
     public override Func<Operation, Task<Operation>> StartClient(Subject subject, INode node, IReadOnlyList<string> servers)
     {
         ArgumentNullException.ThrowIfNull(servers);
-        var service = Declare(_type, subject, servers.Count);
+        var service = CreateDeclaration(_declaringClass, subject, servers.Count);
         object clerk = service.Clients.Start(node);
-        return async asked =>
+        return async encoded =>
         {
-            var (operation, input) = Decode(asked);
+            var (operation, input) = Decode(encoded);
             var answer = await service.Operations.First(declared => declared.Name == operation.Name).CallAsync(clerk, input);
             _knownResults.Learn(node.Id, operation, input, answer);
-            return InModel(asked) with { Value = answer.Text };
+            return InModel(encoded) with { Value = answer.Text };
         };
     }
 
@@ -103,9 +115,10 @@ public sealed class ServiceDeployment : Deployment
     {
         var operation = _service.Operations.First(declared => declared.Name == call.Name);
         object?[] input = new object?[operation.Words.Count];
+        // The user doesn't type the parameters that stand for the calling client. CalledBy fills them in below.
         foreach (var ((i, word), typed) in operation.Words.Index().Where(one => !one.Item.IsCaller).Zip(call.Arguments))
         {
-            // A text needs no quotation marks at the prompt.
+            // The parser expects strings in quotation marks, but the user may omit them. So the second attempt adds them.
             if (!word.TryRead(typed, out input[i]) && !word.TryRead(StepWord.Text.Write(typed), out input[i]))
                 return new CommandReply(CommandOutcome.Invalid, $"'{typed}' doesn't fit into {call.Name}; write {word.Expected}");
         }
@@ -115,35 +128,43 @@ public sealed class ServiceDeployment : Deployment
         return new CommandReply(CommandOutcome.Done, FormattableString.Invariant($"{done.Value} ({node.Clock.GetElapsedTime(start).TotalMilliseconds:0.0} ms)"));
     };
 
-    /// <summary>Returns an operation that the service can answer at its start.</summary>
+    /// <summary>Returns an operation that a freshly started service can answer, so that a load test can wait until the service is
+    /// ready.</summary>
     public Operation FirstOperation()
     {
-        // In the order of their roles, it takes the first operation for which the model has an outcome in its initial state, given an
-        // example input.
+        // Sorting by role prefers reads, which leave the state alone. An operation without an outcome in the initial state would block,
+        // like taking from an empty queue. If all of them would, fall back to the first operation.
         var first = _service.Operations.OrderBy(operation => operation.Role)
             .FirstOrDefault(one => one.Outcomes(_service.Initial, ExampleInput.For(one.Words)).Length > 0, _service.Operations[0]);
         return Encode(first, ExampleInput.For(first.Words));
     }
 
-    /// <summary>Lets a client of a load test call operations without a pause. The last client to stop reads what is stored.</summary>
-    /// <param name="node">The client's node. All clients share one thread.</param>
-    /// <param name="perform">Carries out an operation, and records it.</param>
-    /// <param name="prefix">The beginning of each key.</param>
-    /// <param name="readsPercent">The share of the reads; null for about half.</param>
+    /// <summary>Runs one client of a load test, which calls random operations until <paramref name="isOver"/> returns true.</summary>
+    /// <remarks>The last client to stop reads back the stored data. All clients share one <see cref="ServiceLoad"/>, so only the first
+    /// client's <paramref name="prefix"/> and <paramref name="readsPercent"/> count.</remarks>
+    /// <param name="node">The client's node. All clients must run on the same thread.</param>
+    /// <param name="perform">Carries out an operation, and records it in the history.</param>
+    /// <param name="prefix">The prefix of all string keys.</param>
+    /// <param name="readsPercent">The percentage of calls that are reads; null for about half.</param>
     public Task LoadAsync(INode node, Func<Operation, Task<Operation>> perform, string prefix, int? readsPercent, Func<bool> isOver) =>
         (_load ??= new ServiceLoad(_service, _knownResults, prefix, readsPercent))
             .RunAsync(node, async (one, input) => (await perform(Encode(one, one.CalledBy(node.Id, input)))).Value, isOver);
 
     /// <summary>Turns an operation from another process, or from a file, into one that <see cref="Model"/> can check.</summary>
+    /// <remarks>It restores what <see cref="Encode"/> leaves out: the key, and the <c>Meaning</c>, which tells the checker the allowed
+    /// results.</remarks>
     /// <exception cref="FormatException">The service has no such operation, or the input doesn't fit.</exception>
     public Operation InModel(Operation operation)
     {
         var (declared, input) = Decode(operation);
+        // Only the key and the meaning are needed, so the client's number and the start time can be 0.
         var entry = declared.Begin(0, input, 0);
         return operation with { Key = entry.Key, Meaning = entry.Meaning };
     }
 
-    /// <summary>Like <see cref="InModel"/>, but the result may also have the text that release 1.4.0 gave it.</summary>
+    /// <summary>Like <see cref="InModel"/>, but also accepts a result in the format of the history files of release 1.4.0.</summary>
+    /// <remarks>The checker compares results as text. So if the recorded text is how 1.4.0 wrote an allowed value, the model is made to
+    /// allow exactly that text.</remarks>
     /// <exception cref="FormatException">The service has no such operation, or the input doesn't fit.</exception>
     public Operation InModelWithEarlierTexts(Operation operation)
     {
@@ -158,16 +179,17 @@ public sealed class ServiceDeployment : Deployment
             ActualContentText.Matches(operation.Value, allowed.Value, declared.ResultType) ? operation.Value! : allowed.Text;
     }
 
-    // Returns an input's name for a command's usage, which is split at spaces.
+    // Returns a parameter's name for a command's usage line. The prompt splits that line at spaces, so the name must have none.
     internal static string ParameterOf(IStepWord word) => word.Name.Trim('"').Replace(" ", "", StringComparison.Ordinal);
 
-    // A word is the type and syntax of one input. The user types all but the caller's number, which the client adds.
+    // The parameters that the user types: all except those for the calling client's number.
     private static IStepWord[] TypedWordsOf(ServiceOperation operation) => [.. operation.Words.Where(word => !word.IsCaller)];
 
-    private static ServiceDeclaration Declare(Type type, Subject subject, int servers) =>
+    private static ServiceDeclaration CreateDeclaration(Type type, Subject subject, int servers) =>
         ((IDeclaredService)DeclaredSuite.Create(type, subject, servers)).Declaration;
 
-    // For example, put("a", 1) has the name put and the input "a", 1. InModel adds the key, and the meaning that the checker needs.
+    // For example, put("a", 1) gets the Name put and the Input "a", 1, which is a JSON array without its brackets. The client, the key and
+    // the times are only placeholders.
     private static Operation Encode(ServiceOperation operation, object?[] input) => new(0, OperationKind.Defined, "", 0, null)
     {
         Name = operation.Name,
@@ -187,7 +209,7 @@ public sealed class ServiceDeployment : Deployment
         }
         catch (JsonException)
         {
-            // The message below says what is right.
+            // Fall through to the error below, which shows the expected parameters.
         }
 
         throw new FormatException($"the input doesn't match {operation.Name}({string.Join(", ", operation.Words.Select(word => word.Name))})");

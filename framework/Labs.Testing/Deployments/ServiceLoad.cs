@@ -2,33 +2,42 @@ using Labs.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>The operations of a load test of a declared service, chosen so that their history can be checked.</summary>
-/// <remarks>All members run on the clients' thread.</remarks>
+/// <summary>Generates the random calls of a load test on real processes, for a service that is known only from its declaration.</summary>
+/// <remarks>
+/// <para>The history of the calls is checked for linearizability afterwards, and the cost of that check can grow exponentially. So the load
+/// keeps the check cheap: it moves on to fresh keys regularly, limits the concurrent changes of each key, and keeps collections
+/// small.</para>
+/// <para>All clients share one instance, and each calls <see cref="RunAsync"/>. They must run on the same thread, because nothing is
+/// locked.</para>
+/// </remarks>
 internal sealed class ServiceLoad
 {
-    // All keys are replaced together, so that operations with two keys don't connect the old ones with the new.
-    private const int KeysAtOnce = 5;
-    private const int OperationsPerKeys = 1000;
+    // The keys in use are replaced as a whole set. If they were replaced one by one, operations with two keys would link old keys to new
+    // ones, and the history could not be checked in independent pieces.
+    private const int KeySetSize = 5;
+    private const int CallsPerKeySet = 1000;
 
-    // The check may have to try each order of concurrent changes.
-    private const int ChangesAtOnceMax = 3;
+    // The limit on concurrent calls that change the same key. The check may have to try every order of those calls.
+    private const int ChangesPerKeyMax = 3;
 
-    // Operations such as dequeue come more often than the other changes, so that the state stays small.
-    private const int TakingPercent = 65;
+    // The share of changes that go to operations such as dequeue. It is above half, so that the state stays small.
+    private const int ConsumingPercent = 65;
 
-    private const int FirstCallsRemembered = KeysAtOnce * KeysAtOnce;
+    // Limits for _rememberedCalls.
+    private const int FirstCallsRemembered = KeySetSize * KeySetSize;
     private const int RememberedMax = 1000;
 
     private readonly ServiceDeclaration _service;
-    private readonly KnownResults _known;
+    private readonly KnownResults _knownResults;
     private readonly string _prefix;
     private readonly int _readsPercent;
     private readonly ILookup<(OperationRole Role, bool IsObserver), ServiceOperation> _operations;
 
-    // The key of each change that is under way.
+    // One entry for each change in progress, so a key can occur several times. Operations without a key share the empty string.
     private readonly List<string> _keysBeingChanged = [];
 
-    // The final reads repeat inputs of these calls: the first few, and the first with each combination of keys.
+    // At the end, the stored data is read back with inputs taken from earlier calls. There are too many calls to keep, so only the first
+    // few are remembered, and the first with each combination of keys.
     private readonly HashSet<string> _keyCombinations = [];
     private readonly List<PastCall> _rememberedCalls = [];
     private int _callsBegun;
@@ -36,22 +45,28 @@ internal sealed class ServiceLoad
 
     public ServiceLoad(ServiceDeclaration service, KnownResults known, string prefix, int? readsPercent)
     {
-        (_service, _known, _prefix, _readsPercent) = (service, known, prefix, readsPercent ?? 50);
-        // A call that waits for another state might never return, and the load could not end.
+        (_service, _knownResults, _prefix, _readsPercent) = (service, known, prefix, readsPercent ?? 50);
+        // Leave out operations that can block, such as taking from an empty queue, because the load could not end while a call waits.
+        // ModelWalk finds them by trying the operations on the service's model.
         var blocking = ModelWalk.Run(service).Blocking;
         _operations = service.Operations.Where(one => !blocking.Contains(one.Name)).ToLookup(one => (one.Role, one.IsObserver));
     }
 
+    /// <summary>Runs one client until <paramref name="isOver"/> returns true. The last client to finish then reads back the stored data, so
+    /// that a lost write shows in the history.</summary>
+    /// <param name="call">Calls an operation with the given arguments, and returns the text of its result.</param>
     public async Task RunAsync(INode node, Func<ServiceOperation, object?[], Task<string?>> call, Func<bool> isOver)
     {
         var dice = new Dice(node.Random);
-        var words = new WordDice(dice, _service.Timeout, keys => keys is null ? $"{_callsBegun}" : NextKey(dice));
+        // The lambda generates strings. One that is not a key (keyIndex is null) is the call's number, so each call writes a new value.
+        var argumentDice = new WordDice(dice, _service.Timeout, keyIndex => keyIndex is null ? $"{_callsBegun}" : NextKey(dice));
         _runningClients++;
         while (!isOver())
         {
             var operation = DrawOperation(dice);
-            object?[]? drawn = operation is null ? null : words.Draw(operation.PlanWords);
+            object?[]? drawn = operation is null ? null : argumentDice.Draw(operation.PlanWords);
             bool hasCalled = drawn is not null && await TryCallAsync(operation!, drawn);
+            // Without this delay, the loop would spin and starve the other clients on the thread.
             if (!hasCalled)
                 await node.Delay(1.Milliseconds());
         }
@@ -59,18 +74,21 @@ internal sealed class ServiceLoad
         _runningClients--;
         if (_runningClients == 0)
         {
-            var usable = _operations.SelectMany(some => some).ToHashSet();
+            var usable = _operations.SelectMany(group => group).ToHashSet();
             await new FinalReads(_service, _rememberedCalls, dice, CallIfUsableAsync).RunAsync();
 
+            // An operation that can block gets null instead of a result, which makes FinalReads stop.
             Task<string?> CallIfUsableAsync(ServiceOperation operation, object?[] input) =>
                 usable.Contains(operation) ? call(operation, input) : Task.FromResult<string?>(null);
         }
 
+        // Returns false, without calling, if too many changes of the same key are in progress.
         async Task<bool> TryCallAsync(ServiceOperation operation, object?[] drawn)
         {
-            object?[] input = _known.Resolve(node.Id, operation, drawn);
+            // Some arguments were drawn as references, such as "the newest result". Replace them with real values.
+            object?[] input = _knownResults.Resolve(node.Id, operation, drawn);
             var (key, isChange) = (operation.KeyOf(input) ?? "", operation.Role != OperationRole.Read);
-            if (isChange && _keysBeingChanged.Count(other => other == key) >= ChangesAtOnceMax)
+            if (isChange && _keysBeingChanged.Count(other => other == key) >= ChangesPerKeyMax)
                 return false;
             bool hasNewKeys = _keyCombinations.Add(string.Join('\n', new Arguments(input).KeysFor([.. operation.Words])));
             if ((hasNewKeys || _callsBegun < FirstCallsRemembered) && _rememberedCalls.Count < RememberedMax)
@@ -85,24 +103,26 @@ internal sealed class ServiceLoad
         }
     }
 
-    // The first 1,000 calls use the keys 0 to 4, the next 1,000 use 5 to 9, and so on, if new keys leave the old state alone.
+    // The first 1,000 calls use the keys 0 to 4, the next 1,000 use 5 to 9, and so on. That helps only if fresh keys are independent of the
+    // old state, which HasOnlyTextKeys guarantees. Any other service keeps the first set.
     private string NextKey(Dice dice)
     {
-        int firstKey = _service.HasOnlyTextKeys ? _callsBegun / OperationsPerKeys * KeysAtOnce : 0;
-        return $"{_prefix}{firstKey + dice.Between(0, KeysAtOnce - 1)}";
+        int firstKey = _service.HasOnlyTextKeys ? _callsBegun / CallsPerKeySet * KeySetSize : 0;
+        return $"{_prefix}{firstKey + dice.Between(0, KeySetSize - 1)}";
     }
 
-    // An observer is an operation that tells something about the state: a read, or an update that takes only keys, such as dequeue.
+    // Picks a random operation, or returns null if a change is due but none is usable. A Write has no result, whereas an Update has one. An
+    // Update that takes only keys, such as dequeue, counts as an "observer", and is assumed to remove data.
     private ServiceOperation? DrawOperation(Dice dice)
     {
         ServiceOperation[] reads = [.. _operations[(OperationRole.Read, IsObserver: true)]];
         if (reads.Length > 0 && dice.Chance(_readsPercent))
             return dice.Pick(reads);
-        ServiceOperation[] taking = [.. _operations[(OperationRole.Update, IsObserver: true)]];
+        ServiceOperation[] consuming = [.. _operations[(OperationRole.Update, IsObserver: true)]];
         ServiceOperation[] others =
             [.. _operations[(OperationRole.Write, IsObserver: false)], .. _operations[(OperationRole.Update, IsObserver: false)]];
-        if (taking.Length > 0 && (others.Length == 0 || dice.Chance(TakingPercent)))
-            return dice.Pick(taking);
+        if (consuming.Length > 0 && (others.Length == 0 || dice.Chance(ConsumingPercent)))
+            return dice.Pick(consuming);
         return others.Length == 0 ? null : dice.Pick(others);
     }
 }

@@ -2,16 +2,18 @@ namespace Labs.Testing;
 
 /// <summary>Makes a scenario from its code and from its entry in the lab's file <c>lab.json</c>, which gives it points.</summary>
 /// <remarks>
-/// <para>A scenario is <i>hidden</i> if students don't get it. By default, the students' copy of a lab lacks the folder
-/// <c>tests/Hidden</c>, so the place of the source file decides that. The entry can say <c>"hidden": true</c> as well, but that only states
-/// the instructor's intention.</para>
-/// <para>A change must keep this rule: a mistake never reveals a scenario. If the source file is in that folder, the scenario is hidden,
-/// even if the entry doesn't say so. If only the entry says so, that is an error, because students would get the code.</para>
+/// <para>An instructor can keep a scenario <i>hidden</i> from students by putting its source file in the folder <c>tests/Hidden</c>, which
+/// by default is left out of the students' copy of the lab. The entry can also say <c>"hidden": true</c>, but that only states the
+/// instructor's intention.</para>
+/// <para>A mistake must never reveal a scenario. So a scenario in that folder is hidden even if its entry doesn't say so. If only the entry
+/// says so, loading fails, because students would get the code.</para>
 /// </remarks>
 internal static class CodeScenario
 {
     /// <summary>Creates a scenario.</summary>
-    /// <param name="groupSizes">The numbers of servers that the lab's declaration lists; null if the lab has none.</param>
+    /// <param name="groupSizes">The numbers of servers to test with, if the lab has a <i>declaration</i>: a class from which the framework
+    /// generates scenarios. Otherwise null.</param>
+    /// <param name="labPath">The path of <c>lab.json</c>, for error messages.</param>
     /// <exception cref="LabException">The code, the attribute or the entry is wrong.</exception>
     public static Scenario Create(ScenarioDefinition definition, LabScenario entry, IReadOnlyList<int>? groupSizes, Lab lab, string labPath)
     {
@@ -22,6 +24,7 @@ internal static class CodeScenario
         if (attribute.ChangedIn is { } release && !Release.IsVersion(release))
             throw new LabException($"{entry.Name}: ChangedIn is \"{release}\"; write a release of Labs, such as {Release.Current}.");
 
+        // The owner determines scenario.IsHidden, so it must be set before the check.
         scenario.Owner = attribute.IsInHiddenFolderOf(lab) ? ScenarioOwner.Instructor : ScenarioOwner.Lab;
         if (entry.IsHidden)
             CheckThatItIsHidden(scenario, attribute, lab, labPath);

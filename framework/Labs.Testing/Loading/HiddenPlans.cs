@@ -2,12 +2,13 @@ using System.Reflection;
 
 namespace Labs.Testing;
 
-/// <summary>The plans that an instructor has added to a lab's tests, and that students don't get.</summary>
+/// <summary>Loads the plans that an instructor has added to a lab as hidden tests, which students don't get.</summary>
 /// <remarks>
-/// <para>The build embeds the plans of the lab's hidden folder in the tests' assembly. Each becomes a scenario with one trial, named after
+/// <para>A <i>search</i> is a scenario that chooses its steps at random, and a <i>plan</i> is a file with the steps of one of its trials.
+/// The build embeds the plans from the lab's hidden folder in the test assembly. Each plan becomes a scenario with one trial, named after
 /// its file.</para>
-/// <para>A change must keep this rule: a plan without an entry in <c>lab.json</c> is an error, because it would silently give no points.
-/// The exception is a plan whose search is <i>dropped</i>: it belongs to a part of the lab that the course leaves out.</para>
+/// <para>A plan without an entry in <c>lab.json</c> must be an error, because it would otherwise silently give no points. The exception is
+/// a plan whose search is <i>dropped</i>, which means that it belongs to a part of the lab that the course leaves out.</para>
 /// </remarks>
 internal sealed class HiddenPlans
 {
@@ -15,6 +16,7 @@ internal sealed class HiddenPlans
     private readonly Dictionary<string, MyPlan> _files = [];
 
     /// <summary>Reads the embedded files, without parsing them.</summary>
+    /// <param name="otherNames">The names of the lab's other scenarios, which no plan may reuse.</param>
     /// <exception cref="LabException">A plan's name is taken, or its entry asks for several trials.</exception>
     public HiddenPlans(Assembly assembly, Lab lab, string labPath, IEnumerable<string> otherNames)
     {
@@ -59,7 +61,7 @@ internal sealed class HiddenPlans
 
     private static MyPlan Read(Assembly assembly, string resource, Lab lab)
     {
-        // In a build on Windows, a subfolder of the hidden folder ends with a backslash.
+        // If the assembly was built on Windows, a resource in a subfolder has backslashes in its name.
         string path = $"labs/{lab.Name}/{resource.Replace('\\', '/')}";
         using var content = assembly.GetManifestResourceStream(resource)!;
         return new MyPlan(path, LabFile.ReadText(content, path, "a plan"));

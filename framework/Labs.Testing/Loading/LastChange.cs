@@ -1,13 +1,15 @@
 namespace Labs.Testing;
 
-/// <summary>Finds the release of Labs in which a scenario's trials last changed.</summary>
+/// <summary>Finds the release of Labs in which a scenario's trials last changed, so that older grades can be verified fairly.</summary>
 /// <remarks>
 /// <para>An instructor can verify a stored grade by running its seeds again and comparing the runs. Suppose that the grade is from release
 /// 1.5.0, and that the scenario changed in 1.7.0. The same seed may now give another run, so the grader must not take a difference for a
 /// forgery. It knows this from the "1.7.0" that this class returns.</para>
-/// <para>Trials change with the scenario's own code, but also with the framework, which chooses the steps of some scenarios. Whoever makes
-/// such a change writes the number of the coming release into a mark. The grader reads some marks itself, such as those of loosened rules.
-/// This class reads these seven:</para>
+/// <para>Trials change with the scenario's own code, but also with the framework, which chooses the steps of some scenarios. A
+/// <i>search</i> gets a random list of steps, its <i>plan</i>. In a <i>declared</i> lab, the framework generates whole scenarios from a
+/// class that describes the service or protocol.</para>
+/// <para>Whoever changes trials writes the number of the coming release into a property, called a <i>mark</i>. The grader reads some marks
+/// itself, such as those of loosened rules. This class combines the following ones:</para>
 /// <list type="bullet">
 /// <item><see cref="ScenarioAttribute.ChangedIn"/>, for the code of one scenario;</item>
 /// <item><see cref="Release.SamePlansSince"/>, for the steps of all searches;</item>
@@ -24,7 +26,8 @@ namespace Labs.Testing;
 /// </remarks>
 internal static class LastChange
 {
-    /// <summary>Returns the release, such as "1.7.0"; null if none of the seven marks names one for the scenario.</summary>
+    /// <summary>Returns the release, such as "1.7.0"; null if no mark applies to the scenario.</summary>
+    /// <param name="changedIn">The <see cref="ScenarioAttribute.ChangedIn"/> of the scenario's attribute, if any.</param>
     public static string? Of(Lab lab, Scenario scenario, string? changedIn, bool isDeclaredLab)
     {
         string? codeChange = changedIn;
@@ -44,7 +47,7 @@ internal static class LastChange
     /// <summary>Returns the release in which the framework last changed a scenario's steps; null if it chooses none of them.</summary>
     private static string? LastChangeOfFramework(bool isSearch, bool isDeclaredLab) => (isSearch, isDeclaredLab) switch
     {
-        // A change of all searches raises both SamePlansSince and this one, so this one is never the earlier of the two.
+        // SamePlansSince applies here too, but is never later than SameDeclaredPlansSince, because a change of all searches raises both.
         (isSearch: true, isDeclaredLab: true) => Release.SameDeclaredPlansSince,
         (isSearch: true, isDeclaredLab: false) => Release.SamePlansSince,
         (isSearch: false, isDeclaredLab: true) => Release.SameFinalReadsSince,

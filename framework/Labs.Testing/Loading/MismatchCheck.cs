@@ -12,7 +12,7 @@ namespace Labs.Testing;
 /// <item>A scenario has no entry, and its part is dropped: allowed.</item>
 /// <item>A scenario has no entry, and its attribute says <c>AddedIn</c>, so a release of Labs has added it, perhaps after the file was
 /// written: allowed, with a warning. This doesn't apply to an instructor's hidden scenarios, which no release adds.</item>
-/// <item>The file forwards a scenario's old name to a name without an entry: an error, unless some part is dropped.</item>
+/// <item>The file maps a renamed scenario's old name to a new name that has no entry: an error, unless some part is dropped.</item>
 /// <item>All parts are dropped: an error.</item>
 /// </list>
 /// <para>A change must keep two rules. Each error says how to fix it. And a file that was right for an earlier release of Labs must still
@@ -50,7 +50,8 @@ internal sealed class MismatchCheck(Assembly assembly, ScenarioCatalog catalog, 
     {
         string[] scenarioNames = [.. catalog.Kept.Keys, .. catalog.Dropped.Keys, .. catalog.Plans.Names];
 
-        // The framework generates these scenarios for other labs, but not for this one. MismatchesWith reports their entries, and says why.
+        // Absent has the scenarios that the framework can generate, but doesn't for this lab. MismatchesWith reports their entries with the
+        // reason, so don't report them twice.
         var reportedElsewhere = catalog.Generated.Absent.Keys;
         return lab.Scenarios.ExceptBy(scenarioNames.Concat(reportedElsewhere), entry => entry.Name);
     }
@@ -67,11 +68,12 @@ internal sealed class MismatchCheck(Assembly assembly, ScenarioCatalog catalog, 
     private void CheckOldNames()
     {
         // An instructor who drops a part may remove its entries, and leave their old names in the file. An old name doesn't say which part
-        // it belongs to, so any dropped part excuses all of them.
+        // it belongs to, so skip the check if any part is dropped.
         if (catalog.Dropped.Count > 0)
             return;
 
-        // The file's parser has already found the first old name that leads to no entry, but it can't know whether a part is dropped.
+        // The file's parser detects an old name that leads to no entry. It only stores the error, because it can't know whether a part is
+        // dropped.
         if (lab.RetiredNameError is { } error)
             throw new LabException(error);
     }

@@ -1,8 +1,9 @@
 namespace Labs.Testing;
 
-/// <summary>Makes a scenario from a plan's file.</summary>
+/// <summary>Turns a plan's file into a scenario, so that one particular run can be kept as a test.</summary>
 /// <remarks>
-/// <para>The file names its search. The new scenario runs the code of that search, but with the file's seed and steps.</para>
+/// <para>A <i>search</i> is a scenario that chooses its steps at random, and a <i>plan</i> lists the steps of one of its trials. The file
+/// names its search. The new scenario runs the code of that search, but with the file's seed and steps.</para>
 /// <para>A plan is either a student's own test, or <i>hidden</i>: an instructor's test, which gives points. People edit these files, so
 /// each error must name the file.</para>
 /// </remarks>

@@ -2,13 +2,13 @@ using System.Reflection;
 
 namespace Labs.Testing;
 
-/// <summary>The scenarios that a lab's test assembly offers, sorted by whether the course uses them.</summary>
+/// <summary>Finds all scenarios in a lab's test assembly, and separates those that the course uses from those that it leaves out.</summary>
 /// <remarks>
 /// <para>The assembly has three sources of scenarios:</para>
 /// <list type="bullet">
 /// <item>methods with a <see cref="ScenarioAttribute"/>;</item>
-/// <item>a declaration, from which the framework generates scenarios;</item>
-/// <item>saved plans, as embedded files.</item>
+/// <item>a <i>declaration</i>, a class that describes the lab's service or protocol, from which the framework generates scenarios;</item>
+/// <item><i>plans</i>, embedded files that each list the steps of one run.</item>
 /// </list>
 /// <para>The first two are <i>code</i>. Each scenario with code names its <i>part</i> of the lab by a letter, and the lab's file
 /// <c>lab.json</c> lists the parts that the course uses. For example, if the assembly has the parts A, B and C, and the file lists A and
@@ -42,7 +42,7 @@ internal sealed class ScenarioCatalog
     /// <summary>The scenarios with code whose part is dropped, by name.</summary>
     public Dictionary<string, ScenarioDefinition> Dropped { get; }
 
-    /// <summary>Those of <see cref="Kept"/> that the file's list of scenarios lacks.</summary>
+    /// <summary>The scenarios in <see cref="Kept"/> that have no entry in <c>lab.json</c>.</summary>
     public UnlistedScenarios Unlisted { get; }
 
     /// <summary>The plans. They are hidden, which means that students don't get them.</summary>

@@ -27,13 +27,14 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
     /// <summary>The letters of the parts that have scenarios in the assembly, but that <c>lab.json</c> doesn't list.</summary>
     public IReadOnlyList<string> DroppedParts { get; internal init; } = [];
 
-    /// <summary>What the instructor should change in the lab, although it works; one line each.</summary>
+    /// <summary>One-line messages for the instructor about problems that don't prevent the lab from loading.</summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
 
     /// <summary>Those of <see cref="DroppedParts"/> that every student would have had to solve, as opposed to optional ones.</summary>
     internal IReadOnlyList<string> DroppedRequiredParts { get; init; } = [];
 
-    /// <summary>The numbers of servers that the lab's declaration lists; null if the lab has none.</summary>
+    /// <summary>The numbers of servers to test with, if the lab has a declaration (a class from which the framework generates scenarios);
+    /// otherwise null.</summary>
     internal IReadOnlyList<int>? GroupSizes { get; init; }
 
     /// <summary>Loads a suite. Its <c>lab.json</c> is the nearest one in the assembly's folder or above.</summary>
@@ -64,16 +65,16 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         ArgumentNullException.ThrowIfNull(lab);
         ArgumentNullException.ThrowIfNull(part);
 
-        // WithModel names the labs for which the part's tests use a fake in place of the student's solution.
+        // WithModel names the labs that the other lab's tests replace with a fake. If this lab is among them, none of its parts is needed.
         if (lab.WithModel.Contains(Lab.Name))
             return [];
         return DroppedParts.Where(dropped => IsNeededBy(lab, part, dropped));
     }
 
     /// <summary>Returns the points that the instructor's hidden scenarios would add to a grade's maximum.</summary>
-    /// <remarks>The students' copy of a suite lacks the instructor's <i>hidden</i> scenarios, and knows only their points in each part.
-    /// These points are counted for each part that is graded completely. For example, a grade of all of part A and half of part B gets
-    /// the hidden points of A. In the instructor's copy, the result is 0.</remarks>
+    /// <remarks>The students' copy of a suite lacks the instructor's <i>hidden</i> scenarios, and knows only their total points in each
+    /// part. A part's hidden points count only if the grade covers all of that part's visible scenarios. For example, for all of part A and
+    /// half of part B, the result is the hidden points of A. In the instructor's copy, the result is 0.</remarks>
     /// <param name="graded">The scenarios that the grade covers. They must be objects from <see cref="Scenarios"/>.</param>
     public int HiddenPointsBeside(IReadOnlyList<Scenario> graded)
     {

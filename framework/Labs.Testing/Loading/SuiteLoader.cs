@@ -58,7 +58,8 @@ internal sealed class SuiteLoader
                 .Select(entry => CodeScenario.Create(_catalog.Kept[entry.Name], entry, _catalog.Generated.GroupSizes, _lab, _path)),
         ];
 
-        // Other entries name plans: files with a list of steps. A plan is run by one of the scenarios above, so it comes second.
+        // Other entries name plans, which are files with a list of steps. One of the scenarios above runs each plan, so plans come second,
+        // and get a provisional suite in which to find that scenario.
         var fromPlans = _catalog.Plans.CreateScenarios(new Suite(_lab, fromCode), _catalog.Dropped.Keys);
         return fromCode.Concat(fromPlans).ToDictionary(scenario => scenario.Name);
     }
@@ -86,7 +87,8 @@ internal sealed class SuiteLoader
         {
             scenario.AdviceRules = adviceRules;
 
-            // A plan has no code of its own, and so no attribute. DrawnSince is a public name, so it can't be renamed to LastChange.
+            // A plan has no attribute, so its changedIn is null. DrawnSince holds the release of the last change, despite its name, which
+            // is public and must stay.
             string? changedIn = _catalog.Kept.GetValueOrDefault(scenario.Name)?.Attribute.ChangedIn;
             scenario.DrawnSince = LastChange.Of(_lab, scenario, changedIn, _catalog.IsDeclaredLab);
         }
