@@ -2,23 +2,35 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The step of a search that gives all nodes the same clock.</summary>
-/// <remarks>It takes effect before the plan begins, because a scenario may start its nodes before its search, and a constructor can read
-/// the clock.</remarks>
+/// <summary>Gives all nodes the same clock in some trials of a search, to expose ids and random seeds that a submission derives from the
+/// time.</summary>
+/// <remarks>
+/// <para>Each simulated clock normally has its own offset, so such values would almost never collide. A <i>search</i> is a scenario that
+/// generates a <i>plan</i> of random steps, or replays a saved plan. Equal clocks are a step of that plan, so that shrinking can remove
+/// them if a failure doesn't need them.</para>
+/// <para>Unlike other steps, this one can't wait until the plan runs: a scenario may start its nodes earlier, and their constructors can
+/// read the clock. So <see cref="Prepare"/> looks ahead to see whether the plan will have the step, and the step itself is only a
+/// marker.</para>
+/// </remarks>
 internal static class EqualClocks
 {
+    /// <summary>The text of the step. Saved plans contain it, so it must not change.</summary>
     public const string Step = "all clocks agree from the start";
 
-    // The other trials are needed for bugs that show only if clocks differ.
-    private const int Percent = 16;
+    // The share of generated plans that have the step. The other trials are needed for bugs that show only if clocks differ.
+    private const int PercentOfPlans = 16;
 
-    /// <summary>Whether the plan of a trial has the step, or will have it when it is drawn.</summary>
+    /// <summary>Whether the trial's plan has the step, or will have it once it is generated.</summary>
+    /// <remarks>A schedule that doesn't allow all steps holds a saved plan, and that plan decides. Otherwise the seed decides, with the
+    /// same result on every call.</remarks>
     public static bool IsPlanned(World world) => world.Kernel.Deviations?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind)
         ? IsIn(schedule)
-        : world.RandomFor("equal clocks").Next(100) < Percent;
+        : world.RandomFor("equal clocks").Next(100) < PercentOfPlans;
 
     public static bool IsIn(Schedule plan) => PlanStep.In(plan.Keys ?? []).Any(step => step.Text == Step);
 
+    /// <summary>Makes the clocks agree if the plan has the step. Call it before the nodes run, because a node that has run keeps its
+    /// clock.</summary>
     public static void Prepare(World world)
     {
         if (IsPlanned(world))

@@ -3,17 +3,18 @@ using System.Reflection;
 
 namespace Labs.Testing;
 
-/// <summary>The order of a suite's scenarios in <c>lab.json</c>, which is the order of the handout.</summary>
+/// <summary>Lets <c>dotnet test</c> run scenarios in the order in which <c>lab.json</c> lists them, which is also the order of the
+/// students' handout. NUnit would otherwise sort them by name.</summary>
 internal static class HandoutOrder
 {
-    private static readonly ConcurrentDictionary<Assembly, string[]> Names = new();
+    private static readonly ConcurrentDictionary<Assembly, string[]> NamesBySuite = new();
 
-    /// <summary>Returns the index of a scenario; after all others if <c>lab.json</c> doesn't contain it.</summary>
+    /// <summary>Returns a scenario's position in <c>lab.json</c>. Scenarios that the file doesn't list come last.</summary>
     public static int Of(MethodInfo scenario)
     {
-        string[] names = Names.GetOrAdd(scenario.DeclaringType!.Assembly, static suite => Read(suite));
-        int place = Array.IndexOf(names, scenario.Name);
-        return place < 0 ? names.Length : place;
+        string[] names = NamesBySuite.GetOrAdd(scenario.DeclaringType!.Assembly, static suite => Read(suite));
+        int index = Array.IndexOf(names, scenario.Name);
+        return index < 0 ? names.Length : index;
     }
 
     private static string[] Read(Assembly suite)
@@ -24,7 +25,7 @@ internal static class HandoutOrder
         }
         catch (LabException)
         {
-            // Each test will report the error.
+            // NUnit is still discovering the tests. Each test will report the error when it runs.
             return [];
         }
     }

@@ -2,27 +2,30 @@ using System.Text.Json;
 
 namespace Labs.Testing;
 
-/// <content>Parses a <c>course.json</c> by the same rules.</content>
+/// <content>Parses <c>labs/course.json</c>, in which an instructor chooses which labs students get and which of their parts are due. The
+/// helpers and the style of errors are those for <c>lab.json</c>, in <c>LabFile.cs</c>. Names of labs and parts are checked against the lab
+/// folders beside the file, so parsing also reads the disk.</content>
 internal sealed partial class LabFile
 {
-    private static readonly string[] CourseMembers = ["labs", "hints", "trialsOnPush", "withholdHidden", "dueParts"];
+    private static readonly string[] CourseKeys = ["labs", "hints", "trialsOnPush", "withholdHidden", "dueParts"];
 
     private string LabsFolder => Path.GetDirectoryName(_path)!;
 
-    private string KnownLabs => $"the labs are {string.Join(", ", LabNames())}";
+    private string KnownLabsHint => $"the labs are {string.Join(", ", LabNames())}";
 
     public static CourseSettings ReadCourse(string path) => Read(ReadText(path, "a course.json"), path, (file, root) => file.Course(root));
 
-    /// <summary>Reads only <see cref="CourseSettings.DueParts"/>. The other values may be wrong.</summary>
+    /// <summary>Reads only <see cref="CourseSettings.DueParts"/>, without validating the values of the other keys.</summary>
+    /// <remarks>Grading must still work after a student has deleted a lab's folder, which <see cref="ReadCourse"/> may reject.</remarks>
     public static Dictionary<string, string[]>? ReadDueParts(string path) => Read(ReadText(path, "a course.json"), path, (file, root) =>
     {
-        file.Check(root, "", [], CourseMembers);
+        file.Check(root, "", [], CourseKeys);
         return file.DueParts(root);
     });
 
     private CourseSettings Course(JsonElement root)
     {
-        Check(root, "", [], CourseMembers);
+        Check(root, "", [], CourseKeys);
         string[]? labs = Has(root, "labs") ? Items(root, "", "labs", ExistingLab) : null;
         if (labs is [])
             throw Wrong(root.GetProperty("labs"), "labs", "is empty", "list the labs that students get");
@@ -36,17 +39,19 @@ internal sealed partial class LabFile
         };
     }
 
+    // Parses a value such as { "raft": ["A", "B"] }. Returns null if the key is absent, which means that all parts are due.
     private Dictionary<string, string[]>? DueParts(JsonElement root)
     {
-        if (!root.TryGetProperty("dueParts", out var labs))
+        if (!root.TryGetProperty("dueParts", out var dueParts))
             return null;
-        if (labs.ValueKind != JsonValueKind.Object)
-            throw Wrong(labs, "dueParts", $"is {Kind(labs)}", "write an object, such as { \"LAB\": [\"A\", \"B\"] }");
-        return Members(labs, "dueParts").Where(lab => !IsDeleted(root, lab.Name))
-            .ToDictionary(lab => lab.Name, lab => DuePartsOf(labs, lab));
+        if (dueParts.ValueKind != JsonValueKind.Object)
+            throw Wrong(dueParts, "dueParts", $"is {DescribeKind(dueParts)}", "write an object, such as { \"LAB\": [\"A\", \"B\"] }");
+        return Members(dueParts, "dueParts").Where(lab => !IsDeleted(root, lab.Name))
+            .ToDictionary(lab => lab.Name, lab => DuePartsOf(dueParts, lab));
     }
 
-    // A student may delete the folder of a lab that the course lists.
+    // Whether "labs" lists the lab but its folder is gone. A student may have deleted the folder, so this is not reported as a typo. The
+    // value of "labs" may not have been validated, hence the checks of its types.
     private bool IsDeleted(JsonElement root, string lab)
     {
         if (!root.TryGetProperty("labs", out var listed) || listed.ValueKind != JsonValueKind.Array)
@@ -55,19 +60,19 @@ internal sealed partial class LabFile
         return isListed && !LabNames().Contains(lab);
     }
 
-    // Returns the parts in the lab's order.
-    private string[] DuePartsOf(JsonElement labs, JsonProperty due)
+    // Returns one lab's due parts in the order of its lab.json, without duplicates.
+    private string[] DuePartsOf(JsonElement dueParts, JsonProperty due)
     {
         string at = $"dueParts.{due.Name}";
         if (!LabNames().Contains(due.Name))
-            throw Wrong(due.Value, at, "is not a lab", KnownLabs);
+            throw Wrong(due.Value, at, "is not a lab", KnownLabsHint);
         if (due.Value.ValueKind != JsonValueKind.Array)
-            throw Wrong(due.Value, at, $"is {Kind(due.Value)}", "write a list, such as [\"A\", \"B\"]");
+            throw Wrong(due.Value, at, $"is {DescribeKind(due.Value)}", "write a list, such as [\"A\", \"B\"]");
         if (due.Value.GetArrayLength() == 0)
             throw Wrong(due.Value, at, "is empty", "list the parts that are due, or remove it to grade all parts");
 
         var lab = Testing.Lab.Load(Path.Join(LabsFolder, due.Name, Testing.Lab.FileName));
-        string[] listed = Items(labs, "dueParts", due.Name, (value, place) => ExistingPart(value, place, lab));
+        string[] listed = Items(dueParts, "dueParts", due.Name, (value, itemAt) => ExistingPart(value, itemAt, lab));
         return [.. lab.Parts.Select(part => part.Name).Intersect(listed)];
     }
 
@@ -86,7 +91,7 @@ internal sealed partial class LabFile
         string name = TextOf(value, at);
         return File.Exists(Path.Join(LabsFolder, name, Testing.Lab.FileName))
             ? name
-            : throw Wrong(value, at, $"is {JsonSource.Show(value)}, but there is no such lab", KnownLabs);
+            : throw Wrong(value, at, $"is {JsonSource.Show(value)}, but there is no such lab", KnownLabsHint);
     }
 
     private IEnumerable<string> LabNames() => new DirectoryInfo(LabsFolder).EnumerateDirectories()

@@ -3,7 +3,15 @@ using System.Text.Json;
 
 namespace Labs.Testing;
 
-/// <summary>Parses a <c>lab.json</c>. Missing, unknown and duplicate members are errors.</summary>
+/// <summary>Parses and validates a lab's settings file, <c>lab.json</c>, into a <see cref="Testing.Lab"/>.</summary>
+/// <remarks>
+/// <para>Instructors edit this file by hand, so missing, unknown and duplicate keys are errors, and each error names the line and the fix:
+/// <c>lab.json, line 9: scenarios[2].points is missing; add it.</c> A schema validator wouldn't give such messages, so this class walks the
+/// JSON itself. It throws a <see cref="LabException"/> at the first mistake. An instance parses one file.</para>
+/// <para>In all methods, <c>at</c> is a JSON path for error messages, such as <c>scenarios[2]</c>, and is empty for the root. A method that
+/// also takes a key's <c>name</c> is given the enclosing object and that object's path.</para>
+/// <para>A new key must be added to the <see cref="Check"/> call of its object, and to <c>grader/reference/lab-json.md</c>.</para>
+/// </remarks>
 internal sealed partial class LabFile
 {
     public const int TrialsMax = 100_000;
@@ -15,21 +23,28 @@ internal sealed partial class LabFile
 
     private readonly string _path;
     private readonly JsonSource _source;
+
+    // The current, former and retired names seen so far. Any of them can select a scenario, so all must be distinct.
     private readonly HashSet<string> _scenarioNames = [];
+
     private string? _retiredNameError;
 
     private LabFile(string path, JsonSource source) => (_path, _source) = (path, source);
 
-    /// <summary>Returns the path of a suite's <c>lab.json</c>: the nearest one in the folder of its assembly or above. If there is none,
-    /// it returns the path in that folder, for the error message.</summary>
+    /// <summary>Returns the path of the <c>lab.json</c> that belongs to a lab's test assembly: the nearest in its folder or
+    /// above.</summary>
+    /// <remarks>If there is no such file, the result is a path in the assembly's folder, so that the error from reading it can name a
+    /// place.</remarks>
     public static string PathOf(Assembly suite)
     {
         string folder = Path.GetDirectoryName(suite.Location) ?? "";
         return Repository.FindAbove(folder, Testing.Lab.FileName) ?? Path.Combine(folder, Testing.Lab.FileName);
     }
 
-    /// <summary>Reads the file's text. Without a byte order mark it is UTF-8 or, if that is invalid, Windows-1252.</summary>
-    /// <exception cref="LabException">The file is too large, or can't be read.</exception>
+    /// <summary>Reads a small text file, as UTF-8 unless a byte order mark names another encoding.</summary>
+    /// <param name="kind">What the file is, for error messages, such as <c>a lab.json</c>.</param>
+    /// <param name="shownPath">The path to show in error messages, if it differs from <paramref name="path"/>.</param>
+    /// <exception cref="LabException">The file is too large, is not valid text, or can't be read.</exception>
     public static string ReadText(string path, string kind, string? shownPath = null)
     {
         try
@@ -46,6 +61,7 @@ internal sealed partial class LabFile
     /// <inheritdoc cref="ReadText(string, string, string)"/>
     public static string ReadText(Stream file, string path, string kind)
     {
+        // The extra byte reveals a file that is over the limit, even if the stream doesn't know its length.
         byte[] bytes = new byte[file.CanSeek && file.Length < BytesMax ? file.Length + 1 : BytesMax + 1];
         int length = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
         if (length > BytesMax)
@@ -69,7 +85,7 @@ internal sealed partial class LabFile
         }
         catch (JsonException error)
         {
-            // The parser's own position counts from 0.
+            // The parser's message ends with a zero-based position. Cut that off, and give a one-based line instead.
             string cause = string.IsNullOrWhiteSpace(json) ? "The file is empty." : error.Message.Split(" LineNumber: ")[0];
             throw new LabException($"{path}, line {error.LineNumber + 1}: this is not valid JSON: {cause}");
         }
@@ -85,36 +101,37 @@ internal sealed partial class LabFile
                 "owns", "buildsOn", "models", "withModel", "trialMilliseconds", "retiredNames", "demands", "searchesSince", "releaseHidden",
                 "optIn",
             ]);
-        HashSet<string> parts = [];
-        string[] below = Items(root, "", "buildsOn", TextOf);
-        string? release = root.TryGetProperty("releaseHidden", out var given) ? HiddenRelease(given) : null;
+        HashSet<string> partNames = [];
+        string[] buildsOn = Items(root, "", "buildsOn", TextOf);
+        string? releaseHidden = root.TryGetProperty("releaseHidden", out var given) ? HiddenRelease(given) : null;
         return new Lab(
             Text(root, "", "name"),
             Text(root, "", "title"),
             Text(root, "", "assembly"),
-            Has(root, "owns") ? Owned(root) : [OwnedByDefault],
-            below,
-            Items(root, "", "parts", (item, at) => Part(item, at, parts, below)),
+            Has(root, "owns") ? OwnedPatterns(root) : [OwnedByDefault],
+            buildsOn,
+            Items(root, "", "parts", (item, at) => Part(item, at, partNames, buildsOn)),
             WithRetiredNames(root, Items(root, "", "scenarios", Scenario)))
         {
-            Models = Among(root, "models", "buildsOn"),
-            WithModel = Among(root, "withModel", "models"),
+            Models = SubsetOf(root, "models", "buildsOn"),
+            WithModel = SubsetOf(root, "withModel", "models"),
             TrialCost = Has(root, "trialMilliseconds")
                 ? TimeSpan.FromMilliseconds(Number(root, "", "trialMilliseconds", 1, MillisecondsMax))
                 : null,
             Demands = Items(root, "", "demands", TextOf),
             SearchesSince = root.TryGetProperty("searchesSince", out var since) ? Version(since, "searchesSince") : null,
-            ReportsHidden = release is not null,
-            HandsOutHidden = release == "all",
+            ReportsHidden = releaseHidden is not null,
+            HandsOutHidden = releaseHidden == "all",
             IsOptIn = Flag(root, "optIn") ?? false,
             RetiredNameError = _retiredNameError,
         };
     }
 
-    private string[] Owned(JsonElement root) => Items(root, "", "owns", TextOf) is [_, ..] patterns
+    private string[] OwnedPatterns(JsonElement root) => Items(root, "", "owns", TextOf) is [_, ..] patterns
         ? patterns
         : throw Wrong(root.GetProperty("owns"), "owns", "is an empty list", $"write a pattern such as \"{OwnedByDefault}\", or remove it");
 
+    // "reports" shows hidden scenarios in students' reports. "all" also puts them into handouts.
     private string HiddenRelease(JsonElement value) =>
         value.ValueKind == JsonValueKind.String && value.GetString() is ("reports" or "all") and var text
             ? text
@@ -124,7 +141,7 @@ internal sealed partial class LabFile
         ? text
         : throw Wrong(value, at, "is not a release", "write a version such as 1.3.0");
 
-    private LabPart Part(JsonElement item, string at, HashSet<string> seen, string[] below)
+    private LabPart Part(JsonElement item, string at, HashSet<string> seen, string[] buildsOn)
     {
         Check(item, at, ["name", "title"], ["needs", "hiddenPoints"]);
         string name = Text(item, at, "name");
@@ -134,15 +151,17 @@ internal sealed partial class LabFile
             throw Wrong(item, "parts", $"has \"{name}\" twice", "keep one");
         return new LabPart(name, Text(item, at, "title"))
         {
-            Needs = Has(item, "needs") ? Items(item, at, "needs", (need, place) => Need(need, place, below)) : null,
+            Needs = Has(item, "needs") ? Items(item, at, "needs", (need, needAt) => Need(need, needAt, buildsOn)) : null,
+            // This is a sum over scenarios, so its limit is far above that of a single scenario.
             HiddenPoints = Has(item, "hiddenPoints") ? Number(item, at, "hiddenPoints", 0, PointsMax * PointsMax) : 0,
         };
     }
 
-    private string Need(JsonElement value, string at, string[] below) => TextOf(value, at).Split('/') switch
+    // Parses a part that another part depends on: "B" for a part of this lab, or "raft/B" for a part of a lab in buildsOn.
+    private string Need(JsonElement value, string at, string[] buildsOn) => TextOf(value, at).Split('/') switch
     {
         [[>= 'A' and <= 'Z'] part] => part,
-        [var lab, [>= 'A' and <= 'Z'] part] when below.Contains(lab) => $"{lab}/{part}",
+        [var lab, [>= 'A' and <= 'Z'] part] when buildsOn.Contains(lab) => $"{lab}/{part}",
         _ => throw Wrong(value, at, $"is {JsonSource.Show(value)}", "write a part's letter, or LAB/LETTER for a lab in buildsOn"),
     };
 
@@ -157,31 +176,33 @@ internal sealed partial class LabFile
                 given, $"{at}.tolerance", $"is {JsonSource.Show(given)}", "write a fraction below 1 as a string, such as \"1/100\"");
         }
 
-        string name = NewName(item.GetProperty("name"), $"{at}.name");
+        string name = UniqueName(item.GetProperty("name"), $"{at}.name");
         return new LabScenario(name, Number(item, at, "points", 0, PointsMax), Number(item, at, "trials", 1, TrialsMax), tolerance)
         {
-            FormerNames = Items(item, at, "formerNames", NewName),
+            FormerNames = Items(item, at, "formerNames", UniqueName),
             IsHidden = item.TryGetProperty("hidden", out var hidden) && Boolean(hidden, $"{at}.hidden"),
         };
     }
 
-    private string[] Among(JsonElement root, string name, string all) => Items(root, "", name, (value, at) =>
-        TextOf(value, at) is var lab && Items(root, "", all, TextOf).Contains(lab)
+    // Reads the top-level list of labs under the key 'name'. Each lab must also be in the list under the key 'superset'.
+    private string[] SubsetOf(JsonElement root, string name, string superset) => Items(root, "", name, (value, at) =>
+        TextOf(value, at) is var lab && Items(root, "", superset, TextOf).Contains(lab)
             ? lab
-            : throw Wrong(value, at, $"is \"{lab}\"", $"write a lab that {all} lists, or remove it"));
+            : throw Wrong(value, at, $"is \"{lab}\"", $"write a lab that {superset} lists, or remove it"));
 
-    private string NewName(JsonElement value, string at)
+    private string UniqueName(JsonElement value, string at)
     {
         string name = TextOf(value, at);
         return _scenarioNames.Add(name) ? name : throw Wrong(value, "scenarios", $"has \"{name}\" twice", "keep one");
     }
 
+    // Parses "retiredNames", which has the form { "1.0.0": { "Old_name": "Current_name" } }, and attaches each old name to its scenario.
     private LabScenario[] WithRetiredNames(JsonElement root, LabScenario[] scenarios)
     {
         if (!root.TryGetProperty("retiredNames", out var releases))
             return scenarios;
-        var places = scenarios.Index().SelectMany(one => one.Item.Names.Select(name => (name, one.Index))).ToDictionary();
-        List<(int Place, RetiredName Name)> retired = [];
+        var indexByName = scenarios.Index().SelectMany(pair => pair.Item.Names.Select(name => (name, pair.Index))).ToDictionary();
+        List<(int Index, RetiredName Name)> retired = [];
         foreach (var release in Members(releases, "retiredNames"))
         {
             string at = $"retiredNames.{release.Name}";
@@ -189,8 +210,9 @@ internal sealed partial class LabFile
                 throw Wrong(release.Value, at, "is not a release", "write a version such as 1.0.0");
             foreach (var old in Members(release.Value, at))
             {
-                if (!places.TryGetValue(TextOf(old.Value, $"{at}.{old.Name}"), out int place))
+                if (!indexByName.TryGetValue(TextOf(old.Value, $"{at}.{old.Name}"), out int index))
                 {
+                    // Don't throw yet: this is harmless if the scenario's part was dropped, which is known only once the tests are loaded.
                     const string Fix = "write the scenario's name, or remove the line";
                     _retiredNameError ??= Wrong(old.Value, $"{at}.{old.Name}", "names no scenario", Fix).Message;
                     continue;
@@ -198,31 +220,33 @@ internal sealed partial class LabFile
 
                 if (!_scenarioNames.Add(old.Name))
                     throw Wrong(old.Value, $"{at}.{old.Name}", "is a name that a scenario already has", "remove the line");
-                retired.Add((place, new RetiredName(old.Name, release.Name)));
+                retired.Add((index, new RetiredName(old.Name, release.Name)));
             }
         }
 
-        var names = retired.ToLookup(one => one.Place, one => one.Name);
+        var names = retired.ToLookup(pair => pair.Index, pair => pair.Name);
         return [.. scenarios.Select((scenario, i) => names.Contains(i) ? scenario with { RetiredNames = [.. names[i]] } : scenario)];
     }
 
-    private void Check(JsonElement item, string at, string[] needed, string[] allowed)
+    // Checks that 'item' is an object with all required keys, and without unknown or duplicate keys.
+    private void Check(JsonElement item, string at, string[] required, string[] optional)
     {
-        string[] known = [.. needed, .. allowed];
+        string[] known = [.. required, .. optional];
         foreach (var member in Members(item, at))
         {
             if (!known.Contains(member.Name))
                 throw Wrong(member.Value, Join(at, member.Name), "is not known", $"members are {string.Join(", ", known)}");
         }
 
-        if (needed.FirstOrDefault(name => !Has(item, name)) is { } missing)
+        if (required.FirstOrDefault(name => !Has(item, name)) is { } missing)
             throw Wrong(item, Join(at, missing), "is missing", "add it");
     }
 
+    // Enumerates an object's members, and rejects duplicate keys, which the JSON parser accepts. The checks run only during enumeration.
     private IEnumerable<JsonProperty> Members(JsonElement item, string at)
     {
         if (item.ValueKind != JsonValueKind.Object)
-            throw Wrong(item, at.Length == 0 ? "the file" : at, $"is {Kind(item)}", "write an object");
+            throw Wrong(item, at.Length == 0 ? "the file" : at, $"is {DescribeKind(item)}", "write an object");
         var seen = new HashSet<string>();
         foreach (var member in item.EnumerateObject())
             yield return seen.Add(member.Name) ? member : throw Wrong(member.Value, Join(at, member.Name), "appears twice", "keep one");
@@ -233,12 +257,13 @@ internal sealed partial class LabFile
     private string TextOf(JsonElement value, string at) =>
         value.ValueKind == JsonValueKind.String && value.GetString() is { Length: > 0 } text
             ? text
-            : throw Wrong(value, at, $"is {Kind(value)}", "write a string that is not empty");
+            : throw Wrong(value, at, $"is {DescribeKind(value)}", "write a string that is not empty");
 
     private bool Boolean(JsonElement value, string at) => value.ValueKind is JsonValueKind.True or JsonValueKind.False
         ? value.GetBoolean()
         : throw Wrong(value, at, $"is {JsonSource.Show(value)}", "write true or false, without quotation marks");
 
+    // Reads a top-level Boolean, or returns null if the key is absent.
     private bool? Flag(JsonElement root, string name) => Has(root, name) ? Boolean(root.GetProperty(name), name) : null;
 
     private int Number(JsonElement item, string at, string name, int min, int max)
@@ -249,16 +274,17 @@ internal sealed partial class LabFile
             : throw Wrong(value, Join(at, name), $"is {JsonSource.Show(value)}", $"write a whole number from {min} to {max}");
     }
 
-    /// <summary>Reads a list, which is empty if the member is missing.</summary>
+    // Reads a list by calling 'read' with each element and its path. An absent key gives an empty list.
     private T[] Items<T>(JsonElement item, string at, string name, Func<JsonElement, string, T> read)
     {
         if (!item.TryGetProperty(name, out var array))
             return [];
         if (array.ValueKind != JsonValueKind.Array)
-            throw Wrong(array, Join(at, name), $"is {Kind(array)}", "write a list");
+            throw Wrong(array, Join(at, name), $"is {DescribeKind(array)}", "write a list");
         return [.. array.EnumerateArray().Select((element, i) => read(element, $"{Join(at, name)}[{i}]"))];
     }
 
+    // Creates the exception for a mistake. 'value' only supplies the line number.
     private LabException Wrong(JsonElement value, string member, string what, string fix) =>
         new($"{_path}, line {_source.LineOf(value)}: {member} {what}; {fix}.");
 
@@ -266,7 +292,7 @@ internal sealed partial class LabFile
 
     private static string Join(string at, string name) => at.Length == 0 ? name : $"{at}.{name}";
 
-    private static string Kind(JsonElement value) => value.ValueKind switch
+    private static string DescribeKind(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Object => "an object",
         JsonValueKind.Array => "a list",

@@ -3,33 +3,39 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>One test of a lab, which runs with any seed.</summary>
+/// <summary>One test of a lab, ready to run with any seed.</summary>
 /// <remarks>
 /// <para>A scenario joins the test's code, which is usually a method with a <see cref="ScenarioAttribute"/>, with its entry in the lab's
 /// <c>lab.json</c>, which gives its points and its number of trials. The lab's scenarios together are its <i>suite</i>.</para>
-/// <para>Three things determine a scenario's kind: its <see cref="ScenarioCode"/>, its <see cref="Owner"/>, and whether a saved
-/// <see cref="Plan"/> fixes its steps. For example, a hidden plan runs a search's code, but with fixed steps and a single trial.</para>
+/// <para>The code is of one of three kinds (<see cref="ScenarioCode"/>). In a <i>staged</i> scenario, the author has written the steps. A
+/// <i>search</i> generates a random list of steps, called a <i>plan</i>. And Labs itself generates scenarios from a <i>declaration</i>, a
+/// class that describes the lab's service or protocol.</para>
+/// <para>Independently of that, a scenario has an <see cref="Owner"/>, and a saved <see cref="Plan"/> may fix its steps. For example, an
+/// instructor's hidden plan runs a search's code, but with fixed steps and a single trial.</para>
 /// <para>A change must keep this rule: a stored seed gives the same trial as before. So <see cref="SeedName"/> and <see cref="ServersOf"/>
-/// must keep their results, and no <c>await</c> may be added around the test's code, because each one that has to wait is an event of the
-/// simulation.</para>
+/// must keep their results, and no <c>await</c> may be added around the test's code, because every <c>await</c> that suspends adds an event
+/// to the simulation.</para>
 /// </remarks>
 public sealed class Scenario
 {
     private readonly ScenarioAttribute _attribute;
     private readonly Func<Trial, Task> _run;
-    private readonly int[] _sizes;
+
+    // The numbers of servers from which a trial's seed picks one. Usually there is only one number.
+    private readonly int[] _serverCounts;
     private readonly ScenarioCode _code;
 
-    // The sizes of the lab's declaration; null if the lab has no declaration, or if the attribute states the number of servers.
-    private readonly IReadOnlyList<int>? _groupSizes;
+    // The numbers of servers that the lab's declaration lists. A handwritten scenario uses the first as its default. Null if the lab has no
+    // declaration, or if the attribute sets the number of servers.
+    private readonly IReadOnlyList<int>? _declaredCounts;
 
     private Scenario(
         ScenarioAttribute attribute, LabScenario listed, Func<Trial, Task> run, ScenarioCode code, IReadOnlyList<int>? groupSizes = null)
     {
         (_attribute, _run, _code) = (attribute, run, code);
-        _groupSizes = attribute is { ServersFrom: [], StatedServers: null } ? groupSizes : null;
-        _sizes = attribute.ServersFrom.Length > 0 ? attribute.ServersFrom : [_groupSizes?[0] ?? attribute.Servers];
-        (Name, Part, Servers, LimitSeconds) = (listed.Name, attribute.Part, _sizes.Max(), attribute.LimitSeconds);
+        _declaredCounts = attribute is { ServersFrom: [], StatedServers: null } ? groupSizes : null;
+        _serverCounts = attribute.ServersFrom.Length > 0 ? attribute.ServersFrom : [_declaredCounts?[0] ?? attribute.Servers];
+        (Name, Part, Servers, LimitSeconds) = (listed.Name, attribute.Part, _serverCounts.Max(), attribute.LimitSeconds);
         (Points, Trials, Tolerance) = (listed.Points, listed.Trials, listed.Tolerance);
         (Names, RetiredNames) = ([.. listed.Names], listed.RetiredNames);
         Needs = attribute.Needs;
@@ -60,26 +66,29 @@ public sealed class Scenario
     /// <summary>Whether the scenario or plan is in <see cref="Lab.HiddenFolder"/>, which students don't get.</summary>
     public bool IsHidden => Owner == ScenarioOwner.Instructor;
 
-    /// <summary>Like <see cref="DrawnSince"/> and <see cref="AdviceRules"/>, this is set when the suite is loaded.</summary>
+    /// <summary>Whose test this is. Like <see cref="DrawnSince"/> and <see cref="AdviceRules"/>, it is set while the suite is
+    /// loaded.</summary>
     internal ScenarioOwner Owner { get; set; }
 
     /// <summary>The file of the saved plan that is the scenario's only trial; null for a scenario that runs with any seed.</summary>
     public MyPlan? Plan { get; private init; }
 
-    /// <summary>The seed, servers and steps in <see cref="Plan"/>, and the line of each step; null if there is no plan.</summary>
+    /// <summary>The content of <see cref="Plan"/>, or null without a plan. <c>Attempt</c> has the seed, the number of servers and the
+    /// steps. <c>Lines</c> maps each step's number to its line in the file.</summary>
     internal (Attempt Attempt, IReadOnlyDictionary<int, int> Lines)? ParsedPlan { get; private init; }
 
-    /// <summary>The interface that a submission must implement to begin the scenario's optional part; null if it needs none.</summary>
+    /// <summary>The interface of the scenario's optional part, or null. The scenario runs only if the submission implements it.</summary>
     public Type? Needs { get; }
 
-    /// <summary>The number of servers; the largest one, if the seed draws it.</summary>
+    /// <summary>The number of servers, or the largest possible number if it depends on the seed.</summary>
     public int Servers { get; }
 
     /// <summary>The largest number of servers that a saved plan of this search may have.</summary>
-    internal int PlanServersMax => _groupSizes?.Max() ?? Servers;
+    internal int PlanServersMax => _declaredCounts?.Max() ?? Servers;
 
-    /// <summary>Whether the lab's declaration gives the scenario's trials another number of servers than the usual one.</summary>
-    internal bool IsResizedByDeclaration => Plan is null && _groupSizes is [not ScenarioAttribute.UsualServers, ..];
+    /// <summary>Whether the scenario takes its number of servers from the lab's declaration, and that number differs from
+    /// <see cref="ScenarioAttribute.UsualServers"/>.</summary>
+    internal bool IsResizedByDeclaration => Plan is null && _declaredCounts is [not ScenarioAttribute.UsualServers, ..];
 
     /// <summary>The longest virtual time of a run, in seconds.</summary>
     public int LimitSeconds { get; }
@@ -90,42 +99,47 @@ public sealed class Scenario
     /// <summary>The number of trials in a grade.</summary>
     public int Trials { get; }
 
-    /// <summary>The share of the trials that may fail with a liveness or budget failure.</summary>
+    /// <summary>The share of the trials that may fail by being too slow, or by using too many messages or bytes.</summary>
     public Tolerance Tolerance { get; }
 
     /// <summary>Whether the scenario is a search: its name begins with <c>Search_</c>, or a declaration has generated it.</summary>
     /// <remarks>A hidden plan is not a search, because its steps are fixed. A student's saved plan does count as one.</remarks>
     public bool IsSearch => RunsPlans && (Plan is null || IsMine);
 
-    /// <summary>Whether each trial generates its own random plan, so that a few trials may be too large to check.</summary>
+    /// <summary>Whether each trial generates its own random plan. A few such trials may turn out too large to check.</summary>
     internal bool HasDrawnTrials => RunsPlans && Plan is null;
 
-    /// <summary>The oldest release in which a seed gives the same trial; null for a staged scenario that has never changed.</summary>
+    /// <summary>The release of Labs in which the scenario's trials last changed, or null for a staged scenario that has never changed. A
+    /// seed from an earlier release may give a different trial.</summary>
     public string? DrawnSince { get; internal set; }
 
     /// <summary>The ids of the lab's rules that cost no points if they are broken.</summary>
     internal IReadOnlyList<string> AdviceRules { get; set; } = [];
 
+    /// <summary>Whether Labs generated the scenario from a declaration. A saved plan of such a scenario doesn't count.</summary>
     internal bool IsDeclared => _code == ScenarioCode.Declared && Plan is null;
 
     /// <summary>The line of the scenario's attribute, or the file of the declaration that has generated it.</summary>
     internal SourceLine Source => new(_attribute.SourcePath, _attribute.Line);
 
     /// <summary>Whether reports quote the sentences in which the scenario says what it is doing (<see cref="World.Announce"/>).</summary>
-    /// <remarks>Those of a hidden scenario are secret. In a search they could be false, because its steps call the lab's helper methods in
-    /// any situation.</remarks>
+    /// <remarks>A hidden scenario's sentences are secret. A search's could be false, because its random steps call the lab's helper
+    /// methods in situations for which their sentences weren't written.</remarks>
     internal bool ShowsAnnouncements => !IsHidden && _code == ScenarioCode.Staged;
 
-    /// <summary>The first number of servers that the scenario lists. It is used by a search that tries all short plans.</summary>
-    public int UsualServers => _sizes[0];
+    /// <summary>The first of the scenario's possible numbers of servers. An exhaustive search, which tries all short plans, uses
+    /// it.</summary>
+    public int UsualServers => _serverCounts[0];
 
     private bool RunsPlans => _code is ScenarioCode.Search or ScenarioCode.Declared;
 
     /// <summary>Returns the number of servers in the trial with a seed.</summary>
-    public int ServersOf(ulong seed) => _sizes[DeterministicRandom.Mix(seed) % (ulong)_sizes.Length];
+    public int ServersOf(ulong seed) => _serverCounts[DeterministicRandom.Mix(seed) % (ulong)_serverCounts.Length];
 
-    /// <summary>Creates a scenario from a method of the suite, or from a declaration, which has none.</summary>
-    /// <param name="groupSizes">The numbers of servers that the lab's declaration lists; null if the lab has none.</param>
+    /// <summary>Creates a scenario from a test method, after validating the method and its attribute.</summary>
+    /// <param name="method">The method, or null for a scenario that was generated from a declaration.</param>
+    /// <param name="listed">The scenario's entry in <c>lab.json</c>.</param>
+    /// <param name="groupSizes">The numbers of servers that the lab's declaration lists; null if the lab has no declaration.</param>
     /// <exception cref="LabException">The method, its class or its parameter has the wrong form.</exception>
     internal static Scenario From(
         MethodInfo? method,
@@ -146,25 +160,26 @@ public sealed class Scenario
             throw new LabException($"{at}: Servers, LimitSeconds and Trials must be at least 1.");
         if (attribute.Needs is { IsInterface: false })
             throw new LabException($"{at}: Needs is {attribute.Needs.Name}, which is not an interface; name the interface of the part.");
-        var suite = method.DeclaringType?.GetConstructor(Type.EmptyTypes)
+        var newFixture = method.DeclaringType?.GetConstructor(Type.EmptyTypes)
             ?? throw new LabException($"{at}: its class needs a public constructor without parameters.");
-        var cluster = parameter.ParameterType.GetConstructor([typeof(Trial)])
+        var newCluster = parameter.ParameterType.GetConstructor([typeof(Trial)])
             ?? throw new LabException($"{at}: {parameter.ParameterType.Name} has no public constructor (Trial trial).");
         var code = NamesSearch(method.Name) ? ScenarioCode.Search : ScenarioCode.Staged;
         return new Scenario(attribute, listed, InvokeAsync, code, groupSizes) { Owner = owner };
 
+        // The cluster is the lab's test harness, whose constructor sets up the nodes. Each trial gets a new cluster and a new test object.
         async Task InvokeAsync(Trial trial)
         {
-            object nodes = cluster.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, [trial], culture: null);
-            object target = suite.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, [], culture: null);
-            await (Task)method.Invoke(target, BindingFlags.DoNotWrapExceptions, binder: null, [nodes], culture: null)!;
+            object cluster = newCluster.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, [trial], culture: null);
+            object fixture = newFixture.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, [], culture: null);
+            await (Task)method.Invoke(fixture, BindingFlags.DoNotWrapExceptions, binder: null, [cluster], culture: null)!;
         }
     }
 
     /// <summary>Creates the scenario that runs one saved plan of this search.</summary>
     /// <remarks><paramref name="listed"/> is the entry of a hidden plan in <c>lab.json</c>. A student's plan has none.</remarks>
     internal Scenario ForSavedPlan(MyPlan plan, Attempt attempt, IReadOnlyDictionary<int, int> lines, LabScenario? listed) =>
-        new(_attribute, listed ?? new LabScenario(plan.Name, 0, 1, Tolerance.None), _run, _code, _groupSizes)
+        new(_attribute, listed ?? new LabScenario(plan.Name, 0, 1, Tolerance.None), _run, _code, _declaredCounts)
         {
             Owner = listed is null ? ScenarioOwner.Student : ScenarioOwner.Instructor,
             Plan = plan,
@@ -182,7 +197,7 @@ public sealed class Scenario
         return Failure.Of(FailureKind.Exception, violation, at, error.ToString());
     }
 
-    /// <summary>Creates the lab's cluster, which starts the nodes, and runs the scenario's code on it.</summary>
+    /// <summary>Runs the scenario's code in a trial's world.</summary>
     internal Task RunAsync(Trial trial)
     {
         trial = trial with { Part = Part };
@@ -214,11 +229,11 @@ internal enum ScenarioCode
     /// <summary>A method whose author has written the steps.</summary>
     Staged,
 
-    /// <summary>A method that runs a <i>plan</i>, which is a list of steps. It draws them at random, unless it is given saved
-    /// ones.</summary>
+    /// <summary>A method that runs a list of steps. It generates them at random, unless it is given a saved plan.</summary>
     Search,
 
-    /// <summary>Code that Labs has generated from a declaration. It runs like a search, even if its steps are staged.</summary>
+    /// <summary>Code that Labs has generated from a declaration. It always runs as a plan, like a search, even if its steps are
+    /// fixed.</summary>
     Declared,
 }
 

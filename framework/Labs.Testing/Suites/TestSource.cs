@@ -2,33 +2,39 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The place of a scenario's code in a student's repository.</summary>
-/// <param name="Begin">The scenario's file as the compiler was given it, and its line; 0 if that is unknown.</param>
+/// <summary>Lets a failure report point to the line of the failed scenario in the student's copy of the tests.</summary>
+/// <remarks>The compiler recorded paths of the machine that built the tests, so they are rewritten relative to the repository's root.
+/// Students don't get hidden tests, so a location in those is never returned.</remarks>
+/// <param name="Lab">The lab's name, which is also the name of its folder.</param>
+/// <param name="Begin">Where the scenario begins, with the path that the compiler recorded. The line is 0 if it is unknown.</param>
 internal sealed record TestSource(string Lab, SourceLine Begin)
 {
-    private static readonly string[] Folders = ["tests", MyPlan.Folder];
+    private static readonly string[] TestFolders = ["tests", MyPlan.Folder];
 
-    /// <summary>Returns the source of a scenario; null if it is hidden, or if a saved plan has its steps.</summary>
+    /// <summary>Returns the source of a scenario, or null if the scenario is hidden or takes its steps from a saved plan.</summary>
     public static TestSource? Of(string lab, Scenario? scenario) =>
         scenario is { IsHidden: false, Plan: null } ? new TestSource(lab, scenario.Source) : null;
 
-    /// <summary>Returns the line of a story, or else that of the scenario; null if neither is in a file that students get.</summary>
+    /// <summary>Returns the line that began the scenario's current phase, or else the scenario's first line. Returns null if neither is in
+    /// a file that students get.</summary>
+    /// <param name="story">The scenario's announcement of that phase, if it has made one.</param>
     public SourceLine? LineOf(Announcement? story) => InRepository(story?.Source) ?? InRepository(Begin);
 
-    /// <summary>Returns that line as <c>labs/LAB/tests/FILE.cs:LINE</c>, or only its file if its number is unknown.</summary>
+    /// <summary>Formats <see cref="LineOf"/> as <c>labs/LAB/tests/FILE.cs:LINE</c>, or as only the path if the line number is
+    /// unknown.</summary>
     public string? PlaceOf(Announcement? story)
     {
         var line = LineOf(story);
         return line?.Line > 0 ? $"{line.File}:{line.Line}" : line?.File;
     }
 
-    // The suite may have been built in any folder, and on another machine.
+    // Turns "/any/folder/raft/tests/X.cs" into "labs/raft/tests/X.cs". Returns null for a hidden file, or a file outside the lab's tests.
     private SourceLine? InRepository(SourceLine? line)
     {
         if (line is null)
             return null;
         string path = $"/{line.File}".Replace('\\', '/');
-        int start = Folders.Max(folder => path.LastIndexOf($"/{Lab}/{folder}/", StringComparison.OrdinalIgnoreCase));
+        int start = TestFolders.Max(folder => path.LastIndexOf($"/{Lab}/{folder}/", StringComparison.OrdinalIgnoreCase));
         if (start < 0)
             return null;
         string inLab = path[(start + $"/{Lab}/".Length)..];

@@ -2,10 +2,12 @@ using System.Globalization;
 
 namespace Labs.Testing;
 
-/// <summary>The share of a scenario's trials that may fail with a liveness or budget failure before the points are lost. It is a
-/// fraction, so that nothing is rounded.</summary>
+/// <summary>The share of a scenario's trials that may fail by being too slow, or by using too many messages or bytes, before the scenario's
+/// points are lost.</summary>
+/// <remarks>Even correct code can be unlucky in these ways, whereas a wrong answer is never tolerated. The share is kept as a fraction to
+/// avoid floating-point errors.</remarks>
 /// <param name="Failures">The numerator.</param>
-/// <param name="Trials">The denominator; positive.</param>
+/// <param name="Trials">The denominator, which must be positive.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct Tolerance(int Failures, int Trials)
 {
@@ -15,13 +17,15 @@ public readonly record struct Tolerance(int Failures, int Trials)
     /// <summary>One in a hundred.</summary>
     public static Tolerance Default { get; } = new(1, 100);
 
-    /// <summary>Returns the largest number of tolerated failures.</summary>
+    /// <summary>Returns how many of the given trials may fail, rounded down: <c>1/100</c> allows one failure in 100 trials, but none in
+    /// 99.</summary>
     public long Most(long trials) => trials * Failures / Trials;
 
-    /// <summary>Returns how many trials of a search may stay unchecked: one in twenty, rounded up, but never all.</summary>
+    /// <summary>Returns how many trials of a randomized scenario may hit a limit before they have passed or failed: one in twenty, rounded
+    /// up, but never all. This allowance is separate from the tolerance for failures.</summary>
     internal static long UncheckedMax(long trials) => trials > 1 ? (long)Math.Ceiling(trials / 20m) : 0;
 
-    /// <summary>Reads a fraction such as <c>1/100</c>, from 0 to less than 1.</summary>
+    /// <summary>Parses a fraction such as <c>1/100</c>, which must be at least 0 and less than 1.</summary>
     public static bool TryParse(string text, out Tolerance tolerance)
     {
         ArgumentNullException.ThrowIfNull(text);

@@ -2,10 +2,11 @@ using System.Text;
 
 namespace Labs.Testing;
 
-/// <summary>A writer that keeps only the beginning of the text.</summary>
+/// <summary>Captures what a submission prints during a trial. It keeps only the beginning, so that endless output can't fill the
+/// memory.</summary>
 internal sealed class CappedWriter : TextWriter
 {
-    // The characters of console output that a trial keeps. Further ones are only counted.
+    // The number of characters that are kept. Further characters are only counted.
     private const int Limit = 64 * 1024;
 
     private readonly StringBuilder _kept = new();
@@ -21,9 +22,9 @@ internal sealed class CappedWriter : TextWriter
 
     public override void Write(ReadOnlySpan<char> buffer)
     {
-        int room = Math.Min(Limit - _kept.Length, buffer.Length);
-        _kept.Append(buffer[..room]);
-        _dropped += buffer.Length - room;
+        int keptCount = Math.Min(Limit - _kept.Length, buffer.Length);
+        _kept.Append(buffer[..keptCount]);
+        _dropped += buffer.Length - keptCount;
     }
 
     public override string ToString() => _dropped == 0 ? _kept.ToString() : $"{_kept}\n... and {_dropped} more characters\n";

@@ -19,7 +19,7 @@ namespace Labs.Testing;
 /// </remarks>
 internal static class LoadCutoff
 {
-    /// <summary>Does a probed run that has the cutoff of an unprobed run. That usually takes one run, and at most three.</summary>
+    /// <summary>Runs a trial probed, with the cutoff of an unprobed run. That usually takes one run, and at most three.</summary>
     public static TrialResult RunProbed(TrialSimulator simulator, TrialOptions options)
     {
         var probed = simulator.Run(options);
@@ -47,11 +47,11 @@ internal static class LoadCutoff
     /// <summary>Returns a result that stores the cutoff of another result in place of its own.</summary>
     public static TrialResult Copy(TrialResult from, TrialResult to)
     {
-        // Search holds a run's figures about its random steps. It is null, for example, if the lab's test code has thrown an exception.
-        if (to.Run.Search is not { } figures)
+        // Search holds statistics about a run's random steps. It is null, for example, if the lab's test code has thrown an exception.
+        if (to.Run.Search is not { } statistics)
             return to;
 
-        var withCutoff = figures with { SlowSince = from.Run.Search?.SlowSince };
+        var withCutoff = statistics with { SlowSince = from.Run.Search?.SlowSince };
         return to with { Run = to.Run with { Search = withCutoff } };
     }
 }

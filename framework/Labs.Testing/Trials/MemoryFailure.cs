@@ -2,12 +2,12 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The failure of a trial that has run out of memory, in the grader or in <c>dotnet test</c>.</summary>
+/// <summary>Describes a trial that has run out of memory, in the same words for the grader and for <c>dotnet test</c>.</summary>
 internal static class MemoryFailure
 {
     private const int Megabyte = 1024 * 1024;
 
-    /// <summary>Returns the failure. Its reason names the usual causes, because such a trial leaves no events.</summary>
+    /// <summary>Creates the failure. Such a trial leaves no trace to diagnose, so the message suggests the usual causes.</summary>
     public static Failure Of(long limitBytes, string details = "")
     {
         string reason = $"the trial used more than {limitBytes / Megabyte} MB of memory; "

@@ -1,17 +1,20 @@
 namespace Labs.Testing;
 
-/// <summary>Decides when a student's trial is probed, for <c>dotnet test</c> and for all commands.</summary>
+/// <summary>Decides which trials are probed, in the same way for <c>dotnet test</c> and for the grader's commands.</summary>
+/// <remarks>A <i>probe</i> is an optional method through which a student's server shows its state to the tests. Calling probes throughout a
+/// run costs time, so most trials are probed only in a rerun after a failure.</remarks>
 internal static class ProbeRule
 {
-    /// <summary>A failure is repeated with the probe, so that its report can begin with the first wrong state.</summary>
+    /// <summary>The default: a failed trial is rerun with probes, so that its report can begin with the first wrong state.</summary>
     public const Probing Usual = Probing.AfterFailure;
 
-    /// <summary>The number of the one trial of each scenario that is probed even if it passes. That gives the advice.</summary>
+    /// <summary>The index of the one trial per scenario that is always probed, so that a student is warned of a wrong state even if all
+    /// trials pass.</summary>
     public const int Trial = 0;
 
-    /// <summary>Returns the probing of a trial.</summary>
-    /// <param name="trial">The trial's number in its scenario, from 0.</param>
-    /// <param name="probesLater">Whether the caller shows only one failure, and passes it to
+    /// <summary>Returns when to probe a trial.</summary>
+    /// <param name="trial">The trial's index in its scenario, from 0.</param>
+    /// <param name="probesLater">True if the caller shows only one failure, and will rerun just that trial with
     /// <see cref="TrialRunner.ProbeFailure"/>.</param>
     public static Probing OfTrial(int trial, bool probesLater = false)
     {

@@ -29,18 +29,18 @@ internal static class Prober
         return RerunIfFailed(simulator, unprobed, options);
     }
 
-    /// <summary>Runs a failed trial again as a probed run.</summary>
-    /// <returns>The probed run; or the given result, if it hasn't failed or probes can't explain it.</returns>
+    /// <summary>Reruns a failed trial with probes.</summary>
+    /// <returns>The probed run, or <paramref name="unprobed"/> if that didn't fail or probes can't explain its failure.</returns>
     public static TrialResult RerunIfFailed(TrialSimulator simulator, TrialResult unprobed, TrialOptions options)
     {
         // Probes can't help if the lab has none, or if the failure already names a line of code, as an exception does.
         if (unprobed.Verdict != Verdict.Failed || !unprobed.Run.CanBeExplained)
             return unprobed;
 
-        // Probes make the submission look slower, so this run must not choose its cutoff itself. See LoadCutoff.
+        // A slow submission is given less work after its load cutoff. Probes make it look slower, so reuse the unprobed run's cutoff.
         var probed = simulator.Run(options with { Probing = Probing.Always, LoadCutoff = LoadCutoff.Of(unprobed) });
 
-        // If the hashes differ, what the probes have found belongs to another run.
+        // If the hashes differ, the probes have changed the run, and their findings don't explain the original failure.
         return probed.Run.TraceHash == unprobed.Run.TraceHash ? probed : unprobed;
     }
 }
