@@ -4,9 +4,9 @@ namespace Labs.Simulation;
 
 /// <summary>Configures one run of a <see cref="World"/>: its seed, its limits, and what it records.</summary>
 /// <remarks>
-/// <para>The word <i>step</i> has two meanings here. In the limits, a step is a method call or a loop iteration in the student's code,
-/// which measures computation independently of the machine. In a <i>search</i>, a scenario that generates a <i>plan</i> of random actions,
-/// a step is one such action, for example a crash.</para>
+/// <para>The word <i>step</i> has two meanings here. In the limits, a step is a method call or a loop iteration (a backward branch) in the
+/// student's code, which measures computation independently of the machine. In a <i>search</i>, a scenario that generates a <i>plan</i> of
+/// random actions, a step is one such action, for example a crash.</para>
 /// <para>The simulator doesn't act on the options about plans and about the <i>host</i> (the process that runs the trial). It only carries
 /// them for the searches in Labs.Testing.</para>
 /// </remarks>
@@ -50,7 +50,7 @@ public sealed record WorldOptions
     public int EventLimitPerInstant { get; init; } = 200_000;
 
     /// <summary>The largest number of steps at one instant of virtual time.</summary>
-    /// <remarks>A step is a backward branch or a call in the student's code. A run with more fails as a busy loop.</remarks>
+    /// <remarks>A run with more fails as a busy loop.</remarks>
     public long StepLimitPerInstant { get; init; } = 50_000_000;
 
     /// <summary>The largest number of steps of the student's code in the whole run.</summary>

@@ -2,7 +2,7 @@ namespace Labs.Simulation;
 
 /// <summary>Runs the test suite's checks after each event in which a node's code ran, to catch a wrong state as it arises.</summary>
 /// <remarks>
-/// <para>There are two kinds of check. An <i>invariant</i> always runs, and can fail the run. A check added with
+/// <para>There are two kinds of check. An <i>invariant</i> is checked in every run, and can fail it. A check added with
 /// <see cref="AddExplanation"/> reads a <i>probe</i>, an optional interface through which a student's server exposes its state, and only
 /// looks for the cause of a failure.</para>
 /// <para>Probes are optional and may be buggy, and most runs don't read them. So code that reads probes must never change the verdict: it

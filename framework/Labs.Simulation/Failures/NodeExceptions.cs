@@ -15,7 +15,7 @@ namespace Labs.Simulation;
 /// <param name="owner">The node, from one start until its crash.</param>
 internal sealed class NodeExceptions(Incarnation owner)
 {
-    // The next three fields follow a call without a reply through three stages, and are null otherwise. An Envelope is the call's request.
+    // The next three fields follow a call without a reply through three stages. An Envelope is the call's request.
     // Stage 1: the call's task is being completed with null, which queues the code that awaits it.
     private Envelope? _callBeingCompletedWithNull;
 

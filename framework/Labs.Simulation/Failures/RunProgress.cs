@@ -3,7 +3,7 @@ namespace Labs.Simulation;
 /// <summary>Tracks what the scenario is waiting for, so that the failure of a stuck run can tell the student where the scenario got
 /// stuck.</summary>
 /// <remarks>Most waits have their own time limit. The two failures here are the last resort: the event queue is empty, or the whole run has
-/// reached its limit of virtual time. <c>kernel.Waits</c> records waits for the report, and exists only in a traced run.</remarks>
+/// reached its limit of virtual time.</remarks>
 internal sealed class RunProgress(Kernel kernel)
 {
     /// <summary>A description of the current wait, such as 'a leader'. Setting it to null says that the wait has ended.</summary>

@@ -20,7 +20,7 @@ public sealed partial record Violation(string Text, string? See = null, string? 
 
     /// <summary>An earlier wrong state inside a server, which probably led to this violation; <see langword="null"/> if none was
     /// seen.</summary>
-    /// <remarks>It comes from a <i>probe</i>, an optional interface through which a student's server exposes its state.</remarks>
+    /// <remarks>It comes from a probe (see <see cref="Explanation"/>).</remarks>
     public Violation? Cause { get; init; }
 
     /// <summary>The sentence with which the lab's README states the rule and its limit, in Markdown; <see langword="null"/> if it is not

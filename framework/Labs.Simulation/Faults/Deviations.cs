@@ -38,8 +38,8 @@ internal sealed class Deviations(Schedule schedule, Kernel kernel)
     public IReadOnlyList<string>? Keys => schedule.Keys;
 
     /// <summary>Whether the scenario follows a <i>plan</i> of generated steps, which decides its faults and operations.</summary>
-    /// <remarks>A plan is shrunk by removing whole steps. So the steps themselves are the deviations, and the faults and operations within
-    /// a step are neither filtered nor recorded.</remarks>
+    /// <remarks>A plan is shrunk by removing whole steps. So the steps themselves are the deviations, and the faults and operations that a
+    /// step itself causes are neither filtered nor recorded.</remarks>
     public bool IsPlanned { get; set; }
 
     /// <summary>Returns whether the schedule allows a deviation that the seed or the scenario has chosen, and if so, records it
