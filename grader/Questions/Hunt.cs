@@ -34,7 +34,7 @@ internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadO
         var passed = PassedScenarios(runner, scenarios, random);
         var filter = new BugFilter(runner, scenarios, random);
         List<Bug> candidates = [];
-        // The search is lazy. It yields one item per change: the resulting bug, or null if the change gave no usable failure.
+        // The search is lazy. It yields null for a change that gave no usable failure.
         var tries = new BugSearch(runner, passed, random).Try(change => !avoided.Contains(change.Fingerprint)).Take(ChangesMax);
         foreach (var (tried, found) in tries.Index())
         {

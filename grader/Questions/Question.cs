@@ -36,7 +36,7 @@ internal sealed partial record Question
     /// <summary>The excerpts of the student's code that determine the answer.</summary>
     public required IReadOnlyList<CodeLines> Lines { get; init; }
 
-    /// <summary>The run that the question is about. The answer key has a command to replay it.</summary>
+    /// <summary>The run that the question is about.</summary>
     public required Run Run { get; init; }
 
     /// <summary>The bug that was planted for the run; null if the run used the student's code unchanged.</summary>

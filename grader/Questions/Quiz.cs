@@ -86,8 +86,8 @@ internal sealed class Quiz
     }
 
     // Makes at most one question of each of two kinds: "which change was made?" (change) and "which fault must be removed for the run to
-    // pass?" (fault). The fault question states its change, which would answer the change question, so they need different bugs. Bugs are
-    // sought only in the "passed" scenarios, which the student's code did not fail in the survey.
+    // pass?" (fault). The fault question states its change, which would answer the change question, so they need different bugs. Planted
+    // bugs are sought only in the "passed" scenarios, which the student's code did not fail in the survey.
     private List<Question> AskAboutBugs(IReadOnlyList<Scenario> chosen, IReadOnlyList<Scenario> passed, List<Run> failed)
     {
         var search = new BugSearch(_runner, passed, _random);
@@ -105,7 +105,6 @@ internal sealed class Quiz
             if (lacksOnlyFault && !faults.MayNeedFault(found)) continue;
             if (filter.FailsAtOnce(found) || !filter.PassesEarlierParts(found)) continue;
             var bug = Shrunk(found);
-            // The fault question gets the first pick of each bug.
             var faultOfBug = fault is null ? faults.Make(bug, LongHeightMax) : null;
             if (faultOfBug is not null) fault = faultOfBug;
             else change ??= changes.Make(bug, fault?.Change, LongHeightMax);

@@ -72,8 +72,8 @@ internal sealed class CodeChange
 
     private string ReplacedText => _text.ToString(_mutation.Span);
 
-    // Whether the change removes a statement, shifts a bound by one, or keeps only a part of an expression, as "a && b" to "a" does. An
-    // empty replacement removes a "!", which inverts a condition and is not subtle.
+    // Whether the change removes a statement, moves the bound of a comparison, or keeps only a part of an expression, as "a && b" to "a"
+    // does. An empty replacement removes a "!", which inverts a condition and is not subtle.
     private bool IsSubtle => _mutation.Replacement == RemovedStatement
         || (ReplacedText, _mutation.Replacement) is ("<", "<=") or ("<=", "<") or (">", ">=") or (">=", ">")
         || (_mutation.Replacement.Length > 0 && ReplacedText.Contains(_mutation.Replacement, StringComparison.Ordinal));

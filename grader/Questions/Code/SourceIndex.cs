@@ -13,7 +13,6 @@ namespace Labs.Grader.Questions;
 /// miss. Parsing outside the sandbox is safe, because the sandboxed compiler has already accepted the files.</remarks>
 internal sealed class SourceIndex
 {
-    // HandlerOf stops following calls once it has collected this many lines.
     private const int LinesWanted = 30;
 
     private readonly HashSet<string> _types;

@@ -4,9 +4,9 @@ using Labs.Testing;
 namespace Labs.Grader.Questions;
 
 /// <summary>Makes the quiz question "which of these faults must be removed for this failing run to pass?"</summary>
-/// <remarks>The question starts from a shrunk run, which needs every one of its faults to fail, and so offers no wrong options. One of its
-/// faults becomes the answer. Faults from other runs are then inserted as distractors (wrong options), as long as replays confirm that the
-/// answer is still the only right option.</remarks>
+/// <remarks>The question starts from a shrunk run. Such a run normally fails only with all of its faults, so it offers no wrong options.
+/// One of its faults becomes the answer. Faults from other runs are then inserted as distractors (wrong options), as long as replays
+/// confirm that the answer is still the only right option.</remarks>
 /// <param name="runs">Runs whose faults can become distractors.</param>
 internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
 {

@@ -30,7 +30,7 @@ internal static partial class FieldOptions
     /// <summary>Makes the options; returns null if no field both varies at this node and can be deduced from the question.</summary>
     /// <param name="right">The record that is the right answer.</param>
     /// <param name="near">The same node's records of this type in this run, the most tempting first.</param>
-    /// <param name="far">Records of this type from other nodes and runs.</param>
+    /// <param name="far">Records of this type from all nodes and runs.</param>
     /// <param name="shown">The text of the question's table. No option may have a string or a long number that is not in it.</param>
     /// <returns>The shuffled options, and the index of the right one.</returns>
     public static (string[] Options, int Right)? Make(
