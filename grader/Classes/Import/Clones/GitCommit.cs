@@ -1,36 +1,41 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>A commit of a clone.</summary>
-/// <param name="Tip">The argument of <c>git log</c> from which Git reached it.</param>
-/// <param name="Id">Its hash.</param>
-/// <param name="Tree">The hash of all its files.</param>
-/// <param name="At">The committer's date.</param>
-/// <param name="WrittenAt">The author's date, if that is earlier. It stays when a commit is amended or rebased.</param>
-/// <param name="Parents">The hashes of the commits that it builds on.</param>
+/// <summary>A commit of a student's Git clone, with the dates and fingerprints from which the grader works out when the work was
+/// done.</summary>
+/// <remarks>Commits with equal fingerprints have the same graded files. The fingerprints are filled in by
+/// <see cref="CommitGraph"/>.</remarks>
+/// <param name="Tip">The revision passed to <c>git log</c> from which Git reached this commit, which identifies its branch.</param>
+/// <param name="Id">The commit's hash.</param>
+/// <param name="Tree">The hash of its root tree.</param>
+/// <param name="At">The committer date.</param>
+/// <param name="WrittenAt">The author date, or the committer date if that is earlier. The author date survives an amend or a
+/// rebase.</param>
+/// <param name="Parents">The ids of its parents.</param>
 internal sealed record GitCommit(
     string Tip, string Id, string Tree, DateTimeOffset At, DateTimeOffset WrittenAt, IReadOnlyList<string> Parents)
 {
-    /// <summary>The stand-in for all commits that a shallow clone lacks.</summary>
+    /// <summary>A placeholder parent for all older commits that were not read, as in a shallow clone.</summary>
     public static readonly GitCommit Missing = new("", "missing", "", DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch, []);
 
-    /// <summary>The start of its hash.</summary>
+    /// <summary>The abbreviated hash.</summary>
     public string ShortId => Id[..7];
 
-    /// <summary>The other branch that has it; null if the checked-out commit builds on it.</summary>
+    /// <summary>The name of the unmerged branch that contains the commit; null if the commit is HEAD or an ancestor of HEAD.</summary>
     public string? Branch { get; init; }
 
-    /// <summary>Whether it is the checked-out commit, or one that this builds on.</summary>
+    /// <summary>Whether this is the checked-out commit or one of its ancestors.</summary>
     public bool IsInHeadHistory => Branch is null;
 
-    /// <summary>The fingerprint of the graded files, including those of lower labs.</summary>
+    /// <summary>A hash of the graded files, including those of the labs that the graded lab builds on. Without <see cref="HasLab"/>, it is
+    /// unique to the commit.</summary>
     public string Fingerprint { get; init; } = "";
 
-    /// <summary>The fingerprint of the lab's own files; null if the lab's folder has none.</summary>
+    /// <summary>A hash of only the graded lab's own files; null if the lab's folder has none.</summary>
     public string? LabFingerprint { get; init; }
 
     /// <summary>Whether the commit has any graded C# files in the lab's folder.</summary>
     public bool HasLab => LabFingerprint is not null;
 
-    /// <summary>Whether the clone lacks a commit that it builds on.</summary>
+    /// <summary>Whether the known history is cut off at this commit, because one of its parents is missing.</summary>
     public bool IsCut => Parents.Contains(Missing.Id);
 }

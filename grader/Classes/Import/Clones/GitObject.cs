@@ -3,12 +3,12 @@ using System.Text;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Computes the ids under which Git stores things.</summary>
+/// <summary>Computes Git object ids without running Git, for example to check whether a file's content has been committed.</summary>
 internal static class GitObject
 {
-    /// <summary>Returns the id of an object.</summary>
+    /// <summary>Returns the id that Git would give an object with this content.</summary>
     /// <param name="kind">The word "blob" or "tree".</param>
-    /// <param name="like">Any id of the same repository, which shows the hash function.</param>
+    /// <param name="like">Any id of the same repository. Its length shows whether the repository uses SHA-1 or SHA-256.</param>
     public static string IdOf(string kind, byte[] content, string like)
     {
         var hash = like.Length == 64 ? HashAlgorithmName.SHA256 : HashAlgorithmName.SHA1;
@@ -16,10 +16,11 @@ internal static class GitObject
         return Convert.ToHexStringLower(CryptographicOperations.HashData(hash, [.. header, .. content]));
     }
 
-    /// <summary>Lists the ids that a file may have. Git may change the line ends when it stores a file.</summary>
+    /// <summary>Returns the two blob ids that a file may have: as it is, and with CRLF converted to LF, which Git may do when it stores the
+    /// file.</summary>
     public static string[] IdsOf(SourceFile file, string like)
     {
-        byte[] withLineFeeds = [.. file.Content.Where((one, i) => one != '\r' || file.Content.ElementAtOrDefault(i + 1) != '\n')];
+        byte[] withLineFeeds = [.. file.Content.Where((value, i) => value != '\r' || file.Content.ElementAtOrDefault(i + 1) != '\n')];
         return [IdOf("blob", file.Content, like), IdOf("blob", withLineFeeds, like)];
     }
 }

@@ -2,7 +2,10 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>All C# files of a submission, as if each archive in it were a folder, as in <c>old.zip/src/Raft.cs</c>.</summary>
+/// <summary>Lists all C# files of a submission, including those in nested archives, so that a search for the student's work needn't deal
+/// with archives.</summary>
+/// <remarks>Each archive is treated as a folder, which gives paths such as <c>old.zip/src/Raft.cs</c>. Archives beyond the nesting limit
+/// are skipped. A damaged inner archive is recorded, and doesn't stop the listing.</remarks>
 internal sealed class FlatSources
 {
     private readonly List<SourceEntry> _files = [];
@@ -14,7 +17,7 @@ internal sealed class FlatSources
     /// <summary>The C# files.</summary>
     public IReadOnlyList<SourceEntry> Files => _files;
 
-    /// <summary>A refused version for each archive that can't be opened.</summary>
+    /// <summary>One placeholder for each archive that can't be opened, with the reason in its <see cref="Inspection.Refusal"/>.</summary>
     public IReadOnlyList<SourceVersion> UnreadableArchives => _unreadableArchives;
 
     /// <summary>Whether all files are directly in one folder.</summary>

@@ -3,17 +3,23 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Opens what a student has handed in, and finds the sets of sources that may be the work. It compiles nothing.</summary>
-/// <remarks>There are two searches. <see cref="SubmissionLocator"/> finds the <i>default</i> sources, which every command reads. But the
-/// work may be elsewhere: Ana has left the skeleton in <c>raft/src</c>, and has put her solution into <c>final</c>. So
-/// <see cref="SourceFolders"/> finds all folders that may have work. The first ten are read, and each one that differs from the skeleton
-/// and from the other versions becomes a version, too.</remarks>
-/// <param name="withReference">The lower labs for which the reference solution or a model replaces the submission.</param>
-/// <param name="recordedHashes">The hashes of the attempts that the results folder has recorded; null for none.</param>
+/// <summary>Finds every set of sources in a student's upload that may be the solution, so that work in an unexpected folder isn't
+/// overlooked. Each set is called a <i>version</i>. Nothing is compiled.</summary>
+/// <remarks>
+/// <para>There are two searches. <see cref="SubmissionLocator"/> finds the <i>default</i> sources, which any command would read from the
+/// upload. But the work may be elsewhere: Ana has left the skeleton (the starter code) in <c>raft/src</c>, and has put her solution into
+/// <c>final</c>. So <see cref="SourceFolders"/> also lists all folders that may hold work. Each folder that differs from the skeleton and
+/// from the versions found so far becomes another version.</para>
+/// <para>A broken upload must not stop the grading of the class. So whatever can't be read is returned as a version, too, with the reason
+/// in its <see cref="Inspection.Refusal"/>.</para>
+/// </remarks>
+/// <param name="withReference">The names of the lower labs (those that the graded lab builds on) for which the reference solution or a
+/// model is used instead of the student's code.</param>
+/// <param name="recordedHashes">The source hashes that earlier runs recorded in the results folder; null for none.</param>
 internal sealed class SourceInspector(
     LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference, IReadOnlyCollection<string>? recordedHashes = null)
 {
-    // The files of any further folders are only listed, in UngradedFiles.
+    // Folders beyond this limit don't become versions. Their files are only listed in UngradedFiles.
     private const int FoldersReadMax = 10;
 
     private readonly SourceVersionReader _reader = new(catalog, lab, withReference) { RecordedHashes = recordedHashes ?? [] };
@@ -21,12 +27,15 @@ internal sealed class SourceInspector(
     /// <summary>The files of the lab's skeleton.</summary>
     public IReadOnlyList<SourceFile> Skeleton => _reader.Skeleton;
 
-    /// <summary>Returns an inspector that recognizes the attempts with some hashes, even if their files had other names.</summary>
+    /// <summary>Returns an inspector that recognizes sources with these recorded hashes, even if an older release of the grader decoded
+    /// their file names differently.</summary>
     public SourceInspector Knowing(IReadOnlyCollection<string> hashes) => new(catalog, lab, withReference, hashes);
 
-    /// <summary>Lists the different sets of sources: the default ones, then other folders, and last what can't be read.</summary>
+    /// <summary>Lists the distinct versions: first the default sources, then other folders, and last the parts that can't be
+    /// read.</summary>
     /// <param name="name">The submission's name, for messages.</param>
-    /// <returns>At least one version. If there are no sources, it has the reason.</returns>
+    /// <param name="open">Opens the upload. It is a function, so that a failure to open is also caught and returned as a version.</param>
+    /// <returns>At least one version. If there are no sources, its <see cref="Inspection.Refusal"/> says why.</returns>
     public IReadOnlyList<SourceVersion> Inspect(string name, Func<HandedInFiles> open)
     {
         try
@@ -41,7 +50,7 @@ internal sealed class SourceInspector(
         }
     }
 
-    // Files that may have work, but in a form that the grader doesn't read, such as another kind of archive.
+    // Makes an unreadable version of each file that may hold work in a form that the grader doesn't read, such as a patch or a Git bundle.
     private static List<SourceVersion> OtherFormsIn(HandedInFiles files) =>
     [
         .. from file in files.All
@@ -50,10 +59,12 @@ internal sealed class SourceInspector(
            select new SourceVersion(file.Path) { Refusal = description },
     ];
 
-    // A folder's entries and the files that were read from them are both sorted by path, so they pair up. An unreadable folder has no
-    // LabFiles, and so gives no pairs. Two files have the same key if they have the same name and content, apart from line ends.
-    private static Dictionary<string, string> KeysByPath(IReadOnlyList<SourceFolder> folders, List<SourceVersion> ofFolders) =>
-        folders.Zip(ofFolders, (folder, version) => folder.Files.Zip(version.LabFiles))
+    // Maps the path of each file that was read to a key, which is equal for files with the same name and content, apart from line endings.
+    // A folder's Files and its version's LabFiles are both sorted by path, so Zip pairs them up. A folder that couldn't be read has no
+    // LabFiles, and adds nothing.
+    private static Dictionary<string, string> ContentKeysByPath(
+        IReadOnlyList<SourceFolder> folders, List<SourceVersion> folderVersions) =>
+        folders.Zip(folderVersions, (folder, version) => folder.Files.Zip(version.LabFiles))
             .SelectMany(pairs => pairs)
             .ToDictionary(pair => pair.First.Path, pair => FormerSkeletons.KeyOf(pair.Second));
 
@@ -63,27 +74,30 @@ internal sealed class SourceInspector(
         var defaults = FindDefaults(located, name, files);
         var flat = new FlatSources(files);
 
-        // Most submissions have one folder with work, and perhaps the course's other folders. Then nothing more is read.
-        var soleWork = defaults is [{ IsUnchanged: false } only] && flat.UnreadableArchives.Count == 0 ? only : null;
-        bool hasNoOtherFile = flat.Files.Count == soleWork?.LabFiles.Count && flat.AreInOneFolder;
-        if (soleWork is not null && hasNoOtherFile) return [soleWork];
+        // Two shortcuts for the usual case, in which the default sources contain work and there is nothing else to read: either the upload
+        // has no other C# files at all, or the others can't be work, such as the course's tests. The files are only counted, not compared.
+        var soleDefault = defaults is [{ IsUnchanged: false } only] && flat.UnreadableArchives.Count == 0 ? only : null;
+        bool hasNoOtherFile = flat.Files.Count == soleDefault?.LabFiles.Count && flat.AreInOneFolder;
+        if (soleDefault is not null && hasNoOtherFile) return [soleDefault];
 
         var folders = FindFolders(flat);
-        bool hasNoOtherWork = folders is [var soleFolder] && soleFolder.Files.Count == soleWork?.LabFiles.Count;
-        if (soleWork is not null && hasNoOtherWork) return [soleWork];
+        bool hasNoOtherWork = folders is [var soleFolder] && soleFolder.Files.Count == soleDefault?.LabFiles.Count;
+        if (soleDefault is not null && hasNoOtherWork) return [soleDefault];
 
+        // The upload is certainly empty only if the locator could look into every part of it.
         if (defaults.Count == 0 && folders.Count == 0)
             return [NotFound() with { IsEmpty = located.UnreadReasons.Count == 0 }];
 
-        // Work in another form matters only if the default sources have none.
+        // Files in unsupported formats are worth reporting only if the default sources are missing or are still the skeleton.
         var otherForms = defaults.TrueForAll(version => version.IsUnchanged) ? OtherFormsIn(files) : [];
-        var ofFolders = folders.Take(FoldersReadMax).Select(folder => _reader.ReadFolder(folder, name, files, flat)).ToList();
-        return Merge(defaults.Count > 0 ? defaults : [NotFound()], folders, ofFolders, [.. flat.UnreadableArchives, .. otherForms]);
+        var folderVersions = folders.Take(FoldersReadMax).Select(folder => _reader.ReadFolder(folder, name, files, flat)).ToList();
+        return Merge(defaults.Count > 0 ? defaults : [NotFound()], folders, folderVersions, [.. flat.UnreadableArchives, .. otherForms]);
 
         SourceVersion NotFound() => new(Place: "") { Refusal = located.ExplainNotFound(name) };
     }
 
-    // If the locator finds several, they are tied. Other commands then refuse the submission, so none is marked as the default.
+    // If the locator finds several different sets of sources, other commands refuse to pick one. So all of them are marked as tied, and
+    // none as the default.
     private List<SourceVersion> FindDefaults(LocatedSources located, string name, HandedInFiles files)
     {
         var found = located.Distinct();
@@ -94,12 +108,16 @@ internal sealed class SourceInspector(
     private IReadOnlyList<SourceFolder> FindFolders(FlatSources flat) =>
         new SourceFolders(lab.Name, _reader.LabNames, [.. Skeleton.Select(file => Path.GetFileName(file.Path))]).Among(flat.Files);
 
-    // The second search usually finds the default sources again. Of equal versions, the first one stays.
+    // Combines the results of both searches. The folder search usually finds the default sources again. DistinctBy keeps the first of equal
+    // versions, so the defaults must come first.
     private List<SourceVersion> Merge(
-        List<SourceVersion> defaults, IReadOnlyList<SourceFolder> folders, List<SourceVersion> ofFolders, List<SourceVersion> unreadable)
+        List<SourceVersion> defaults,
+        IReadOnlyList<SourceFolder> folders,
+        List<SourceVersion> folderVersions,
+        List<SourceVersion> unreadable)
     {
-        var keysByPath = KeysByPath(folders, ofFolders);
-        var all = defaults.Concat(ofFolders.Where(version => !version.IsUnchanged)).Concat(unreadable);
+        var keysByPath = ContentKeysByPath(folders, folderVersions);
+        var all = defaults.Concat(folderVersions.Where(version => !version.IsUnchanged)).Concat(unreadable);
         return
         [
             .. all.DistinctBy(version => version.Refusal ?? version.Hash).Select(version => version with
@@ -110,7 +128,8 @@ internal sealed class SourceInspector(
         ];
     }
 
-    // A copy of a file that is graded, or of one of the skeleton, loses nothing. A file that wasn't read has no key, and is listed.
+    // Lists the files whose work would be lost if this version were graded. Copies of its own files or of the skeleton's don't count. A
+    // file that wasn't read has no key, and is always listed.
     private string[] UngradedFiles(SourceVersion version, IReadOnlyList<SourceFolder> folders, Dictionary<string, string> keysByPath)
     {
         var harmlessKeys = version.LabFiles.Select(FormerSkeletons.KeyOf).Concat(_reader.SkeletonKeys).ToHashSet();

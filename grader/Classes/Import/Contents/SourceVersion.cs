@@ -3,28 +3,31 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>One set of sources in what a student has handed in, or a part of it that can't be read.</summary>
-/// <param name="Place">The folder or archive within the submission; empty for all of it.</param>
+/// <summary>One set of sources in a student's upload that may be the solution, or a placeholder for a part that can't be read.</summary>
+/// <remarks>An upload usually has one version, but a backup folder or a nested archive can add more. The base record has the hash and the
+/// contents or, for a placeholder, the reason in <see cref="Inspection.Refusal"/>. This record adds where the files were found.</remarks>
+/// <param name="Place">The folder or archive within the upload, as shown in messages; empty for the upload as a whole.</param>
 internal sealed record SourceVersion(string Place) : Inspection
 {
-    /// <summary>The files of the graded lab, without those of lower labs, sorted by path.</summary>
+    /// <summary>The files of the graded lab, sorted by path, without those of the labs that it builds on.</summary>
     public IReadOnlyList<SourceFile> LabFiles { get; init; } = [];
 
-    /// <summary>The places of all graded files in the submission.</summary>
+    /// <summary>Where each graded file was found in the upload, including the files of the labs that the graded lab builds on.</summary>
     public IReadOnlyList<SourceOrigin> Origins { get; init; } = [];
 
-    /// <summary>The paths whose history gives this version its time.</summary>
+    /// <summary>If the upload is a Git clone, the paths whose history determines this version's submission time.</summary>
     public GradedPaths Paths { get; init; } = GradedPaths.All;
 
-    /// <summary>Whether all commands read these sources when they are given the whole submission.</summary>
+    /// <summary>Whether these are the sources that a grader command picks when it is given the whole upload.</summary>
     public bool IsDefault { get; init; }
 
-    /// <summary>Whether an error comes from the submission's files, and so only makes a version unreadable.</summary>
+    /// <summary>Whether an exception is put down to the student's files, so that it should yield an unreadable version and not stop the
+    /// run.</summary>
     public static bool IsErrorOfSubmission(Exception error) =>
         error is InputException or IOException or InvalidDataException or UnauthorizedAccessException;
 
-    /// <summary>Makes the version of a place that can't be read.</summary>
-    /// <param name="name">The place's name in the message.</param>
+    /// <summary>Makes the placeholder for a folder or archive that can't be read.</summary>
+    /// <param name="name">What to call it in the message. An <see cref="InputException"/> already has a complete message.</param>
     public static SourceVersion Unreadable(string place, string name, Exception error) =>
         new(place) { Refusal = PlainText.Line(error is InputException ? error.Message : $"{name} can't be read: {error.Message}") };
 }

@@ -3,11 +3,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Makes a version of one set of a lab's files: it adds the submission's lower labs, and hashes them all.</summary>
-/// <param name="withReference">The lower labs for which the reference solution or a model replaces the submission.</param>
+/// <summary>Completes one candidate set of a lab's files into a <see cref="SourceVersion"/>, which has everything needed for
+/// grading.</summary>
+/// <remarks>A lab may build on <i>lower labs</i>, as a key-value store builds on Raft. The student's code for those labs is graded along
+/// with it, so this class finds that code in the submission and hashes all the files together. The hash is how later runs recognize the
+/// same work, so it must not change while the files stay the same.</remarks>
+/// <param name="withReference">The lower labs for which the reference solution or a model is used instead of the student's code.</param>
 internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference)
 {
-    /// <summary>The hashes of the attempts that the results folder has recorded.</summary>
+    /// <summary>The source hashes that earlier runs recorded in the results folder.</summary>
     public IReadOnlyCollection<string> RecordedHashes { get; init; } = [];
 
     /// <summary>The names of all labs of the course.</summary>
@@ -15,17 +19,18 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
 
     private Lab[] LowerLabs { get; } = [.. catalog.LabsBelow(lab, except: withReference)];
 
-    /// <summary>The files of the lab's skeleton.</summary>
+    /// <summary>The files of the lab's skeleton, the starter code that students are given.</summary>
     public IReadOnlyList<SourceFile> Skeleton { get; } = SubmissionLocator.ReadSkeleton(catalog, lab);
 
-    /// <summary>The keys of the files of this skeleton and of former ones. A file with such a key has no work of a student.</summary>
+    /// <summary>The keys (name and content hash) of the files of the current skeleton and of its earlier releases. A file with such a key
+    /// contains no work of the student.</summary>
     public IReadOnlySet<string> SkeletonKeys =>
         field ??= Skeleton.Select(FormerSkeletons.KeyOf).Concat(FormerSkeletons.KeysOf(catalog, lab.Name)).ToHashSet();
 
-    /// <summary>Makes the version of some files of the lab. The version is refused if a lower lab is missing, or has several different
-    /// versions.</summary>
+    /// <summary>Adds the lower labs to the given files of the graded lab. If a lower lab is missing or ambiguous, the result has a
+    /// <see cref="Inspection.Refusal"/> and no hash.</summary>
     /// <param name="name">The submission's name, for messages.</param>
-    /// <param name="searched">The files among which the lower labs are looked for.</param>
+    /// <param name="searched">The files in which to look for the lower labs.</param>
     public SourceVersion Read(SubmissionSources sources, string name, HandedInFiles searched)
     {
         var version = new SourceVersion(sources.Place)
@@ -58,20 +63,21 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
         };
     }
 
-    /// <summary>Makes the version of any folder, as if that were the lab's folder of sources, such as <c>raft/src</c>.</summary>
-    /// <remarks>A copy of the whole repository has its own lower labs, so these are first looked for beside the folder: in
-    /// <c>backup/labs/</c> for <c>backup/labs/raft/src/</c>. If that fails, the whole submission is searched.</remarks>
+    /// <summary>Reads an arbitrary folder as if it were the lab's standard source folder, such as <c>raft/src</c>.</summary>
+    /// <remarks>The folder may be part of a copy of the whole repository, which has its own lower labs. So the lower labs are first looked
+    /// for nearby: in <c>backup/labs/</c> for <c>backup/labs/raft/src/</c>. If that fails, the whole submission is searched.</remarks>
     public SourceVersion ReadFolder(SourceFolder folder, string name, HandedInFiles submission, FlatSources flat)
     {
         try
         {
-            string properPath = $"{lab.Name}/{lab.Owns[0].Split('/')[0]}/";
+            // Owns has the patterns of the student's files, such as 'src/**/*.cs', so this gives a path such as 'raft/src/'.
+            string standardFolder = $"{lab.Name}/{lab.Owns[0].Split('/')[0]}/";
             var sources = new SubmissionSources(
-                folder.Path, folder.Files.Select(file => file with { Path = properPath + file.Path[folder.Path.Length..] }));
+                folder.Path, folder.Files.Select(file => file with { Path = standardFolder + file.Path[folder.Path.Length..] }));
             string labsFolder = TwoFoldersAbove(folder.Path);
-            using var beside =
+            using var siblingFiles =
                 HandedInFiles.Of(name, [.. flat.Files.Where(file => file.Path.StartsWith(labsFolder, StringComparison.Ordinal))]);
-            var version = Read(sources, name, beside);
+            var version = Read(sources, name, siblingFiles);
             return version.Refusal is null ? version : Read(sources, name, submission);
         }
         catch (Exception error) when (SourceVersion.IsErrorOfSubmission(error))
@@ -83,13 +89,14 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
     private static string HashOf(Dictionary<string, SubmissionSources> byLab) =>
         SourceHash.Of(byLab.Values.SelectMany(ofLab => ofLab.Files));
 
-    // If an earlier release has recorded these sources under other names, they keep those names, and thus their hash.
+    // File names are part of the hash, and older releases of the grader decoded some names in zip archives differently. Try each old
+    // decoding, and keep the names that reproduce a recorded hash, so that old work doesn't look like a new upload.
     private Dictionary<string, SubmissionSources> WithRecordedNames(Dictionary<string, SubmissionSources> byLab) =>
         FormerNames.For(byLab.Values.SelectMany(ofLab => ofLab.Files))
             .Select(rename => byLab.ToDictionary(ofLab => ofLab.Key, ofLab => ofLab.Value.Renamed(rename)))
             .FirstOrDefault(renamed => RecordedHashes.Contains(HashOf(renamed)), byLab);
 
-    // The path ends in a slash, so the last of the three parts is empty.
+    // Turns 'a/raft/src/' into 'a/'. Three parts are dropped, because the trailing slash adds an empty part.
     private static string TwoFoldersAbove(string folder) =>
         string.Concat(folder.Split('/').SkipLast(3).Select(part => $"{part}/"));
 

@@ -3,26 +3,34 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Keeps the sources of each attempt as <c>NAME~HASH</c>, because the next download may no longer have them.</summary>
+/// <summary>Keeps a copy of the sources of each attempt (what a student handed in at one time), so that it can still be graded
+/// later.</summary>
+/// <remarks>Most learning platforms export only a student's latest attempt, but an earlier attempt may deserve to count, for example
+/// because it was on time. Each copy is a folder named <c>NAME~HASH</c>, after the submission and the hash of its sources. Anyone can edit
+/// such a folder, so a copy is checked against the hash when it is read.</remarks>
 /// <param name="folder">The folder for the copies.</param>
-/// <param name="inspector">Opens the copies.</param>
+/// <param name="inspector">Finds and hashes the sources in a copy. If it is null, as in some tests, no copy can be read.</param>
 internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
 {
-    private readonly ConcurrentDictionary<(string Submission, string Hash), Inspection?> _read = new();
+    private readonly ConcurrentDictionary<(string Submission, string Hash), Inspection?> _readAttempts = new();
 
     /// <summary>Returns the folder of an attempt's copy.</summary>
     public UserPath PathOf(string submission, string hash) => folder.Combine(SubmittedVersion.NameWithHash(submission, hash));
 
-    /// <summary>Returns the sources of an attempt; null if its copy is missing, or was changed. They are read only once. Their hash may
-    /// differ from the given one if the batch's lab or models have changed.</summary>
-    public Inspection? Read(string submission, string hash) => _read.GetOrAdd((submission, hash), key => Find(key.Submission, key.Hash));
+    /// <summary>Returns the sources of an attempt; null if its copy is missing or was modified. The result is cached.</summary>
+    /// <remarks>The returned sources may have a different hash than the requested one, if the class is now graded for another lab or with
+    /// other models in place of the student's lower labs.</remarks>
+    public Inspection? Read(string submission, string hash) =>
+        _readAttempts.GetOrAdd((submission, hash), key => Find(key.Submission, key.Hash));
 
-    /// <summary>Copies the current attempts, and those that earlier calls of <see cref="Read"/> have found with the right hash.</summary>
+    /// <summary>Writes the copies of the current attempts, and of those that <see cref="Read"/> has found with the requested
+    /// hash.</summary>
+    /// <remarks>The latter may have been found under an old release's name, which lacks the hash.</remarks>
     /// <exception cref="GraderException">A copy can't be written.</exception>
     public void Write(IEnumerable<(string Submission, Inspection Sources)> current, CancellationToken cancel)
     {
         foreach (var (submission, sources) in current) Write(submission, sources, cancel);
-        foreach (var ((submission, hash), sources) in _read)
+        foreach (var ((submission, hash), sources) in _readAttempts)
             if (sources?.Hash == hash) Write(submission, sources, cancel);
     }
 
@@ -36,7 +44,7 @@ internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
     {
         cancel.ThrowIfCancellationRequested();
         string name = SubmittedVersion.NameWithHash(submission, sources.Hash);
-        // An archive may have names that no disk accepts, and one student must not stop the class.
+        // Files from an archive may have names that no file system accepts. Skip the copy, so that one student doesn't stop the whole run.
         if (Unpacker.RefusalOf(name, sources.Files) is not null) return;
 
         var unpacker = new Unpacker(archive: null, names: null, folder);
@@ -46,12 +54,13 @@ internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
 
     private SourceVersion? Find(string submission, string hash)
     {
-        // Before release 1.14.0, a folder had only the unpacked attempt of its last download.
+        // Releases before 1.14.0 kept only the attempt of the last download, under the submission's plain name, so look there, too.
         var copy = PathOf(submission, hash);
         UserPath[] places = [copy, folder.Combine(submission), folder.Combine($"{submission}.zip")];
-        if (places.SelectMany(Inspect).FirstOrDefault(version => version.Hash == hash) is { } same) return same;
+        if (places.SelectMany(Inspect).FirstOrDefault(version => version.Hash == hash) is { } match) return match;
 
-        // After a dry run, the batch may get another lab or other models. The same files then have another hash.
+        // After a dry run, the instructor may switch to another lab or other models. The inspector then picks other files from the same
+        // copy, and gets another hash. Accept the copy if all its files together still have the requested hash.
         bool isIntact = Directory.Exists(copy) && HashOfAllFilesIn(copy) == hash;
         return isIntact ? Inspect(copy).FirstOrDefault(version => version.Refusal is null || version.IsEmpty) : null;
 

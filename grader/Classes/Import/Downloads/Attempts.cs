@@ -1,13 +1,15 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Groups the uploads of one student or group into attempts. An attempt has the uploads that were handed in together.</summary>
-/// <remarks>Where a platform gives times, uploads with the same time are one attempt. Canvas gives no times, so uploads are grouped by how
-/// many later uploads replace them. For example, if <c>lab-1.zip</c> has replaced <c>lab.zip</c>, then <c>lab-1.zip</c> is in the latest
-/// attempt, and <c>lab.zip</c> is in the one before.</remarks>
+/// <summary>Groups the uploads (files and folders) of one student or group into <i>attempts</i>, the sets of uploads that were handed in
+/// together.</summary>
+/// <remarks>If the learning platform gives times, uploads with the same time form one attempt. Canvas gives no times, but its file names
+/// show which upload replaces which. So uploads are also grouped by the number of later uploads that replace them. For example, if
+/// <c>lab-1.zip</c> has replaced <c>lab.zip</c>, then <c>lab-1.zip</c> (never replaced) is in the latest attempt, and <c>lab.zip</c>
+/// (replaced once) is in the attempt before.</remarks>
 internal static class Attempts
 {
-    /// <summary>Returns the attempts, the latest first; none if the instructor has left out all work.</summary>
-    /// <param name="leftOut">Gets the uploads that are part of no attempt.</param>
+    /// <summary>Returns the attempts, the latest first; none if the instructor has chosen to ignore all the work.</summary>
+    /// <param name="leftOut">An output list, to which the uploads that belong to no attempt are added, each with the reason.</param>
     public static IReadOnlyList<Upload[]> Of(IReadOnlyList<Upload> uploads, Decisions decisions, List<LeftOut> leftOut)
     {
         var work = WorkAmong(uploads, decisions);
@@ -24,12 +26,13 @@ internal static class Attempts
         int CountReplacements(Upload upload) => work.Count(later => upload.ReplacedBy.Contains(later.Entry.Name));
     }
 
-    // Leaves out what the instructor ignores, and asides such as a receipt or a text.
+    // Drops the uploads that the instructor ignores, and the asides: uploads that aren't work, such as a receipt or a typed-in text.
     private static List<Upload> WorkAmong(IReadOnlyList<Upload> uploads, Decisions decisions)
     {
         var notIgnored = uploads.Where(upload => decisions.ReasonToIgnore(upload.Entry.Name) is null).ToList();
         var work = notIgnored.FindAll(upload => upload.Aside is null);
-        // A student who has handed in only a text gets a report that says so.
+        // If a student has handed in nothing but asides, keep them, so that the student gets a report that explains the problem. This
+        // doesn't apply if the instructor has ignored any of the uploads.
         bool hasOnlyAsides = work.Count == 0 && notIgnored.Count == uploads.Count;
         return hasOnlyAsides ? notIgnored : work;
     }

@@ -1,16 +1,20 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the level of a download whose entries are the submissions.</summary>
+/// <summary>Finds the folder or archive whose entries (its direct children) are the students' submissions, which may lie deeper than the
+/// path that the instructor has named.</summary>
 /// <remarks>
-/// <para>An <i>export</i> is a set of entries with the names of a learning platform. The first of these rules that applies decides. The
-/// first two also apply again to the folders that they look into.</para>
+/// <para>The difficulty is to tell a wrapper around the class from a single student's submission. The evidence is names from the roster, an
+/// <i>export</i> (entries that are named in the scheme of a learning platform), and as a last resort the shape of the folders. The first of
+/// these rules that applies decides. Rules 1 and 2 are recursive.</para>
 /// <list type="number">
-/// <item>Each folder has a part of the class, as in <c>Section A/</c> and <c>Section B/</c>. Their entries are joined.</item>
-/// <item>The only folder or archive has the class, as in <c>Downloads/submissions.zip</c>. Its entries are taken.</item>
-/// <item>The entries are the submissions.</item>
+/// <item>If every folder holds a part of the class, as in <c>Section A/</c> and <c>Section B/</c>, join their entries.</item>
+/// <item>If the only folder or archive holds the class, as in <c>Downloads/submissions.zip</c>, take its entries.</item>
+/// <item>Otherwise, the entries themselves are the submissions.</item>
 /// </list>
+/// <para>An <see cref="EntryListing"/> may own an open archive, so each listing that has one must be disposed or handed on.</para>
 /// </remarks>
-/// <param name="trustedArchive">The path that is known to be the class's. Any other archive may be a student's.</param>
+/// <param name="trustedArchive">The path that is known to be the class's download. Any other archive may be a student's, and is listed only
+/// in a sandbox.</param>
 internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings settings, string trustedArchive)
 {
     private const int PartsMax = 100;
@@ -18,32 +22,34 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
     private Roster Roster => settings.Roster;
 
     /// <summary>Lists the submissions in a folder or an archive on the disk. The caller disposes the listing.</summary>
-    public EntryListing FindAt(UserPath path) => RootOf(File.Exists(path) ? ListArchive(path) : EntryListing.OfFolder(path, results));
+    public EntryListing FindAt(UserPath path) => FindRoot(File.Exists(path) ? ListArchive(path) : EntryListing.OfFolder(path, results));
 
-    /// <summary>Whether an entry is itself a download, or a folder with the work of several students.</summary>
+    /// <summary>Whether an entry that looks like one submission really holds the work of several students. An entry that is named after a
+    /// student on the roster never does.</summary>
     public bool HasClassIn(ClassEntry entry)
     {
         if (entry is not { IsContainer: true, IsLink: false } || Roster.Index.Find(Person.Called(entry.Stem)).Rows.Count > 0)
             return false;
-        using var inner = RootInside(entry);
+        using var inner = FindRootInside(entry);
         return inner is not null && (IsExport(inner, canvasAuthorsMin: 2) || CountKnownAuthors(inner) > 1);
     }
 
-    // The result takes over the listing's open archive.
-    private EntryListing RootOf(EntryListing listing)
+    // Applies the three rules. If the listing has an open archive, the result takes ownership of it.
+    private EntryListing FindRoot(EntryListing listing)
     {
         ClassEntry[] containers = [.. listing.Entries.Where(entry => entry.IsContainer)];
         return JoinParts(listing, containers) ?? Unwrap(listing, containers) ?? listing;
     }
 
-    // Null if the entry can't be listed. It may then be one student's submission, whose report explains the problem.
-    private EntryListing? RootInside(ClassEntry entry)
+    // Returns null if the entry can't be listed. That is no error here: the entry may be one student's broken submission, whose report will
+    // explain the problem.
+    private EntryListing? FindRootInside(ClassEntry entry)
     {
         EntryListing? listing = null;
         try
         {
             listing = List(entry);
-            return listing is null ? null : RootOf(listing);
+            return listing is null ? null : FindRoot(listing);
         }
         catch (Exception error) when (error is InputException or IOException or UnauthorizedAccessException)
         {
@@ -52,7 +58,7 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
         }
     }
 
-    // An archive inside an archive is not opened.
+    // Returns null for an archive inside an archive, which is not opened.
     private EntryListing? List(ClassEntry entry) => entry switch
     {
         { IsFolder: true, Files: { } files } => EntryListing.OfArchiveFolder(files, $"{entry.Path.Full}/"),
@@ -74,10 +80,11 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
         List<EntryListing> parts = [];
         foreach (var folder in containers)
         {
-            if (ListPart(folder, isAlone: containers.Length == 1) is not { } part) return null;
+            if (ListPart(folder, isOnlyFolder: containers.Length == 1) is not { } part) return null;
             parts.Add(part);
         }
 
+        // If the names at this level already form an export, the folders are submissions, whatever they contain.
         if (IsExport(listing, canvasAuthorsMin: 1)) return null;
         var joined = listing.Entries.Except(containers).Concat(parts.SelectMany(part => part.Entries));
         return listing with
@@ -87,18 +94,18 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
         };
     }
 
-    // Lists a folder if it holds a part of the class; otherwise returns null. It does if it is named after a section and has a known
-    // author, or if it has an export. But an only folder must be named after a section; rule 2 handles the others. Other folders are not
-    // joined, because that would lose a name such as 'late', which may matter.
-    private EntryListing? ListPart(ClassEntry folder, bool isAlone)
+    // Lists a folder if it holds a part of the class, and otherwise returns null. A part either contains an export, or is named after a
+    // section of the roster and has work of a known student. A lone folder must be named after a section, or else it is left to rule 2.
+    // Other folders are not joined, because that would lose a name such as 'late', which may matter.
+    private EntryListing? ListPart(ClassEntry folder, bool isOnlyFolder)
     {
         bool isSection = Roster.IsSection(folder.Name);
-        if (isAlone && !isSection) return null;
+        if (isOnlyFolder && !isSection) return null;
 
-        var part = RootInside(folder);
+        var part = FindRootInside(folder);
         if (part is not { ArchivePath: null })
         {
-            // A download has only one open archive, so a part can't bring its own.
+            // A download can keep only one archive open, so a part that had to open its own archive can't be joined.
             part?.Dispose();
             return null;
         }
@@ -111,36 +118,38 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
     private EntryListing? Unwrap(EntryListing outer, ClassEntry[] containers)
     {
         if (containers is not [{ IsLink: false } wrapper] || IsExport(outer, canvasAuthorsMin: 1)) return null;
-        if (RootInside(wrapper) is not { } inner) return null;
+        if (FindRootInside(wrapper) is not { } inner) return null;
         if (!WrapsClass(wrapper, inner))
         {
             inner.Dispose();
             return null;
         }
 
-        var beside = outer.Entries.Where(entry => entry != wrapper)
+        var besideWrapper = outer.Entries.Where(entry => entry != wrapper)
             .Select(entry => new LeftOut(entry.Name, $"it is not inside {wrapper.Name}") { IsRoutine = !ClassEntry.IsCode(entry.Name) });
         return inner with
         {
-            LeftOut = [.. outer.LeftOut, .. beside, .. inner.LeftOut],
+            LeftOut = [.. outer.LeftOut, .. besideWrapper, .. inner.LeftOut],
             ArchivePath = inner.ArchivePath ?? outer.ArchivePath,
             Reader = inner.Reader ?? outer.Reader,
         };
     }
 
-    // The only folder or archive may also be the submission of the only student who has handed in anything.
+    // Decides whether a lone folder or archive holds the class. It could also be the submission of the only student who has handed in
+    // anything.
     private bool WrapsClass(ClassEntry wrapper, EntryListing inner)
     {
         if (IsExport(inner, canvasAuthorsMin: 2)) return true;
         if (Roster.Knows(wrapper.Stem)) return false;
         if (CountKnownAuthors(inner) > 0) return true;
 
-        // No name helps. The shape alone decides only inside an archive, or for a folder if there is no roster.
-        bool mayGoByShape = wrapper.IsInArchive || (wrapper.IsFolder && Roster.Members.Count == 0);
-        return mayGoByShape && HasShapeOfClass(inner.Entries);
+        // No name settles it. Fall back on the shape only if the wrapper is inside an archive, or is a folder and there is no roster.
+        bool mayDecideByShape = wrapper.IsInArchive || (wrapper.IsFolder && Roster.Members.Count == 0);
+        return mayDecideByShape && HasShapeOfClass(inner.Entries);
     }
 
-    // A single submission has sources at the top, or the folders of the course's repository.
+    // A class has several folders or archives. A single submission gives itself away by C# files at the top, or by the folders of the
+    // course's repository.
     private bool HasShapeOfClass(IReadOnlyList<ClassEntry> entries) =>
         entries.Count(entry => entry.IsContainer) > 1
         && !entries.Any(entry => entry.Name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase))
@@ -158,8 +167,9 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
         bool IsKnown(Person author) => Roster.Index.Find(author).IsCertain || Roster.Group(author.Label).Count > 0;
     }
 
-    // One name in Canvas's form proves little, because a student's own file can have such a name. So one author is enough to stay at the
-    // current level, but two are needed to take an inner folder or archive for the class.
+    // Whether the entries are named in a learning platform's scheme. A single name in Canvas's form proves little, because a student's own
+    // file can look like that. So callers require one Canvas author to stay at the current level, but two to take an inner folder or
+    // archive for the class.
     private bool IsExport(EntryListing listing, int canvasAuthorsMin) => Platform.Of(listing.Entries, settings) switch
     {
         FolderPlatform => false,

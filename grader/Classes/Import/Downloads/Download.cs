@@ -3,8 +3,11 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The entries at the top of a folder or an archive with the submissions of a class.</summary>
-/// <remarks>The class may be deeper than the path that the instructor names; <see cref="ClassRootFinder"/> finds it.</remarks>
+/// <summary>Opens the folder or archive with the submissions of a whole class, and lists its <i>entries</i>: the files and folders that
+/// students have handed in.</summary>
+/// <remarks>The entries may lie deeper than the path that the instructor names, as in <c>Downloads/submissions.zip</c>;
+/// <see cref="ClassRootFinder"/> finds the right level. If they are in an archive, it stays open, and they can be read only until this
+/// object is disposed.</remarks>
 internal sealed class Download : IDisposable
 {
     private readonly ClassRootFinder _finder;
@@ -14,7 +17,7 @@ internal sealed class Download : IDisposable
     {
         _finder = finder;
         _root = finder.FindAt(path);
-        Entries = [.. _root.Entries.Select(entry => entry with { SavedAt = LastSaving(ArchivePath ?? entry.Path) })];
+        Entries = [.. _root.Entries.Select(entry => entry with { SavedAt = LatestFileTime(ArchivePath ?? entry.Path) })];
     }
 
     /// <summary>The path of the archive that contains the entries; null if they are on the disk.</summary>
@@ -26,10 +29,10 @@ internal sealed class Download : IDisposable
     /// <summary>The entries, sorted by name.</summary>
     public IReadOnlyList<ClassEntry> Entries { get; }
 
-    /// <summary>The hidden files, the results of batches, and the files beside an export.</summary>
+    /// <summary>The files and folders that can't be submissions, such as hidden files and the results of other grading runs.</summary>
     public IReadOnlyList<LeftOut> LeftOut => _root.LeftOut;
 
-    /// <summary>Lists a download. A folder around an export is skipped.</summary>
+    /// <summary>Opens a download, and skips any folder or archive that merely wraps the submissions.</summary>
     /// <exception cref="InputException">It does not exist or is damaged, or the results would be inside a submission.</exception>
     public static Download Open(UserPath path, ResultsLayout results, ImportSettings settings)
     {
@@ -39,13 +42,15 @@ internal sealed class Download : IDisposable
         var download = new Download(path, new ClassRootFinder(results, settings, trustedArchive: path));
         if (download._root is not { Reader: SandboxedArchives, ArchivePath: { } classArchive }) return download;
 
-        // The class is in an archive inside the named folder. That might have been a student's, so it was only listed in a sandbox.
-        // It has turned out to be the class's, so it is listed again, and opened like an archive that the instructor has named.
+        // The class was found in an archive inside the named folder. That archive might have been a student's, so it was listed in a
+        // sandbox, which can't read all kinds of files. It has turned out to be the class's, so start over and trust it, as if the
+        // instructor had named it.
         download.Dispose();
         return new Download(path, new ClassRootFinder(results, settings, trustedArchive: classArchive));
     }
 
-    /// <summary>Opens the archive of a whole class.</summary>
+    /// <summary>Opens the archive of a whole class, without a sandbox. Never use this for a student's archive.</summary>
+    /// <param name="names">The encoding of zip entry names that are not Unicode; null if the user has named none.</param>
     public static Archive OpenArchive(string path, Encoding? names) => Archive.Open(SourceEntry.OnDisk(path), ArchiveLimits.Class, names);
 
     /// <inheritdoc cref="ClassRootFinder.HasClassIn"/>
@@ -54,8 +59,9 @@ internal sealed class Download : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _root.Dispose();
 
-    // Unpacking may give files their old dates, but a folder is then new.
-    private static Lazy<DateTime> LastSaving(string path) => new(() => InputException.OnFileError($"{path} can't be read", () =>
+    // Estimates when the instructor saved or unpacked a path: the latest creation or write time of anything in it. Folders are included,
+    // because unpacking may restore the old dates of files, while the folders are new.
+    private static Lazy<DateTime> LatestFileTime(string path) => new(() => InputException.OnFileError($"{path} can't be read", () =>
     {
         var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         var inside = Directory.Exists(path) ? Directory.EnumerateFileSystemEntries(path, "*", options) : [];

@@ -3,9 +3,11 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The entries directly in one folder or archive. It need not be the one with the class.</summary>
+/// <summary>Lists the direct children of one folder or archive in a uniform way, for the search for a class's submissions.</summary>
+/// <remarks>Children that can't be submissions are set aside with a reason. A listing that has opened an archive owns it: its entries can
+/// be read only until the listing is disposed. A copy made by <c>with</c> shares that archive.</remarks>
 /// <param name="Entries">The files and folders that may be submissions, sorted by name.</param>
-/// <param name="LeftOut">The others, such as hidden files and results.</param>
+/// <param name="LeftOut">The other children, such as hidden files and the results of other grading runs.</param>
 internal sealed record EntryListing(IReadOnlyList<ClassEntry> Entries, IReadOnlyList<LeftOut> LeftOut) : IDisposable
 {
     /// <summary>The path of the archive that <see cref="Reader"/> keeps open; null if this listing has opened none.</summary>
@@ -15,23 +17,25 @@ internal sealed record EntryListing(IReadOnlyList<ClassEntry> Entries, IReadOnly
     public IDisposable? Reader { get; init; }
 
     /// <summary>Lists a folder on the disk.</summary>
-    /// <exception cref="InputException">The results would be inside one of its entries.</exception>
+    /// <param name="results">The folder for this run's results, which may be inside the listed folder.</param>
+    /// <exception cref="InputException">The results would be written into one of the entries.</exception>
     public static EntryListing OfFolder(UserPath folder, ResultsLayout results)
     {
         List<ClassEntry> entries = [];
         List<LeftOut> leftOut = [];
         foreach (var entry in new DirectoryInfo(folder).EnumerateFileSystemInfos().OrderBy(entry => entry.Name, StringComparer.Ordinal))
         {
-            bool containsOutput = entry is DirectoryInfo && results.IsIn(entry.FullName);
+            bool containsOwnResults = entry is DirectoryInfo && results.IsIn(entry.FullName);
             if (IsHidden(entry.Name))
             {
                 leftOut.Add(Hidden(entry.Name));
             }
             else if (results.ContainsOnlyResults(entry.FullName))
             {
-                if (!containsOutput) leftOut.Add(new LeftOut(entry.Name, "it contains the results of another batch"));
+                // Skip this run's own results folder silently, but mention the results of other runs.
+                if (!containsOwnResults) leftOut.Add(new LeftOut(entry.Name, "it contains the results of another batch"));
             }
-            else if (containsOutput)
+            else if (containsOwnResults)
             {
                 throw new InputException($"the results would be written into the submission {entry.Name}; choose another folder with --out");
             }
@@ -45,14 +49,15 @@ internal sealed record EntryListing(IReadOnlyList<ClassEntry> Entries, IReadOnly
         return new EntryListing(entries, leftOut);
     }
 
-    /// <summary>Lists the archive of a whole class.</summary>
+    /// <summary>Lists an archive that is known to be the class's download, without a sandbox.</summary>
+    /// <param name="names">The encoding of zip entry names that are not Unicode; null if the user has named none.</param>
     public static EntryListing OfTrustedArchive(string path, Encoding? names)
     {
         var archive = Download.OpenArchive(path, names);
         return OfArchiveFolder(archive.Files, folder: "") with { ArchivePath = path, Reader = archive };
     }
 
-    /// <summary>Lists an archive that may be a student's, in a sandbox.</summary>
+    /// <summary>Lists an archive that may be a student's. It may be damaged or malicious, so a sandboxed process reads it.</summary>
     public static EntryListing OfUntrustedArchive(string path, Encoding? names, CancellationToken cancel)
     {
         var sandbox = new SandboxedArchives(ArchiveLimits.PossibleClass, cancel);
@@ -74,7 +79,8 @@ internal sealed record EntryListing(IReadOnlyList<ClassEntry> Entries, IReadOnly
     {
         List<ClassEntry> entries = [];
         List<LeftOut> leftOut = [];
-        var filesByEntry = files.Where(file => file.Path.Length > folder.Length).GroupBy(file => FirstStepOf(file.Path[folder.Length..]));
+        var filesByEntry = files.Where(file => file.Path.Length > folder.Length)
+            .GroupBy(file => FirstSegmentOf(file.Path[folder.Length..]));
         foreach (var group in filesByEntry.OrderBy(group => group.Key.Name, StringComparer.Ordinal))
         {
             var (name, isFolder) = group.Key;
@@ -89,7 +95,7 @@ internal sealed record EntryListing(IReadOnlyList<ClassEntry> Entries, IReadOnly
             }
             else
             {
-                // Unpacking keeps the last of several files with one name.
+                // An archive can have several files with the same name. Keep the last, as unpacking the archive would.
                 var last = group.Last();
                 entries.Add(new ClassEntry(name, folder + name, IsFolder: false, [last]) { IsLink = last.IsLink });
                 leftOut.AddRange(
@@ -103,7 +109,8 @@ internal sealed record EntryListing(IReadOnlyList<ClassEntry> Entries, IReadOnly
     /// <inheritdoc/>
     public void Dispose() => Reader?.Dispose();
 
-    private static (string Name, bool IsFolder) FirstStepOf(string path)
+    // An archive is a flat list of paths, so its folders are inferred: 'ana/src/A.cs' gives the folder 'ana'.
+    private static (string Name, bool IsFolder) FirstSegmentOf(string path)
     {
         string[] parts = path.Split('/', 2);
         return (parts[0], parts.Length > 1);

@@ -3,7 +3,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The names in a folder of results. A download's reader needs them to tell results from submissions.</summary>
+/// <summary>Defines the names in a results folder, to which a <i>batch</i> (the grading of a whole class for one lab) writes, and
+/// recognizes such folders.</summary>
+/// <remarks>
+/// <para>The folder has one subfolder per submission beside the files named here, so no submission may take one of these names. It may also
+/// lie among the submissions, where it must not be mistaken for a student's work.</para>
+/// <para>When you add a file, add it to each list below that applies: <c>Reserved</c> (directly or through a list that it includes), and
+/// <see cref="Records"/> if the file can't be regenerated.</para>
+/// </remarks>
+/// <param name="path">The results folder.</param>
 internal sealed partial class ResultsLayout(UserPath path)
 {
     /// <summary>The name of the table that shows which submission counts for whom.</summary>
@@ -12,7 +20,7 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>The name of the file with the instructor's adjustments.</summary>
     public const string Adjustments = "adjustments.csv";
 
-    /// <summary>The name of that file if a spreadsheet has saved it as a workbook.</summary>
+    /// <summary>The name of the adjustments file if a spreadsheet program has saved it as a workbook.</summary>
     public const string AdjustmentsWorkbook = "adjustments.xlsx";
 
     /// <summary>The gradebook's name.</summary>
@@ -24,59 +32,69 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>The name of the result in a submission's folder.</summary>
     public const string ResultName = "result.json";
 
-    /// <summary>The name of the file that says which sources each written time is for.</summary>
+    /// <summary>The name of the file that ties each submission time from the roster or the instructor to the sources it was given
+    /// for.</summary>
     public const string Times = "times.csv";
 
-    /// <summary>The name of the file that says which versions each answer is about.</summary>
+    /// <summary>The name of the file that records which versions of a student's work existed when the instructor chose among
+    /// them.</summary>
     public const string Versions = "versions.csv";
 
-    /// <summary>The name of the file with the attempts of all downloads.</summary>
+    /// <summary>The name of the file that records every attempt seen so far, including those that later downloads have replaced.</summary>
     public const string Attempts = "attempts.csv";
 
     /// <summary>The name of the file that says what the gradebook was computed from.</summary>
     public const string Inputs = "inputs.csv";
 
-    /// <summary>The name of the file that says what was made from the results, outside their folder.</summary>
+    /// <summary>The name of the file that lists what was made from the results outside this folder, such as feedback for
+    /// students.</summary>
     public const string Outputs = "outputs.csv";
 
-    /// <summary>The name of the file with the options that the folder remembers.</summary>
+    /// <summary>The name of the file with the command-line options that the folder remembers for later runs.</summary>
     public const string Options = "options.csv";
 
-    /// <summary>The name of the file with the options that a full command line has dropped.</summary>
+    /// <summary>The name of the file with options that an earlier run had and a later one omitted, which are kept for a warning.</summary>
     public const string Dropped = "dropped.csv";
 
-    /// <summary>The name of the class's page.</summary>
+    /// <summary>The name of the HTML page with the results of the class.</summary>
     public const string PageName = "index.html";
 
+    // How many levels of folders ContainsOnlyResults examines.
     private const int DepthMax = 4;
     private const int SettingsBytesMax = 10_000;
     private const string CopiesName = "submissions";
 
+    // What the instructor must carry over when grading the same class into a new folder.
     private static readonly string[] ToCopy = [Decisions.FileName, Adjustments, AdjustmentsWorkbook, Times, Versions, Attempts, CopiesName];
-    private static readonly string[] Early = [Matching, Options, Dropped, .. ToCopy];
+
+    private static readonly string[] AllowedBeforeGrading = [Matching, Options, Dropped, .. ToCopy];
 
     private static readonly string[] Reserved =
-        [SettingsFile, Inputs, Outputs, PageName, GradebookName, .. GradeSheet.FileNames, .. Early];
+        [SettingsFile, Inputs, Outputs, PageName, GradebookName, .. GradeSheet.FileNames, .. AllowedBeforeGrading];
 
-    /// <summary>The tables with facts that no later run can find out again.</summary>
+    /// <summary>The tables whose content no later run can reconstruct, and which therefore need protection against a power
+    /// failure.</summary>
     public static IReadOnlyList<string> Records { get; } =
         [Decisions.FileName, Adjustments, Times, Versions, Attempts, Options, Dropped, Outputs];
 
-    /// <summary>The sentence that follows each advice to grade the same class into a new folder, without the full stop.</summary>
+    /// <summary>The sentence, without its full stop, to append to any message that advises grading the class into a new folder.</summary>
     public static string CopyAdvice =>
         $"To keep your answers and the replaced attempts, first copy these into the new folder, if they exist: {string.Join(", ", ToCopy)}";
 
-    /// <summary>The folder for copies of attempts, of commits, and of submissions that have no separate folder.</summary>
+    /// <summary>The folder for copies of sources: earlier attempts, Git commits, and submissions that can't be read in place.</summary>
     public UserPath CopiesFolder => path.Combine(CopiesName);
 
-    /// <summary>Whether that folder exists without the record of its attempts. Before the first batch, it is then someone else's.</summary>
+    /// <summary>Whether <see cref="CopiesFolder"/> exists without the file <see cref="Attempts"/>. Before the first batch, this means that
+    /// the grader didn't create that folder, and must not write into it.</summary>
     public bool HasUnlistedCopies => Path.Exists(CopiesFolder) && !File.Exists(Find(path, Attempts));
 
-    /// <summary>Whether a file may be there before the first trial: a dry run writes it, or the instructor copies it.</summary>
-    public static bool IsEarly(string name) => Early.Contains(name, StringComparer.OrdinalIgnoreCase);
+    /// <summary>Whether a file may already exist when a new batch starts, because a dry run writes it or the instructor copies it
+    /// in.</summary>
+    public static bool IsEarly(string name) => AllowedBeforeGrading.Contains(name, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Returns the path of a folder's file. A table that an instructor may save is found in any letter case.</summary>
-    /// <exception cref="InputException">Two files have that name.</exception>
+    /// <summary>Returns the path of a file in a results folder, whether or not it exists. Tables that an instructor may edit and save are
+    /// matched in any letter case.</summary>
+    /// <exception cref="InputException">Two files match, with names that differ only in case.</exception>
     public static UserPath Find(UserPath folder, string name)
     {
         if (!(IsEarly(name) || name == Inputs) || !Directory.Exists(folder)) return folder.Combine(name);
@@ -87,15 +105,16 @@ internal sealed partial class ResultsLayout(UserPath path)
             : throw new InputException($"{folder} has {string.Join(" and ", names)}, whose names differ only in case; keep one of them");
     }
 
-    /// <summary>Whether a student's folder of this name would conflict with a file of the class.</summary>
+    /// <summary>Whether a submission's folder with this name would collide with one of the batch's own files.</summary>
     public static bool IsReserved(string name) =>
         Reserved.Contains(name, StringComparer.OrdinalIgnoreCase) || IsPart(name);
 
-    /// <summary>Whether a name is that of a file that is still being written.</summary>
+    /// <summary>Whether a name is that of a temporary file, which is renamed once it is completely written.</summary>
     public static bool IsPart(string name) => name.EndsWith(WholeFile.PartEnding, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Changes a file of the results, and says how to continue if that fails.</summary>
-    /// <exception cref="GraderException">It fails.</exception>
+    /// <summary>Runs an action that modifies the results folder, and turns a file error into a message that says how to resume.</summary>
+    /// <param name="problem">The start of that message, such as "x can't be written".</param>
+    /// <exception cref="GraderException">The action fails with a file error.</exception>
     public static void Change(string problem, Action change)
     {
         try
@@ -112,28 +131,29 @@ internal sealed partial class ResultsLayout(UserPath path)
     /// <summary>Whether a submission has a result.</summary>
     public bool HasResult(string submission) => File.Exists(Path.Combine(path, submission, ResultName));
 
-    /// <summary>Whether a folder contains only results, of this batch or others.</summary>
+    /// <summary>Whether a folder is the results folder of this or another batch, or contains nothing but such folders.</summary>
     public bool ContainsOnlyResults(string folder) => ContainsOnlyResults(folder, DepthMax);
 
-    /// <summary>Whether the results are inside a folder, directly or deeper.</summary>
+    /// <summary>Whether the results folder is inside the given folder, at any depth.</summary>
     public bool IsIn(string folder) => RealPath.IsIn(path, folder);
 
-    // Has the form of BatchSettings.
+    // Matches the start of the settings file as BatchSettings writes it: 'LAB suite HASH framework ...'.
     [GeneratedRegex(@"^\S+ suite [0-9a-f]+ framework ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Settings();
+    private static partial Regex SettingsPattern();
 
-    private bool ContainsOnlyResults(string folder, int depth)
+    private bool ContainsOnlyResults(string folder, int depthLeft)
     {
-        if (depth == 0 || !Directory.Exists(folder)) return false;
+        if (depthLeft == 0 || !Directory.Exists(folder)) return false;
         if (RealPath.AreSame(folder, path)) return true;
         try
         {
-            // A student's folder may have a file of this name, too, and it may be a link.
+            // Another batch's folder is recognized by its settings file. But a student's folder may have a file of that name, too, which
+            // could be a link or huge. So check what kind of file it is before reading it, and then check its content.
             var settings = new FileInfo(Path.Combine(folder, SettingsFile));
-            bool isPlain = settings is { Exists: true, LinkTarget: null, Length: > 0 and < SettingsBytesMax };
-            if (isPlain && Settings().IsMatch(File.ReadAllText(settings.FullName))) return true;
+            bool isSmallRegularFile = settings is { Exists: true, LinkTarget: null, Length: > 0 and < SettingsBytesMax };
+            if (isSmallRegularFile && SettingsPattern().IsMatch(File.ReadAllText(settings.FullName))) return true;
             string[] entries = [.. Directory.EnumerateFileSystemEntries(folder).Where(entry => !Litter.Is(entry))];
-            return entries.Length > 0 && entries.All(entry => ContainsOnlyResults(entry, depth - 1));
+            return entries.Length > 0 && entries.All(entry => ContainsOnlyResults(entry, depthLeft - 1));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

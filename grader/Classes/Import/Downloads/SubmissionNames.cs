@@ -4,47 +4,54 @@ using System.Text;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Gives each submission a distinct name that can be a folder, a line in a terminal and a cell of a table.</summary>
+/// <summary>Gives each submission a unique name that is safe as a folder name, in terminal output and in a table cell.</summary>
+/// <remarks>The names come from uploads, so they can contain anything. A submission's results are stored under its name, so the same
+/// download must get the same names in every run. A change to the naming would orphan existing results.</remarks>
 internal static class SubmissionNames
 {
     private const int LengthMax = 80;
 
     /// <summary>Names the submissions, and sorts them by name.</summary>
+    /// <param name="submissions">For each submission, its attempts, the latest first. An attempt is the uploads that were handed in
+    /// together.</param>
     public static IEnumerable<(string Name, IReadOnlyList<Upload[]> Attempts)> Of(
         IEnumerable<IReadOnlyList<Upload[]>> submissions, ResultsLayout results)
     {
         var groups = submissions.Select(attempts => (Name: NameOf(attempts[0], results), Attempts: attempts))
-            .GroupBy(one => one.Name, StringComparer.OrdinalIgnoreCase)
+            .GroupBy(submission => submission.Name, StringComparer.OrdinalIgnoreCase)
             .ToList();
         var taken = groups.Select(same => same.Key).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        // A folder and an archive may have the same name, and names may differ only in case.
+        // Names can collide, as with 'ana/' and 'ana.zip', or 'Ana' and 'ana'. All colliding names are numbered, as in 'ana (1 of 2)'.
         return groups
             .SelectMany(same =>
-                same.Count() == 1 ? same : same.Select((one, i) => (Free($"{one.Name} ({i + 1} of {same.Count()})"), one.Attempts)))
-            .OrderBy(one => one.Item1, StringComparer.OrdinalIgnoreCase)
-            .ThenBy(one => one.Item1, StringComparer.Ordinal);
+                same.Count() == 1
+                    ? same
+                    : same.Select((one, i) => (ClaimUnusedName($"{one.Name} ({i + 1} of {same.Count()})"), one.Attempts)))
+            .OrderBy(submission => submission.Item1, StringComparer.OrdinalIgnoreCase)
+            .ThenBy(submission => submission.Item1, StringComparer.Ordinal);
 
-        string Free(string name) => taken.Add(name) ? name : Free($"{name}_");
+        string ClaimUnusedName(string name) => taken.Add(name) ? name : ClaimUnusedName($"{name}_");
     }
 
-    // A batch that was begun with the entries read as plain folders keeps its results.
+    // Normally this is the name that the learning platform's reader suggests. But an earlier run may have read the download as plain
+    // folders, and named the submission after its folder or archive. If a result exists under that name, keep the name.
     private static string NameOf(Upload[] uploads, ResultsLayout results) =>
-        uploads is [{ Entry.IsContainer: true } only] && only.Entry.Stem != only.Submission && Safe(only.Entry.Stem) is var plain
-            && results.HasResult(plain)
-            ? plain
-            : Safe(uploads[0].Submission);
+        uploads is [{ Entry.IsContainer: true } only] && only.Entry.Stem != only.Submission && Sanitize(only.Entry.Stem) is var entryName
+            && results.HasResult(entryName)
+            ? entryName
+            : Sanitize(uploads[0].Submission);
 
-    // A hash keeps names distinct after characters were replaced.
-    private static string Safe(string name)
+    // Returns a safe name unchanged. Any other name is cleaned up and gets a hash of the original, so that 'a?b' and 'a*b' stay distinct.
+    private static string Sanitize(string name)
     {
-        string safe = string.Concat(name.Take(LengthMax).Select(letter => IsPlain(letter) ? letter : '_')).Trim();
-        if (safe.All(letter => letter == '.') || ResultsLayout.IsReserved(safe)) safe += "_";
+        string safe = string.Concat(name.Take(LengthMax).Select(character => IsAllowed(character) ? character : '_')).Trim();
+        if (safe.All(character => character == '.') || ResultsLayout.IsReserved(safe)) safe += "_";
         return safe == name ? name : $"{safe}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)))[..8]}";
     }
 
-    // Some systems write an umlaut as a letter and a separate mark.
-    private static bool IsPlain(char letter) =>
-        char.IsLetterOrDigit(letter)
-        || " ._-+,()[]@'&".Contains(letter, StringComparison.Ordinal)
-        || char.GetUnicodeCategory(letter) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark;
+    // Combining marks are allowed, because some systems write an umlaut as a base letter followed by a mark.
+    private static bool IsAllowed(char character) =>
+        char.IsLetterOrDigit(character)
+        || " ._-+,()[]@'&".Contains(character, StringComparison.Ordinal)
+        || char.GetUnicodeCategory(character) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark;
 }

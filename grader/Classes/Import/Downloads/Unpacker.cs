@@ -6,9 +6,16 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Copies the code of submissions that have no separate folder, such as those in an archive or several loose files.</summary>
-/// <remarks>Copies are planned first, and only <see cref="Write()"/> makes them. The static methods only list and check files.</remarks>
-/// <param name="archive">The download's archive; null if it is a folder.</param>
+/// <summary>Copies the code of submissions that can't be read in place, such as those inside the class's archive or those made of several
+/// loose files, so that each has a path of its own.</summary>
+/// <remarks>
+/// <para>Reading a class must not write anything, so there are two phases. <c>Plan</c> only records a copy and returns its future path.
+/// <see cref="Write()"/> later makes all copies, in one pass over the archive. Meanwhile, the static methods let a caller inspect an
+/// <i>attempt</i> (the uploads that a student handed in together) as if it had been copied.</para>
+/// <para>Only C# files and archives are copied. Students choose the file names, so their paths must go through <see cref="SafeName"/>,
+/// which keeps them inside the target folder.</para>
+/// </remarks>
+/// <param name="archive">The path of the archive with the whole class; null if the submissions are on the disk.</param>
 /// <param name="names">The encoding of the names in the archive that are not Unicode; null for none.</param>
 /// <param name="folder">The folder for the copies.</param>
 internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder)
@@ -19,23 +26,25 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     /// <summary>The most C# files and archives in one submission.</summary>
     public const int FilesMax = 20_000;
 
-    // File systems allow 255 bytes, and an incomplete copy has a longer name.
+    // File systems allow 255 bytes per name. Leave room for the suffix that a file has while it is being written.
     private const int NameBytesMax = 230;
     private const int PathBytesMax = 700;
 
-    private readonly List<(string Name, Upload[] Uploads)> _attempts = [];
-    private readonly Dictionary<string, byte[]> _contents = [];
-    private readonly List<string> _folders = [];
+    private readonly List<(string Name, Upload[] Uploads)> _plannedAttempts = [];
+    private readonly Dictionary<string, byte[]> _contentsByTarget = [];
+    private readonly List<string> _copyFolders = [];
 
     /// <summary>Lists the files of an attempt, each with its path in the folder of the copy.</summary>
     public static IReadOnlyList<(SourceEntry Entry, string Path)> FilesOf(IReadOnlyList<Upload> uploads)
     {
         var files = new List<(SourceEntry, string)>();
-        var used = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        var usedNames = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (index, upload) in uploads.Index())
         {
+            // Prefer the name that the student gave the file. A lone folder or archive without such a name is the copy itself, and so gets
+            // the empty name. If two uploads have the same name, the later one gets its index as a prefix.
             string nameInCopy = upload.FileName ?? (uploads.Count == 1 && upload.Entry.IsContainer ? "" : upload.Entry.Name);
-            if (!used.Add(SafeName.OfPath(nameInCopy))) nameInCopy = $"{index}-{nameInCopy}";
+            if (!usedNames.Add(SafeName.OfPath(nameInCopy))) nameInCopy = $"{index}-{nameInCopy}";
             int entryPathLength = upload.Entry.Path.Full.Length;
             files.AddRange(upload.Entry.Contents().Select(file => (file, SafeName.OfPath(nameInCopy + file.Path[entryPathLength..]))));
         }
@@ -43,13 +52,15 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         return files;
     }
 
-    /// <summary>Opens the files of an attempt as if they were copied.</summary>
+    /// <summary>Opens an attempt as if it had already been copied.</summary>
+    /// <param name="files">The result of <see cref="FilesOf"/> for the uploads.</param>
     public static HandedInFiles Open(string name, Upload[] uploads, IReadOnlyList<(SourceEntry Entry, string Path)> files) =>
         IsOneArchive(uploads)
             ? HandedInFiles.Open(files[0].Entry.AsOnDisk())
             : HandedInFiles.Of(name, [.. files.Select(file => file.Entry.AsOnDisk() with { Path = file.Path })]);
 
-    /// <summary>Says why the files of an attempt can't be copied; null if they can.</summary>
+    /// <summary>Returns why the files of an attempt can't be copied, as a message for the student; null if they can.</summary>
+    /// <param name="name">The name of the copy, which counts towards the length of each path.</param>
     public static string? RefusalOf(string name, IReadOnlyList<(SourceEntry Entry, string Path)> files)
     {
         const string Fix = "submit only the lab's sources";
@@ -77,57 +88,60 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     /// <summary>Plans the copy of an attempt under a name, and returns its path.</summary>
     public UserPath Plan(string name, Upload[] uploads)
     {
+        // An archive is copied as a file, so it keeps its extension, such as '.tar.gz'.
         if (IsOneArchive(uploads)) name += uploads[0].Entry.Name[uploads[0].Entry.Stem.Length..];
-        _attempts.Add((name, uploads));
+        _plannedAttempts.Add((name, uploads));
         return PathOf(name);
     }
 
     /// <summary>Plans a folder with sources that were already read, and returns its path.</summary>
     public UserPath Plan(string name, IReadOnlyList<SourceFile> files)
     {
-        foreach (var file in files) _contents[PathOf(SafeName.OfPath($"{name}/{file.Path}"))] = file.Content;
-        _folders.Add(PathOf(name));
+        foreach (var file in files) _contentsByTarget[PathOf(SafeName.OfPath($"{name}/{file.Path}"))] = file.Content;
+        _copyFolders.Add(PathOf(name));
         return PathOf(name);
     }
 
-    /// <summary>Makes the planned copies, and deletes those of the same students' earlier submissions.</summary>
+    /// <summary>Makes the planned copies, and deletes any other code that earlier runs have left in their folders.</summary>
     /// <exception cref="InputException">The download is damaged.</exception>
     /// <exception cref="GraderException">A copy can't be written.</exception>
     public void Write() => ResultsLayout.Change($"the submissions can't be copied to {folder}", Copy);
 
-    /// <summary>Returns the path of a copy.</summary>
+    /// <summary>Returns the full path for a slash-separated path within the folder for the copies.</summary>
     public UserPath PathOf(string target) => folder.Combine(target.Split('/', StringSplitOptions.RemoveEmptyEntries));
 
     private void Copy()
     {
+        // Maps the path of each file to copy, in the archive or on the disk, to its destination.
         var targets = new Dictionary<string, string>();
-        foreach (var (name, uploads) in _attempts)
+        foreach (var (name, uploads) in _plannedAttempts)
         {
             var files = FilesOf(uploads);
             if (RefusalOf(name, files) is not null) continue;
             foreach (var (file, path) in files.Where(file => ClassEntry.IsCode(file.Entry.Path)))
                 targets[file.Path] = PathOf($"{name}/{path}");
-            if (!IsOneArchive(uploads)) _folders.Add(PathOf(name));
+            if (!IsOneArchive(uploads)) _copyFolders.Add(PathOf(name));
         }
 
-        DeleteOld(kept: targets.Values.Concat(_contents.Keys));
-        // A submission without C# files has no copies, but it is not missing.
-        foreach (string own in _folders) OutputFile.CreateFolder(own);
+        DeleteStaleFiles(kept: targets.Values.Concat(_contentsByTarget.Keys));
+        // Create the folder even if there is no code to copy, so that the submission appears empty rather than missing.
+        foreach (string copy in _copyFolders) OutputFile.CreateFolder(copy);
         using var opened = archive is null ? null : Download.OpenArchive(archive, names);
         foreach (var file in (opened?.Files ?? targets.Keys.Select(SourceEntry.OnDisk)).Where(file => !file.IsLink))
             if (targets.TryGetValue(file.Path, out string? target)) Write(file, target);
-        foreach (var (target, content) in _contents) Write(InMemory(target, content), target);
+        foreach (var (target, content) in _contentsByTarget) Write(InMemory(target, content), target);
     }
 
     private static SourceEntry InMemory(string path, byte[] content) =>
         new(path, content.Length, IsLink: false, () => new MemoryStream(content));
 
-    // An archive that is the whole submission stays one, so that it can contain as many others as on a disk.
+    // An archive that is the whole submission is copied as a file of its own, and not into a folder. Archives may be nested only so deep,
+    // and inside a folder it would use up one of those levels.
     private static bool IsOneArchive(Upload[] uploads) => uploads is [{ FileName: null, Entry: { IsFolder: false, IsContainer: true } }];
 
-    private void DeleteOld(IEnumerable<string> kept) => ResultsLayout.Change($"an old copy in {folder} can't be deleted", () =>
+    private void DeleteStaleFiles(IEnumerable<string> kept) => ResultsLayout.Change($"an old copy in {folder} can't be deleted", () =>
     {
-        var files = _folders.Where(Directory.Exists).SelectMany(own => Directory.GetFiles(own, "*", SearchOption.AllDirectories));
+        var files = _copyFolders.Where(Directory.Exists).SelectMany(copy => Directory.GetFiles(copy, "*", SearchOption.AllDirectories));
         foreach (string file in files.Where(ClassEntry.IsCode).Except(kept)) File.Delete(file);
     });
 
@@ -146,7 +160,7 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         }
     });
 
-    // A pipe has no size, and opening it might block forever.
+    // Never open a file of length zero: it may be a named pipe, and opening that could block forever.
     private static Stream Open(SourceEntry file) => file.Length == 0 ? Stream.Null : file.Open();
 
     private static string HashOf(SourceEntry file)

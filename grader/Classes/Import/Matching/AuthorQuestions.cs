@@ -1,31 +1,36 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Writes the open questions about whose work a submission is.</summary>
+/// <summary>Words the questions that the instructor must answer when it is unclear which students get a submission's points.</summary>
+/// <remarks>Each question states the problem and how to fix it, usually by an entry in <c>decisions.csv</c>. The evidence comes as
+/// <see cref="Claim"/>s, each a reason why a submission may count for a student. A student's <see cref="ClaimContest"/> narrows them down
+/// to <i>finalists</i>, and is <i>open</i> if several remain, or if the only finalist is uncertain.</remarks>
 internal static class AuthorQuestions
 {
-    /// <summary>The advice about a student with several submissions.</summary>
+    /// <summary>The advice for the instructor when a student has several submissions.</summary>
     public const string HowToChoose = $"in {Decisions.FileName}, write 'counts' beside the one that counts, or the logins of its authors beside each";
 
     private const string HowToConfirm = $"in {Decisions.FileName}, write the student's login or 'ignore' beside it";
 
-    /// <summary>Asks about the students whose contests are open. Students who wait for the same submissions share a question.</summary>
+    /// <summary>Asks about the students whose contests are open. Students whose finalists are the same submissions, such as teammates,
+    /// share one question.</summary>
     public static IEnumerable<OpenQuestion> AboutContests(IEnumerable<ClaimContest> contests) =>
         from contest in contests
         where contest.IsOpen
         let submissions = contest.Finalists.Select(claim => claim.Submission.Name).Order(StringComparer.Ordinal)
-        group contest by string.Join('/', submissions) into alike
-        select AboutFinalists(alike.First().Finalists, [.. alike.Select(contest => contest.Member)]);
+        group contest by string.Join('/', submissions) into sameFinalists
+        select AboutFinalists(sameFinalists.First().Finalists, [.. sameFinalists.Select(contest => contest.Member)]);
 
-    /// <summary>Asks about a submission that counts for nobody, and that no student waits for.</summary>
-    /// <param name="claims">The claims of the students whom it names itself.</param>
+    /// <summary>Asks about a submission that counts for nobody, and is not a finalist in any student's contest.</summary>
+    /// <param name="claims">The claims of the students whom the submission itself names, without those of their teammates.</param>
     public static OpenQuestion AboutUnused(ClassSubmission submission, IReadOnlyList<Claim> claims)
     {
         string fix = claims.Count == 0 ? $"add the student to the roster, or, {HowToConfirm}" : HowToConfirm;
         return new OpenQuestion(QuestionKind.Author, WhyUnused(submission, claims), fix, [submission.Name]);
     }
 
-    /// <summary>Asks about the students without a submission for whom the roster has a time; null if there are none. The download may be
-    /// older than the roster, or incomplete.</summary>
+    /// <summary>Asks about the students who have no submission although the roster lists a submission time for them; null if there are
+    /// none.</summary>
+    /// <remarks>This suggests that the download of the submissions is incomplete, or older than the roster.</remarks>
     public static OpenQuestion? AboutMissingFiles(IEnumerable<RosterStudent> absent)
     {
         RosterStudent[] withTime = [.. absent.Where(member => member.ListedTime() is not null)];
@@ -47,6 +52,7 @@ internal static class AuthorQuestions
         if (finalists.FirstOrDefault(claim => claim.Kind == ClaimKind.DoubtfulTeammate) is { } doubtful)
             return Ask($"{who} may share the points of {doubtful.Submission.Name}, but {doubtful.Doubt}", Teams.HowToSettleDoubt);
 
+        // The contest is open, so a lone finalist must be uncertain.
         if (finalists is [var guess])
             return Ask(guess.Doubt, HowToConfirm);
 
@@ -59,6 +65,7 @@ internal static class AuthorQuestions
 
     private static string WhyUnused(ClassSubmission submission, IReadOnlyList<Claim> claims)
     {
+        // A submission's Doubt is a phrase that continues its name, whereas a claim's Doubt is a whole sentence.
         if (submission.Doubt is { } doubt) return $"{submission.Name} {doubt}";
         if (claims.Count == 0) return $"{submission.Name} is not on the roster";
         if (claims.FirstOrDefault(claim => claim.Kind == ClaimKind.Guess) is { } guess) return guess.Doubt;

@@ -1,22 +1,28 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the students of the roster that a submission names. Their teammates are added later, by <see cref="Teams"/>.</summary>
-/// <remarks>A decision that names the students replaces the search. Otherwise the first of these that fits an author is taken:
+/// <summary>Matches the authors that a submission names against the roster, to find the students who may get its points.</summary>
+/// <remarks>
+/// <para>Each match becomes a <see cref="Claim"/>. Points must never go to the wrong student, so weak or contradictory evidence gives only
+/// a <see cref="ClaimKind.Guess"/>, which the instructor has to confirm. Teammates are added later, by <see cref="Teams"/>.</para>
+/// <para>If the instructor has named the students in <c>decisions.csv</c>, there is no search. Otherwise, each author is matched by the
+/// first of these that fits:</para>
 /// <list type="number">
 /// <item>a student's id or whole name, such as 'arivera' or 'Ana Rivera';</item>
 /// <item>a group's name, such as 'team7', which stands for all its members;</item>
 /// <item>parts of the name, as in '4006831_Ana Rivera_final';</item>
 /// <item>a similar name, such as 'Ana María Rivera' for 'Ana Rivera', which gives only a guess.</item>
 /// </list>
-/// There are two exceptions. If a platform writes a group's name beside one member's id, the submission counts for the group. If a folder's
-/// name fits both a group and a student outside that group, all these students are only guesses.</remarks>
-/// <param name="submissions">All submissions, which show the order of the words in their names.</param>
+/// <para>There are two exceptions. If a learning platform gives a group's name together with one member's id, the submission counts for the
+/// group. If a folder's name fits both a group and a student outside that group, all these students are only guesses.</para>
+/// </remarks>
+/// <param name="submissions">All submissions of the class. Together they reveal naming habits, such as putting the family name
+/// first.</param>
 internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission> submissions, Decisions decisions)
 {
     private readonly NamePartSearch _partSearch = new(roster, submissions);
     private readonly bool _areNamesReordered = roster.Index.AreMostReordered(submissions.SelectMany(submission => submission.Authors));
 
-    /// <summary>Lists the students that a submission names, or may name.</summary>
+    /// <summary>Returns a claim for each student whom a submission names, or may name.</summary>
     /// <exception cref="InputException">A decision names a student who is not on the roster.</exception>
     public IReadOnlyList<Claim> ClaimsOf(ClassSubmission submission)
     {
@@ -27,10 +33,12 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
         }
 
         Claim[] claims = [.. submission.Authors.SelectMany(author => ClaimsOfAuthor(submission, author))];
+        // If the submission itself is in doubt, for example because its file name is ambiguous, no match can be certain.
         if (submission.Doubt is { } doubt)
             return [.. claims.Select(claim => claim with { Kind = ClaimKind.Guess, Doubt = $"{submission.Name} {doubt}" })];
 
-        // The word 'counts' confirms a single guess, but it can't say which of several students is meant.
+        // The instructor may have written 'counts' beside the submission. That confirms a single guess or a set of certain claims, but it
+        // can't tell which of several guessed students is meant.
         bool areStudentsClear = claims.Length == 1 || claims.All(claim => claim.IsCertain);
         if (areStudentsClear && decisions.ChoiceOfWhole(submission) is not null)
             return [.. claims.Select(claim => claim with { Kind = ClaimKind.Decided, By = Decisions.FileName, IsChosen = true })];
@@ -41,8 +49,9 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
     private IEnumerable<Claim> ClaimsOfAuthor(ClassSubmission submission, Person author)
     {
         var group = roster.Group(author.Label);
+        // A learning platform gives a name and ids of known kinds. A folder's name is just one text, which may be a name or any id.
         bool isFolderName = author.HasUntypedId;
-        if (group.Count > 0 && !isFolderName && !HasStudentsName(author))
+        if (group.Count > 0 && !isFolderName && !IsNamedLikeStudent(author))
             return ClaimsOfPlatformGroup(submission, author, group);
 
         var match = roster.Index.Find(author, _areNamesReordered);
@@ -50,32 +59,36 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
             return group.Count > 0 ? ClaimsOfGroup(submission, group) : ClaimsOfMatch(submission, author, FindLoosely(author));
 
         // A folder '7' may be that of a group, or of a student with this id.
-        if (group.Count > 0 && isFolderName && IsOutside(group, match))
+        if (group.Count > 0 && isFolderName && IsStudentOutside(group, match))
             return Guesses(submission, author, [.. match.Rows, .. group], "a student and a group have this name");
 
+        // Only a number matches, and the names share just one word, as the names of relatives do. That is too weak to trust.
         if (match is { IsCertain: true, RestsOnNumber: true })
             return Guesses(submission, author, match.Rows, $"the {match.By} matches, but the name differs");
 
         return ClaimsOfMatch(submission, author, match);
     }
 
-    private bool HasStudentsName(Person author) => roster.Index.Find(author with { Ids = [] }).Rows.Count > 0;
+    // Whether the author's name alone, without the ids, matches a student.
+    private bool IsNamedLikeStudent(Person author) => roster.Index.Find(author with { Ids = [] }).Rows.Count > 0;
 
-    // A platform may write a group's name beside the id of the member who handed in. That id must not be an outsider's.
+    // A platform may give a group's name together with the id of the member who uploaded the work. If that id belongs to a student outside
+    // the group, the evidence is contradictory, and everyone involved is only a guess.
     private IEnumerable<Claim> ClaimsOfPlatformGroup(ClassSubmission submission, Person author, IReadOnlyList<RosterStudent> group)
     {
         var uploader = roster.Index.Find(author with { Name = "" }, _areNamesReordered);
-        return IsOutside(group, uploader)
+        return IsStudentOutside(group, uploader)
             ? Guesses(submission, author, [.. uploader.Rows, .. group], $"the {uploader.By} belongs to a student who is not in this group")
             : ClaimsOfGroup(submission, group);
     }
 
-    private static bool IsOutside(IReadOnlyList<RosterStudent> group, PersonMatch<RosterStudent> match) =>
+    private static bool IsStudentOutside(IReadOnlyList<RosterStudent> group, PersonMatch<RosterStudent> match) =>
         match.IsCertain && !group.Contains(match.Rows[0]);
 
     private static IEnumerable<Claim> ClaimsOfGroup(ClassSubmission submission, IReadOnlyList<RosterStudent> group) =>
         group.Select(member => new Claim(submission, member, ClaimKind.Shared) { By = "group" });
 
+    // Steps 3 and 4 of the search. A match's Rows are the students who fit, and its By says what matched, such as "login".
     private PersonMatch<RosterStudent> FindLoosely(Person author)
     {
         var byParts = _partSearch.Find(author);
