@@ -44,7 +44,6 @@ internal static class HiddenLeak
             string separator = words.Length >= TitleWordsMin ? @"(?:\\?_|\s+)" : @"\\?_";
             if (Find(files, $@"(?<![\w-]){string.Join(separator, words)}(?![\w-])") is { } place)
                 throw new InputException($"{place}: students would see '{name}', the name of a hidden scenario; remove the name there, or rename the scenario");
-            // The loose match ignores case, and allows any short run of punctuation or white space between the words.
             if (Find(files, $@"(?i)(?<![a-z0-9]){string.Join(@"[\W_]{1,20}", words)}(?![a-z0-9])") is { } similar)
                 warnings.Add($"{similar} resembles the name of the hidden scenario '{name}'.");
         }

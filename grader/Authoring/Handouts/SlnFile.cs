@@ -6,8 +6,7 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Generates the Visual Studio solution (<c>Labs.sln</c>) of a course's repository.</summary>
 /// <remarks>Each lab gets a solution folder with its projects and Markdown pages, and another folder shows the sources of the API that
-/// students program against. The text is written by hand instead of with a library, because the same input must always give the same
-/// bytes.</remarks>
+/// students program against.</remarks>
 internal static class SlnFile
 {
     // Visual Studio's fixed project type GUIDs for a solution folder and a C# project.

@@ -33,7 +33,7 @@ internal static class SolutionLeak
 
     private static IEnumerable<string> Lines(SourceFile file) => file.Text().Split('\n').Select(line => line.Trim());
 
-    // Short lines, using directives, comments and field declarations are no evidence of copying, so they don't count.
+    // Short lines, using directives, comments and private readonly fields are no evidence of copying, so they don't count.
     private static bool IsDistinctiveStatement(string line) =>
         line.Length >= StatementLengthMin
         && line.EndsWith(';')

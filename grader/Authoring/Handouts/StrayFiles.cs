@@ -4,7 +4,7 @@ using Labs.Testing;
 namespace Labs.Grader.Authoring;
 
 /// <summary>Catches files in <c>labs/</c> that an instructor probably didn't mean to give to students, such as private notes.</summary>
-/// <remarks>Each method is an independent check. A file that is merely unusual gets a warning, while a likely leak is an error.</remarks>
+/// <remarks>A file that is merely unusual gets a warning, while a likely leak is an error.</remarks>
 internal static partial class StrayFiles
 {
     /// <summary>Returns a warning for each file that is outside the standard layout of a course, unless a standard page links to

@@ -20,8 +20,8 @@ internal sealed partial class FirstCommand(IReadOnlyList<SourceFile> files, IRea
         return $"grade {lab.Name} --part {part} --trials 1";
     }
 
-    /// <summary>Replaces the first example command in either of the two top-level READMEs, if it names a lab that students lack. Any other
-    /// file is returned unchanged.</summary>
+    /// <summary>Replaces the first example command in <c>README.md</c> or <c>labs/README.md</c>, if it names a lab that students lack. Any
+    /// other file is returned unchanged.</summary>
     public SourceFile WriteInto(SourceFile file)
     {
         if (file.Path is not ("README.md" or LabsPage)) return file;

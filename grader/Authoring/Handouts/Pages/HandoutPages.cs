@@ -2,8 +2,7 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Removes what a course withholds from the Markdown pages of all labs, without leaving broken links behind.</summary>
 /// <remarks><see cref="LabPages"/> cuts the hints and the dropped parts from a single page. But any page, even of another lab, may link to
-/// a section that was cut. So this class first cuts every page, and then removes the dead links from all of them. Its dictionaries of
-/// strings map a page's path to its text.</remarks>
+/// a section that was cut. So this class first cuts every page, and then removes the dead links from all of them.</remarks>
 internal static class HandoutPages
 {
     /// <summary>Returns the files with their pages cut. Other files, and pages from which nothing was cut, keep their exact
@@ -29,7 +28,7 @@ internal static class HandoutPages
         return result;
     }
 
-    // A page that was only about dropped parts is omitted from the result.
+    // Returns each page's text by its path. A page that was only about dropped parts is omitted.
     private static Dictionary<string, string> CutEach(Dictionary<string, string> originals, IReadOnlyDictionary<string, LabPages> labs)
     {
         Dictionary<string, string> pages = [];

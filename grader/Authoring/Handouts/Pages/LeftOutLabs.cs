@@ -4,9 +4,9 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Removes the labs that students don't get from the course's overview pages.</summary>
 /// <remarks>Even a lab's name or title can be a secret, for example that of an exam. <c>labs/README.md</c> lists all labs of the course,
-/// and an instructor may have written further lists in the other pages directly in <c>labs/</c>. A section, list item or table row is
-/// removed if its heading or text links to a left-out lab, and to no lab that students get. The pages inside a lab's folder are not
-/// changed, because a list there may state a requirement.</remarks>
+/// and an instructor may have written further lists in the other pages directly in <c>labs/</c>. A list item or table row is removed if it
+/// links to a left-out lab, and to no lab that students get. So is a section whose heading has only such links. The pages inside a lab's
+/// folder are not changed, because a list there may state a requirement.</remarks>
 /// <param name="leftOut">The names of the labs that students don't get.</param>
 /// <param name="given">The names of the labs that students get.</param>
 internal sealed partial class LeftOutLabs(IReadOnlyList<string> leftOut, IReadOnlyList<string> given)
