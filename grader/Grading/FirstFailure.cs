@@ -3,50 +3,66 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Finds a failure to show long before a grade ends: the first one that is certain to cost points.</summary>
-/// <remarks>Which one that is depends on the failures of earlier commands. The grade's result does not.</remarks>
+/// <summary>Picks the failure to show a student while a grade is still running: the first that is certain to cost points.</summary>
+/// <remarks>
+/// <para>A scenario may tolerate a few timeouts, so not every failed trial qualifies. This class counts each scenario's results until one
+/// scenario has lost its points. It also defines an order of the trials that finds a failure soon (<see cref="SortKeyOf"/>).
+/// <see cref="EarlyFailureReport"/> connects it to the running grade.</para>
+/// <para>The order, and so the chosen failure, depends on which seeds failed in earlier commands. The grade's result must not.</para>
+/// </remarks>
 internal sealed class FirstFailure
 {
     private const int TrialsOfShortGrade = 150;
 
-    // The first round has the trials that failed before, and the last one the scenarios whose failures are not shown early.
+    // Trials run in batches called rounds. The first round has the trials that failed in earlier commands. The last round has the scenarios
+    // whose failures are never shown early.
     private const int FirstRound = 0;
     private const int LastRound = int.MaxValue;
 
     private readonly GradeRequest _request;
+
+    // The counts of results so far, by scenario name. Only the scenarios whose failures may be shown early have an entry.
     private readonly Dictionary<string, TrialTally> _tallies = [];
+
     private readonly HashSet<(string Scenario, ulong Seed)> _failedLastTime = [];
-    private readonly Dictionary<string, int> _placesInSuite;
+    private readonly Dictionary<string, int> _positionsInSuite;
+
+    // Take clears _toShow, but this flag stays set, so that no second failure is chosen.
     private bool _isFound;
     private FailedTrial? _toShow;
 
-    /// <summary>Prepares the search.</summary>
+    /// <summary>Decides which of the requested scenarios may have a failure shown early.</summary>
     /// <param name="remembered">The seeds that failed in earlier commands.</param>
     public FirstFailure(GradeRequest request, RememberedSeeds remembered)
     {
         _request = request;
-        _placesInSuite = request.Scenarios.Index().ToDictionary(one => one.Item.Name, one => one.Index);
-        // A student who grades only an optional part, or only own tests, wants to see their failures.
+        _positionsInSuite = request.Scenarios.Index().ToDictionary(entry => entry.Item.Name, entry => entry.Index);
+        // A scenario without points is normally not worth showing. But if no scenario has points, the student is grading only an optional
+        // part or their own tests, and wants to see those failures.
         bool givesPoints = request.Scenarios.Any(scenario => scenario.Points > 0);
         foreach (var scenario in request.Scenarios)
         {
             if (scenario.IsHidden || (givesPoints && scenario.Points == 0)) continue;
             _tallies[scenario.Name] = TrialTally.Empty;
-            // The first trials of all scenarios have the same seed.
+            // Trial 0 has the same seed in every scenario, so a seed alone does not identify a trial.
             foreach (ulong seed in remembered.Of(request.Suite.Suite.Lab.Name, scenario.SeedName))
                 _failedLastTime.Add((scenario.Name, seed));
         }
     }
 
-    /// <summary>Prints the failure, while other trials go on. The function runs a trial again, traced.</summary>
+    /// <summary>Prints the failure while the other trials go on. Its second argument reruns a trial and records its events.</summary>
     public required Action<FailedTrial, Func<TrialRequest, TrialResult>> Show { get; init; }
 
-    /// <summary>Whether a grade shows a failure early. A bug can make even a few trials slow, and a student waits for them.</summary>
+    /// <summary>Whether a grade may take long enough for an early failure to be worth showing.</summary>
+    /// <param name="isOwnWork">Whether a student is grading their own code. Then even two trials qualify, because a bug can make them slow,
+    /// and the student is waiting.</param>
     public static bool IsUsefulFor(GradeRequest request, bool isOwnWork) =>
         request.Scenarios.Sum(request.TrialsOf) > (isOwnWork ? 1 : TrialsOfShortGrade);
 
-    /// <summary>Returns when a trial should run. Each round has twice as many trials of every scenario, in the suite's order.</summary>
-    public (int Round, int Scenario) SortKeyOf(TrialRequest trial) => (RoundOf(trial), _placesInSuite[trial.Scenario]);
+    /// <summary>Returns the key that sorts trials by round, and within a round by their scenario's position in the suite.</summary>
+    /// <remarks>Most bugs show in the first trials of some scenario. So the scenarios are interleaved, and the rounds double in
+    /// size.</remarks>
+    public (int Round, int Scenario) SortKeyOf(TrialRequest trial) => (RoundOf(trial), _positionsInSuite[trial.Scenario]);
 
     /// <summary>Records a finished trial. Only one thread at a time may call this.</summary>
     public void Add(Scenario scenario, TrialResult result)
@@ -55,7 +71,7 @@ internal sealed class FirstFailure
         var tally = before.Add(result);
         _tallies[scenario.Name] = tally;
 
-        // A part that is not written yet fails at once, and would hide the bug in the part that the student works on.
+        // Skip code that the student hasn't written yet. It fails at once, and would hide the bug in the part that they are working on.
         if (result.Verdict != Verdict.Failed || result.IsUnwritten() || !_request.HasLost(scenario, tally)) return;
         _isFound = true;
         _toShow = new FailedTrial(scenario, result);
@@ -68,6 +84,7 @@ internal sealed class FirstFailure
     {
         if (!_tallies.ContainsKey(trial.Scenario)) return LastRound;
         if (_failedLastTime.Contains((trial.Scenario, trial.Seed))) return FirstRound;
+        // One round has trial 0 of each scenario, the next has trials 1 and 2, the next 3 to 6, and so on.
         return FirstRound + 1 + BitOperations.Log2((uint)trial.Number + 1);
     }
 }

@@ -4,7 +4,9 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The options of a grading that are the same for all submissions of a class.</summary>
+/// <summary>The options of a grade that don't depend on the submission, so that a whole class of students can be graded alike.</summary>
+/// <remarks>They determine which trials run (<see cref="TrialsOf"/> and <see cref="SeedOf"/>), and under which limits.
+/// <see cref="GradeRequest"/> adds the submission.</remarks>
 internal abstract record GradeSettings
 {
     public required BuiltSuite Suite { get; init; }
@@ -12,7 +14,8 @@ internal abstract record GradeSettings
     /// <summary>The scenarios to run, in the suite's order.</summary>
     public required IReadOnlyList<Scenario> Scenarios { get; init; }
 
-    /// <summary>The seed from which all trial seeds are derived, or the id of the set of seeds if there is a secret.</summary>
+    /// <summary>The seed from which the seeds of all trials are derived, unless there is a <see cref="Secret"/>.</summary>
+    /// <remarks>With a secret, this is its <see cref="SeedSecret.SetId"/>, which only identifies the seeds in a result.</remarks>
     public required ulong BaseSeed { get; init; }
 
     /// <summary>The secret from which the seeds are derived; null to derive them from <see cref="BaseSeed"/>.</summary>
@@ -27,12 +30,13 @@ internal abstract record GradeSettings
     /// <summary>The parts of the sandbox that are required to run the submission.</summary>
     public SandboxFeatures RequiredSandbox { get; init; }
 
-    /// <summary>A hash of the reference solutions that replace the submission's own; empty if there are none.</summary>
+    /// <summary>A hash of the instructor's solutions that replace the student's code for earlier labs; empty if there are none.</summary>
     public string ReferenceHash { get; init; } = "";
 
-    /// <summary>Returns the number of a scenario's trials. A plan always has one.</summary>
+    /// <summary>Returns the number of trials to run. A scenario that replays a saved plan (a fixed list of steps) always has one.</summary>
     public virtual int TrialsOf(Scenario scenario) => scenario.Plan is not null ? 1 : Trials ?? scenario.Trials;
 
+    /// <summary>Returns the seed of a trial, by its number from 0. A scenario's <c>SeedName</c> stays the same if it is renamed.</summary>
     public ulong SeedOf(Scenario scenario, int trial) =>
         Secret?.SeedOf(scenario.SeedName, trial) ?? Seeds.Derive(BaseSeed, scenario.SeedName, trial);
 }

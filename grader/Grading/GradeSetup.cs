@@ -20,7 +20,8 @@ internal sealed class GradeSetup(GradeRequest request)
     /// <summary>Lists all trials, with the results that an interrupted grade has saved in the request's journal.</summary>
     public TrialTable CreateTable()
     {
-        // A search has hundreds of trials for a few points, so it must not use up the others' time.
+        // A search (a randomized scenario) has hundreds of trials for a few points. It goes last, so that it can't use up the total time
+        // before the other scenarios have run.
         var searchesLast = request.Scenarios.OrderBy(scenario => scenario.IsSearch);
         var codeToLoad = request.Submission.Job with { RequiredSandbox = request.RequiredSandbox };
         var table = new TrialTable(
@@ -32,8 +33,8 @@ internal sealed class GradeSetup(GradeRequest request)
             CanGetPoints = (name, tally) => request.CanGetPoints(ScenariosByName[name], tally),
         };
 
-        // To save a student's time, such a scenario may also skip its remaining trials. MayEndEarly says whether this grade allows that,
-        // and EndsAfter whether the failures so far have cost the points and are enough for a report.
+        // To save a student's time, a scenario that has lost its points may also skip its remaining trials. MayEndEarly says whether this
+        // grade allows that, and EndsAfter whether the failures so far have cost the points and are enough for a report.
         foreach (var scenario in request.Scenarios.Where(request.MayEndEarly))
             table.EndAfterFailures(scenario.Name, new ScenarioEnd(failures => request.EndsAfter(scenario, failures)));
         return table;
@@ -53,8 +54,8 @@ internal sealed class GradeSetup(GradeRequest request)
     /// <summary>Creates the report that shows one failure while the other trials still run. This may reorder the queue.</summary>
     public EarlyFailureReport CreateEarlyReport(FirstFailure firstFailure, TrialQueue queue, TracedReplays replays)
     {
-        // To find a failure soon, the scenarios usually take turns, in rounds. But the user's own total time may be tight, and then a slow
-        // trial of a late scenario could use up the time of the earlier ones. So with such a limit, the trials keep their order.
+        // To find a failure soon, the scenarios' trials are usually interleaved, in rounds. But a total time that the user has set may be
+        // tight, and a slow trial of a late scenario could then use up the time of earlier scenarios. So the trials keep their order.
         bool runsInRounds = !HasUserSetTotalTime;
         return new EarlyFailureReport(firstFailure, queue, ScenariosByName, replays, runsInRounds);
     }

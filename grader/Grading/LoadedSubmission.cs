@@ -3,9 +3,18 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>A submission that was read and compiled for one lab.</summary>
+/// <summary>A submission that has been compiled for one lab, with all that is needed to run its trials and to report on them.</summary>
+/// <remarks>
+/// <para><c>Load</c> is the usual way to get one. It compiles untrusted sources in a separate process, and refuses code that breaks a rule,
+/// such as by using a banned API. <c>Check</c> returns the violations instead. <see cref="Compile"/> works in the grader's own process,
+/// without a sandbox, so it is only for trusted sources.</para>
+/// <para>Messages have source paths in one of two forms. Results and report files use the path in a student's repository, such as
+/// <c>labs/raft/src/Raft.cs</c>, which is the same on every machine. The terminal gets a path from the working directory.</para>
+/// </remarks>
 /// <param name="Name">The name of its folder.</param>
 /// <param name="Files">The number of its files.</param>
+/// <param name="Job">The compiled code and the lab's suite, which a worker process loads to run trials.</param>
+/// <param name="Replay">Writes the command lines that reports suggest, such as the one that replays a failed trial.</param>
 internal sealed record LoadedSubmission(string Name, int Files, string SourceHash, WorkerJob Job, SuggestedCommands Replay)
 {
     /// <summary>The folder to which its files' paths are relative; null if the files are in an archive.</summary>
@@ -23,15 +32,16 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     /// <summary>Explanations of how the submission was read, if it was ambiguous.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>The other hashes that a release before 1.2.0 may have stored for the same files.</summary>
+    /// <summary>The hashes that a release before 1.2.0, whose hash depended on line ends, may have stored for the same files.</summary>
     public IReadOnlyList<string> FormerHashes { get; init; } = [];
 
-    /// <summary>The sandbox of the compiler.</summary>
-    /// <remarks>If the grader compiled trusted sources in its own process, all features are set, so that only the workers' sandbox
-    /// counts.</remarks>
+    /// <summary>The protections that the compiler's process had.</summary>
+    /// <remarks>A result claims only the protections that both the compiler and the workers had. Trusted sources need none while they are
+    /// compiled, so the default has all flags set, and then only the workers' sandbox counts.</remarks>
     public SandboxFeatures CompilerSandbox { get; init; } = ~SandboxFeatures.None;
 
-    /// <summary>Reads and compiles a submission, and refuses it if it breaks a rule.</summary>
+    /// <summary>Reads and compiles a submission, and refuses it if it breaks a rule. Errors have paths for the terminal.</summary>
+    /// <param name="choice">Where the submission is, and what replaces the student's code for earlier labs.</param>
     /// <param name="isSimulated">Whether to compile it for the simulation or for real processes.</param>
     /// <exception cref="InputException">The submission is missing, does not compile, or breaks a rule.</exception>
     public static LoadedSubmission Load(BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel, bool isSimulated = true)
@@ -41,7 +51,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     }
 
     /// <summary>Reads and compiles a submission with a shared compiler, and refuses it if it breaks a rule.</summary>
-    /// <remarks>The paths in a refusal are those of a student's repository, as a result needs them.</remarks>
+    /// <remarks>Errors have the paths of a student's repository, so that they can be stored in a result.</remarks>
     /// <inheritdoc cref="Load(BuiltSuite, SubmissionChoice, CancellationToken, bool)"/>
     public static LoadedSubmission Load(
         CompilerClient compiler, BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel, bool isSimulated = true)
@@ -58,7 +68,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     }
 
     /// <summary>Reads and compiles a submission, and lists the rules that it breaks.</summary>
-    /// <remarks>If there are any, it must not run.</remarks>
+    /// <remarks>The caller must not run a submission that has any violations.</remarks>
     /// <inheritdoc cref="Load(BuiltSuite, SubmissionChoice, CancellationToken, bool)"/>
     /// <exception cref="InputException">The submission is missing or does not compile.</exception>
     public static (LoadedSubmission Submission, IReadOnlyList<SourceProblem> Violations) Check(
@@ -68,7 +78,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         return ForTerminal(suite, choice, () => Check(compiler, suite, choice, cancel));
     }
 
-    /// <summary>Loads a submission. If it is refused, the paths in the message begin at the working directory.</summary>
+    /// <summary>Calls <paramref name="load"/>, and rewrites the paths in its error, if any, to begin at the working directory.</summary>
     public static T ForTerminal<T>(BuiltSuite suite, SubmissionChoice choice, Func<T> load)
     {
         try
@@ -81,11 +91,12 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         }
     }
 
-    /// <summary>Compiles an instructor's sources, with the reference solutions of lower labs.</summary>
-    /// <param name="below">The compiled reference solutions of the labs that it builds on.</param>
-    /// <param name="checksBans">Whether the rules for students apply.</param>
-    /// <param name="models">The lower labs that the suite's models replace.</param>
-    /// <exception cref="InputException">It does not compile, or it breaks a rule.</exception>
+    /// <summary>Compiles trusted sources, such as an instructor's solution or a deliberately broken variant, in this process.</summary>
+    /// <param name="below">The compiled reference solutions of the earlier labs that this lab builds on; see
+    /// <see cref="CompileBelow"/>.</param>
+    /// <param name="checksBans">Whether to refuse banned APIs and other forbidden code, as for a student.</param>
+    /// <param name="models">The earlier labs that are replaced by models, which are stand-ins that come with the suite.</param>
+    /// <exception cref="InputException">The sources don't compile, or they break a rule.</exception>
     public static LoadedSubmission Compile(
         BuiltSuite suite,
         string name,
@@ -97,7 +108,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         var compiled = RoslynCompiler.CompileLab(suite.Suite.Lab, files, suite.Files.Contracts);
         var findings = checksBans ? Verifier.Check(compiled, CancellationToken.None) : new Findings([], []);
         if (findings.Violations.Count > 0) throw BrokenRules.Refusal(findings.Violations);
-        var references = below.Select(one => one.Image with { IsReference = true });
+        var references = below.Select(earlierLab => earlierLab.Image with { IsReference = true });
         var job = new WorkerJob(suite.Files, [compiled.Image, .. references]) { Models = models ?? [] };
         var replay = new SuggestedCommands(suite.Suite.Lab.Name, name, []) { Plans = suite.Plans };
         if (models is [_, ..]) replay = replay.WithModels(suite.Suite.Lab, models);
@@ -119,22 +130,22 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         var builder = new CompileJobBuilder(choice, lab, suite.Files.Contracts) { IsSimulated = isSimulated };
         var models = choice.ModelsOf(suite.Suite.Lab);
         var (job, root) = builder.Build();
-        var checkedOne = compiler.Check(job, cancel);
+        var compiled = compiler.Check(job, cancel);
         var submission = new LoadedSubmission(
             choice.Name,
-            checkedOne.Files,
-            checkedOne.SourceHash,
-            new WorkerJob(suite.Files, checkedOne.Images) { Models = models },
+            compiled.Files,
+            compiled.SourceHash,
+            new WorkerJob(suite.Files, compiled.Images) { Models = models },
             SuggestedCommands.Of(suite.Suite.Lab, choice) with { Plans = suite.Plans })
         {
             Root = root,
             FromHere = new SourcePaths(choice, root).InTerminal,
-            Sources = new SourceLines([.. checkedOne.Sources.SelectMany(files => files)]),
-            Warnings = checkedOne.Warnings,
-            FormerHashes = checkedOne.FormerHashes,
-            Notes = [.. checkedOne.Notes.Select(SourcePaths.InRepository)],
-            CompilerSandbox = checkedOne.Sandbox,
+            Sources = new SourceLines([.. compiled.Sources.SelectMany(files => files)]),
+            Warnings = compiled.Warnings,
+            FormerHashes = compiled.FormerHashes,
+            Notes = [.. compiled.Notes.Select(SourcePaths.InRepository)],
+            CompilerSandbox = compiled.Sandbox,
         };
-        return (submission, checkedOne.Violations);
+        return (submission, compiled.Violations);
     }
 }

@@ -3,9 +3,12 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The scenarios and plans in this repository's <c>labs/LAB/my-tests</c>, compiled and loaded.</summary>
-/// <remarks>They never come from a submission, so grading someone's code doesn't run their tests.</remarks>
-/// <param name="Content">What a worker needs to run them.</param>
+/// <summary>Compiles and loads the tests that a student has written in <c>labs/LAB/my-tests</c>, so that the grader can run them.</summary>
+/// <remarks>The folder may have scenarios in C#, and <i>plans</i>, which are files that list the steps of one trial. Neither gives points.
+/// The tests always come from the user's own repository, never from the graded submission, so grading someone's code doesn't run their
+/// tests.</remarks>
+/// <param name="Content">The compiled scenarios and the plans, which a worker process needs to run them.</param>
+/// <param name="Suite">A suite with only the student's tests, and none of the lab's scenarios.</param>
 internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<SourceProblem> Warnings)
 {
     /// <summary>Whether the folder also has unit tests, which only <c>dotnet test</c> compiles.</summary>
@@ -14,6 +17,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     /// <summary>Whether a scenario uses the student's classes, so that it must be compiled again when they change.</summary>
     public bool UsesSubmission => Content.Submission is not null;
 
+    // The course's folder, for the link to the manual in an error message.
     private string? Course { get; init; }
 
     private string UnitTestNote => $"a [Test] runs only under dotnet test labs/{Suite.Lab.Name}/{MyTests.Folder}";
@@ -25,6 +29,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     public static MyTestsBuild Load(CompilerClient compiler, LabCatalog catalog, BuiltSuite suite, CancellationToken cancel)
     {
         string lab = suite.Suite.Lab.Name, folder = FolderOf(catalog, lab);
+        // This chooses the user's own code: no other submission's folder, and no reference solutions.
         var choice = new SubmissionChoice(catalog, null, []);
         try
         {
@@ -33,6 +38,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
             var sources = new MyTestsSources(suite.Files, new SubmissionSources(MyTests.Folder, entries).Files);
             var compiled = sources.Files.Count == 0 ? null : Compile(compiler, sources, choice, suite.Suite.Lab, cancel);
             if (compiled is { Violations.Count: > 0 }) throw BrokenRules.Refusal(compiled.Violations, MyTests.Folder);
+            // The first image is the tests' assembly. A second image, with the student's classes, exists only if the tests use them.
             var content = new MyTests(compiled?.Images[0], MyTests.ReadPlans(folder, lab))
             {
                 Submission = compiled?.Images.ElementAtOrDefault(1),
@@ -50,8 +56,8 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
         }
     }
 
-    /// <summary>Returns the tests.</summary>
-    /// <exception cref="InputException">There are none.</exception>
+    /// <summary>Returns the tests, for a command that needs at least one.</summary>
+    /// <exception cref="InputException">There are none. The message says how to write one.</exception>
     public Suite Require()
     {
         if (Suite.Scenarios.Count > 0) return Suite;
@@ -60,7 +66,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
         throw new InputException($"labs/{Suite.Lab.Name}/{MyTests.Folder} has no scenario and no plan; {help}");
     }
 
-    /// <summary>Lets a submission's trials run these tests, too.</summary>
+    /// <summary>Returns a copy of a submission whose workers can also run these tests.</summary>
     public LoadedSubmission AddTo(LoadedSubmission submission) => submission with
     {
         Job = submission.Job with { MyTests = Content },
@@ -69,7 +75,8 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
         Notes = HasUnitTests ? [.. submission.Notes, UnitTestNote] : submission.Notes,
     };
 
-    // Few scenarios use the student's classes. All others stay compiled while the student edits these.
+    // Few tests use the student's classes. So first try to compile without those classes, which keeps the build valid while the student
+    // edits the solution. If the tests have a real error, the second attempt reports it.
     private static CheckedSubmission Compile(
         CompilerClient compiler, MyTestsSources sources, SubmissionChoice choice, Lab lab, CancellationToken cancel)
     {

@@ -4,11 +4,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The result of a submission that can't run, because it does not compile or breaks a rule: no points, and the reason.</summary>
+/// <summary>Creates the result for a submission that can't be run, for example because it doesn't compile or uses a banned API.</summary>
+/// <remarks>Reports and gradebooks still need a result. It has the usual form, with every scenario failed without any trial, and it states
+/// the reason.</remarks>
 internal static class Refusal
 {
-    /// <summary>Creates the result.</summary>
-    /// <param name="baseSeed">The seed, or the id of the set of seeds.</param>
+    /// <summary>Creates a result with no points.</summary>
+    /// <param name="submission">The submission's name.</param>
+    /// <param name="baseSeed">The <see cref="GradeSettings.BaseSeed"/> that the grade would have had.</param>
+    /// <param name="reason">The message for the student, such as the compiler's errors.</param>
     public static LabResult Result(
         BuiltSuite suite, IReadOnlyList<Scenario> scenarios, string submission, ulong baseSeed, string reason) => new()
         {
@@ -26,6 +30,7 @@ internal static class Refusal
             Refusal = reason,
         };
 
+    // Scoring calls a scenario without trials inconclusive, so the verdict is overridden.
     private static TestResult WithoutTrials(Scenario scenario, Lab lab) =>
         Scoring.Combine(scenario, trials: [], new SuggestedCommands(lab.Name, null, [])) with { Verdict = TestVerdict.Failed };
 }

@@ -4,18 +4,19 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Excuses the ways in which a result file of an earlier release may differ from today's result, and still be right.</summary>
-/// <remarks>To excuse a difference, <see cref="Excuse"/> copies the file's value into today's result, before the two are compared:
+/// <summary>Lets <c>grade --verify</c> accept a correct result file of an earlier release, even if today's rerun differs.</summary>
+/// <remarks>Releases reword messages, add members to the file and edit labs, and none of that makes the file wrong. To excuse such a
+/// difference, <see cref="Excuse"/> copies the file's value into today's result before the two are compared. It copies:
 /// <list type="bullet">
-/// <item>always the release, the suite's hash, the notes, and the words for a failure or for advice;</item>
+/// <item>always the release, the suite's hash, the notes, and the wording of failures and of advice (warnings that cost no points);</item>
 /// <item>the submission's hash, if it is the one that an earlier release calculated for the same sources;</item>
 /// <item>if the lab has changed, each scenario's name, part, advice and maximum points;</item>
 /// <item>if a scenario's trials have changed, but its verdict is the same, all of its result except the score.</item>
 /// </list>
-/// A change must preserve this: a score always follows from today's verdict.</remarks>
+/// A change must preserve this: a score is never copied, but follows from today's verdict. Otherwise a forged score would pass.</remarks>
 internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
 {
-    /// <summary>Whether the file is not of this release. A file of a later release is refused before it gets here.</summary>
+    /// <summary>Whether an earlier release wrote the file. The caller has already refused any file of a later release.</summary>
     public bool IsOfEarlierRelease => file.Framework != Release.Current;
 
     /// <summary>Whether the lab has changed since the file's release. Then only the file knows its points and numbers of trials.</summary>
@@ -24,7 +25,7 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
     /// <summary>Tells which scenarios may have had other trials in the file's release.</summary>
     public ChangedTrials Trials { get; } = new(file.Framework, suite.Suite);
 
-    // Earlier releases may have stored other hashes for the same sources, which are the FormerHashes.
+    // Early releases hashed the same sources differently. FormerHashes has the values that they may have stored.
     private bool HasSameSuite => file.SuiteHash == suite.SourceHash || suite.FormerHashes.Contains(file.SuiteHash);
 
     /// <summary>Returns today's result with the file's value wherever the releases may differ.</summary>
@@ -42,6 +43,7 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
         };
     }
 
+    // Here and below, "stored" is a scenario's result in the file, and "now" its result in today's rerun.
     private TestResult ExcuseInScenario(TestResult stored, TestResult now)
     {
         var scored = HasLabChanged ? WithDefinitionOf(stored, now) : now;
@@ -49,6 +51,7 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
         return isVerdictEnough ? stored with { Score = scored.Score } : WithWordsOf(stored, scored);
     }
 
+    // Takes from the file what an edit of the lab may have changed, and scores today's verdict with the file's maximum points.
     private static TestResult WithDefinitionOf(TestResult stored, TestResult now) => now with
     {
         Name = stored.Name,
@@ -59,24 +62,25 @@ internal sealed class ReleaseDifferences(LabResult file, BuiltSuite suite)
         Score = now.Verdict == TestVerdict.Passed ? stored.Points : 0,
     };
 
-    /// <summary>Returns today's result of a scenario in the file's words, without the members that its release lacked.</summary>
+    /// <summary>Returns today's result of a scenario with the file's wording, and without members that its release lacked.</summary>
     internal static TestResult WithWordsOf(TestResult stored, TestResult now)
     {
         var failures = now.Failures.Select(failure => WithWordsOfSameRun(stored, failure));
-        // Up to release 1.2.0, a failure had its reason only as a sentence.
+        // Up to release 1.2.0, a failure had only a Reason sentence, and not its parts, such as Text and Cause.
         bool hasOnlySentences = stored.Failures is [{ Text: null }, ..];
         return now with
         {
             Failures = hasOnlySentences ? [.. failures.Select(AsSentence)] : [.. failures],
-            // Only 1.4.0 has this count, of the passed trials that did not reach the end of their scenario.
+            // Only release 1.4.0 wrote this count, of the passed trials that did not reach the end of their scenario.
             EndedEarly = stored.EndedEarly,
-            // The framework words some advice, so its text can change although the suite has not.
+            // Some advice is worded by the framework, so its text can change even if the suite hasn't. Its presence must still match.
             Advice = stored.Advice is not null && now.Advice is not null ? stored.Advice : now.Advice,
             AdvisedRule = WithTextOf(stored.AdvisedRule, now.AdvisedRule),
         };
     }
 
-    // A later release may describe the same run in other words, and with a more exact line.
+    // A later release may describe the same run in other words, or with a more exact source line. An equal trace hash shows that it is the
+    // same run. Any other failure stays as it is, so that the comparison reports it.
     private static TrialFailure WithWordsOfSameRun(TestResult stored, TrialFailure now)
     {
         var old = stored.Failures.FirstOrDefault(failure => failure.Trial == now.Trial && failure.TraceHash == now.TraceHash);

@@ -16,7 +16,7 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
     private const int TrialsPerRepeat = 20;
     private const int TracedTries = 3;
 
-    // One explanation for each scenario is enough, because it takes up to six processes.
+    // The scenarios for which Explain has run. Once for each scenario is enough, because it starts up to six processes.
     private readonly HashSet<string> _explainedScenarios = new(StringComparer.Ordinal);
 
     /// <summary>A filter that can leave a trial of the sample out, by its index in the table.</summary>
@@ -35,7 +35,8 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
     /// <param name="findSaved">Returns the result that an interrupted grade has saved for a repeat, or null.</param>
     public void Run(TrialTable graded, Action<int, TrialResult> onFinished, Func<TrialRequest, TrialResult?> findSaved)
     {
-        // The repeat with the index i belongs to the graded trial with the index due[i].
+        // Trials that ended at a limit of time or memory are left out, because no second run would match them. The repeat with the index i
+        // belongs to the graded trial with the index due[i].
         int[] due =
         [
             .. Enumerable.Range(0, graded.Trials.Count)
@@ -51,38 +52,41 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
         {
             OnFinished = (i, result) => onFinished(due[i], result),
         };
-        // The first runs may have used up the time for all trials. Without new time, even scenarios that have passed would fail here.
+        // All trials share a budget of time, which the first runs may have used up. Without a new budget, the repeats would fail even for
+        // scenarios that have passed.
         pool.RenewBudget();
         pool.Run(queue, cancel);
         for (int i = 0; i < due.Length; i++)
         {
-            // A run that has stopped itself to stay within its limits can't be compared, because the machine has decided where it stopped.
+            // A large trial stops itself when it nears its limit of time or memory. Where it stops depends on the machine, so such a repeat
+            // can't be compared.
             if (repeats.Results[i] is not { } second || HostMeter.HasEnded(second)) continue;
             if (graded.Results[due[i]] is { } first && !IsSame(first, second))
-                graded.Results[due[i]] = KilledOrDied.Is(second) ? second : Differing(repeats.Job, repeats.Trials[i], first, second);
+                graded.Results[due[i]] = KilledOrDied.Is(second) ? second : AsMismatch(repeats.Job, repeats.Trials[i], first, second);
         }
     }
 
-    // The reason is not compared: it may contain the text of a student's exception, which is not part of the trace.
+    // The failure's message is not compared: it may contain the text of a student's exception, which is not part of the trace.
     private static bool IsSame(TrialResult a, TrialResult b) =>
         a.Verdict == b.Verdict
         && a.Run.TraceHash == b.Run.TraceHash
         && a.Run.Failure?.Kind == b.Run.Failure?.Kind
         && a.Run.VirtualTime == b.Run.VirtualTime;
 
-    private TrialResult Differing(WorkerJob job, TrialRequest trial, TrialResult first, TrialResult second)
+    // Turns the first run's result into a failure that says how the two runs differed.
+    private TrialResult AsMismatch(WorkerJob job, TrialRequest trial, TrialResult first, TrialResult second)
     {
         bool isFirstOfScenario = _explainedScenarios.Add(trial.Scenario);
-        string difference = isFirstOfScenario ? Explain(job, trial, first, second) : WithoutTraces(first, second);
+        string difference = isFirstOfScenario ? Explain(job, trial, first, second) : ExplainWithoutTraces(first, second);
         var failure = new Failure(
             FailureKind.Nondeterministic,
             $"two runs with the same seed, in two processes, differed: {difference}",
             first.Run.VirtualTime,
-            $"The first run {Ending(first)}; the second {Ending(second)}.");
+            $"The first run {OutcomeText(first)}; the second {OutcomeText(second)}.");
         return first with { Verdict = Verdict.Failed, Run = first.Run with { Failure = failure, Inconclusive = null } };
     }
 
-    private static string Ending(TrialResult result) => result.Verdict switch
+    private static string OutcomeText(TrialResult result) => result.Verdict switch
     {
         Verdict.Passed => "passed",
         Verdict.Inconclusive => $"was inconclusive: {result.Run.Inconclusive}",
@@ -101,21 +105,22 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
             if (FirstDifference(a.Run.Trace, b.Run.Trace) is { } difference) return difference;
         }
 
-        return WithoutTraces(first, second);
+        return ExplainWithoutTraces(first, second);
     }
 
-    private static string WithoutTraces(TrialResult first, TrialResult second) => first.Verdict == second.Verdict
+    private static string ExplainWithoutTraces(TrialResult first, TrialResult second) => first.Verdict == second.Verdict
         ? $"their traces had the hashes {Seeds.Format(first.Run.TraceHash)} and {Seeds.Format(second.Run.TraceHash)}"
-        : $"one {Ending(first)}, the other {Ending(second)}";
+        : $"one {OutcomeText(first)}, the other {OutcomeText(second)}";
 
     private static string? FirstDifference(IReadOnlyList<TraceEvent> a, IReadOnlyList<TraceEvent> b)
     {
         int at = 0;
         while (at < a.Count && at < b.Count && TraceText.Line(a[at]) == TraceText.Line(b[at])) at++;
         if (at == a.Count && at == b.Count) return null;
-        return $"event {at} was [{Describe(a, at)}] in one run and [{Describe(b, at)}] in the other";
+        return $"event {at} was [{DescribeEvent(a, at)}] in one run and [{DescribeEvent(b, at)}] in the other";
     }
 
-    private static string Describe(IReadOnlyList<TraceEvent> trace, int at) =>
+    // Returns the event as a line of the trace, without the padding between its columns.
+    private static string DescribeEvent(IReadOnlyList<TraceEvent> trace, int at) =>
         at < trace.Count ? string.Join(' ', TraceText.Line(trace[at]).Split(' ', StringSplitOptions.RemoveEmptyEntries)) : "the end";
 }

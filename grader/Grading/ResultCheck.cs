@@ -5,23 +5,26 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Repeats the grading of a result file, and says whether the result is the same (<c>--verify</c>).</summary>
+/// <summary>Implements <c>grade --verify</c>, which detects a forged or wrong result file by grading the submission again.</summary>
 /// <remarks>
+/// <para>Trials are deterministic, so the same submission and seeds must give the same result. This class takes the settings for the rerun
+/// from the file, and prints how the two results compare. It runs no trials itself, and the file is untrusted input.</para>
 /// <para>The caller takes these steps in order, and stops at the first obstacle: <see cref="CheckHidden"/>;
 /// <see cref="NeedsOtherRelease"/>; <see cref="WithTrialsOfFile"/>; <see cref="ProvenanceDifferences"/>; then it runs the trials, and calls
 /// <see cref="PrintComparison"/>.</para>
-/// <para>A file of an earlier release may differ in some ways, and still be right. <see cref="ReleaseDifferences"/> lists those.</para>
+/// <para>A file of an earlier release may differ in some ways, and still be right. <see cref="ReleaseDifferences"/> lists those.
+/// Throughout, <c>stored</c> means the file's result, and <c>now</c> that of the rerun.</para>
 /// </remarks>
 internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWriter output)
 {
-    private const int DifferencesMax = 20;
+    private const int ShownDifferencesMax = 20;
     private const int TrialsMax = 1_000_000;
-    private const string Releases = "grader/reference/compatibility.md lists the releases";
+    private const string ReleasesHint = "grader/reference/compatibility.md lists the releases";
 
     private readonly LabResult _file = saved.Result;
     private readonly ReleaseDifferences _releases = new(saved.Result, suite);
 
-    /// <summary>The seed from which the trial seeds were derived, or the id of the set of seeds.</summary>
+    /// <summary>The seed from which the file's trial seeds were derived. If they came from a secret, this is only an id for them.</summary>
     public ulong BaseSeed => _file.BaseSeed;
 
     /// <summary>The scenarios of the file, in its order.</summary>
@@ -32,10 +35,12 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     public bool NeedsOtherRelease => !Release.HasSameTrials(_file.Framework);
 
     /// <summary>Checks that the file and the lab either both have the hidden scenarios, or both lack them.</summary>
+    /// <remarks>Hidden scenarios exist only in the instructor's course. The <i>handout</i>, which students get, knows only their
+    /// points.</remarks>
     /// <exception cref="InputException">Only one of them has the hidden scenarios.</exception>
     public void CheckHidden()
     {
-        // In a result and in a part, HiddenPoints are the points of the hidden scenarios that are absent.
+        // HiddenPoints counts the points of hidden scenarios that are absent. So it is positive only in a handout and in its results.
         if (_file.HiddenPoints > 0 && suite.Suite.Scenarios.Any(scenario => scenario.IsHidden))
             throw new InputException("the result was graded in a handout, without the hidden scenarios; verify it in that handout, or grade the submission here without --verify");
         if (_file.Tests.Any(test => test.IsHidden) && suite.Suite.Lab.Parts.Any(part => part.HiddenPoints > 0))
@@ -47,12 +52,13 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         string release = PlainText.Line(_file.Framework, most: 100);
         output.WriteLine($"Not verified: this file needs release {release}, which graded it.");
         output.WriteLine($"  framework: \"{release}\" in the file, \"{Release.Current}\" now");
-        output.WriteLine($"In this release, the same seeds {(Release.IsLater(release) ? "may " : "")}produce different trials; {Releases}.");
+        output.WriteLine($"In this release, the same seeds {(Release.IsLater(release) ? "may " : "")}produce different trials; {ReleasesHint}.");
     }
 
-    /// <summary>Gives a request the file's numbers of trials.</summary>
-    /// <remarks>If the lab has changed since the file's release, each scenario runs as many trials as the file has. Otherwise the first
-    /// grading's plan is inferred, and a scenario that ended early there may end after as many failures again.</remarks>
+    /// <summary>Returns a request that runs the same trials as the grade that wrote the file.</summary>
+    /// <remarks>Usually the planned number of trials is inferred (see <see cref="PlannedTrials"/>), and a scenario that ended early in the
+    /// file may end again after as many failures. But if the lab has changed since the file's release, its default numbers of that time are
+    /// unknown, so each scenario simply runs as many trials as the file has.</remarks>
     /// <exception cref="InputException">The file's numbers of trials are inconsistent.</exception>
     public GradeRequest WithTrialsOfFile(GradeRequest request)
     {
@@ -60,9 +66,9 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         if (_releases.HasLabChanged)
             return request with { TrialsByScenario = pairs.ToDictionary(pair => pair.Scenario.Name, StoredTrialsOf) };
 
-        var inFile = new PlannedTrials(saved);
-        var planned = request with { Trials = inFile.Infer(Scenarios) };
-        var endedEarly = pairs.Where(pair => inFile.StatesEndAsLost(pair.Stored, planned.TrialsOf(pair.Scenario)));
+        var inference = new PlannedTrials(saved);
+        var planned = request with { Trials = inference.Infer(Scenarios) };
+        var endedEarly = pairs.Where(pair => inference.StatesEndAsLost(pair.Stored, planned.TrialsOf(pair.Scenario)));
         return planned with
         {
             EarlyEnds = endedEarly.ToDictionary(pair => pair.Scenario.Name, pair => pair.Stored.Failed),
@@ -72,7 +78,8 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         };
     }
 
-    /// <summary>Lists the differences in what is graded, such as the submission's hash. They make it pointless to run any trial.</summary>
+    /// <summary>Lists the differences in what is graded, such as the submission's hash. Any of them makes a rerun pointless.</summary>
+    /// <param name="now">Today's result. It needs no finished trials.</param>
     public IReadOnlyList<Difference> ProvenanceDifferences(GradeRequest request, LabResult now) =>
         ResultComparison.ProvenanceDifferences(saved, _releases.Excuse(request.Submission, now));
 
@@ -99,7 +106,8 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
 
     private void PrintWhatIsNotChecked(LabResult now)
     {
-        // A result with a missing scenario looks like one that was made with --part or --scenario.
+        // A file from which a scenario was deleted looks like one that was made with --part or --scenario. So the gap can't be rejected,
+        // only pointed out.
         var (tests, all) = (now.Tests.Count, suite.Suite.Scenarios.Count);
         if (tests < all) output.WriteLine($"The file has only {tests} of the lab's {all} scenarios; its points cover only these.");
         if (_releases.HasLabChanged)
@@ -124,7 +132,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
             .Where(pair => _releases.IsOfEarlierRelease && pair.Stored.Verdict != pair.Now.Verdict)
             .ToList();
         var changed = otherVerdicts.FindAll(pair => _releases.Trials.MayDiffer(pair.Stored, pair.Now));
-        // The other figures of a changed scenario say nothing.
+        // A changed scenario with another verdict is listed below. Its counts and hashes are expected to differ, so leave them out.
         var shown = differences.Where(difference => !changed.Exists(pair => pair.Stored.Name == difference.Scenario));
         PrintNotVerified(differences, [.. shown]);
         PrintVerdicts($"These scenarios have changed since release {_file.Framework}, and now give other verdicts:", changed);
@@ -142,12 +150,14 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
         Scenario[] found = [.. _file.Tests.Select(test => suite.Suite.Find(test.Name) ?? throw new InputException(
             $"{suite.Suite.Lab.Name} has no scenario '{test.Name}', which is in the result; use the lab as it was when release "
             + $"{_file.Framework} graded it"))];
-        return found.CountBy(scenario => scenario.Name).FirstOrDefault(name => name.Value > 1) is { Key: { } twice }
-            ? throw new InputException($"the result has the scenario {twice} twice, under two of its names")
+        // A renamed scenario is also found by its former names, so two different names in the file can mean the same scenario.
+        return found.CountBy(scenario => scenario.Name).FirstOrDefault(name => name.Value > 1) is { Key: { } duplicate }
+            ? throw new InputException($"the result has the scenario {duplicate} twice, under two of its names")
             : found;
     }
 
-    // The scores can differ only if the points were taken from the file, where anyone could have moved them.
+    // Even without any differences, the totals can differ if the lab has changed. The comparison then took each scenario's maximum points
+    // from the file, where anyone could have moved them to the scenarios that passed.
     private void PrintVerified(LabResult now) => output.WriteLine(now.Score == _file.Score && now.MaxScore == _file.MaxScore
         ? "Verified: the second grading has the same result as the file."
         : "Verified: the verdicts are the same, but the points could not be checked. "
@@ -166,12 +176,13 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     {
         if (MayNeedSecret(request)) output.WriteLine("If the first grading used secret seeds, add --seed-secret.");
         if (haveScenariosChanged)
-            output.WriteLine($"To check the file's verdicts, verify with release {_file.Framework}; {Releases}.");
+            output.WriteLine($"To check the file's verdicts, verify with release {_file.Framework}; {ReleasesHint}.");
         else if (_releases.HasLabChanged)
-            output.WriteLine($"A scenario may have been corrected since. To be sure, verify with release {_file.Framework}; {Releases}.");
+            output.WriteLine($"A scenario may have been corrected since. To be sure, verify with release {_file.Framework}; {ReleasesHint}.");
     }
 
-    // A file doesn't say whether its base seed is the id of a secret. But it is not if a failed trial's seed was derived from it.
+    // Whether the user may have forgotten --seed-secret. A file doesn't say whether its base seed is really the id of a secret. But it
+    // isn't if it is the lab's default seed, or if the seed of a listed failure can be derived from it.
     private bool MayNeedSecret(GradeRequest request)
     {
         if (request.Secret is not null || BaseSeed == Seeds.OfLab(suite.Suite.Lab.Name)) return false;
@@ -182,8 +193,8 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     private void PrintNotVerified(IReadOnlyList<Difference> differences, IReadOnlyList<Difference> shown)
     {
         output.WriteLine("Not verified: the second grading differs from the file.");
-        foreach (var difference in shown.Take(DifferencesMax)) output.WriteLine($"  {difference.Line}");
-        if (shown.Count > DifferencesMax) output.WriteLine($"  ... and {shown.Count - DifferencesMax} more");
+        foreach (var difference in shown.Take(ShownDifferencesMax)) output.WriteLine($"  {difference.Line}");
+        if (shown.Count > ShownDifferencesMax) output.WriteLine($"  ... and {shown.Count - ShownDifferencesMax} more");
         if (Has("suiteHash"))
             output.WriteLine("The lab or the framework has changed since the first grading. Use the commit of the repository with which it was made.");
         if (Has("submissionHash")) output.WriteLine("Other files were graded. If the first grading used --with-reference, add the same option.");

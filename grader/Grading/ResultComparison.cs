@@ -3,22 +3,24 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Compares a result file with today's result, value by value.</summary>
-/// <remarks>Both are compared as JSON, so that no member can be forgotten. For example, a forged score gives the line
-/// <c>tests[2].score: 10 in the file, 0 now</c>, followed by the scenario's name.</remarks>
+/// <summary>Lists the values in which a stored result file differs from today's rerun, for <c>grade --verify</c>.</summary>
+/// <remarks>Today's result is serialized, and the two are compared as JSON, so that no member can be forgotten. A new member of the file is
+/// therefore compared automatically. If it can differ between two correct grades, add it to <see cref="Ignored"/>. For example, a forged
+/// score gives the line <c>tests[2].score: 10 in the file, 0 now</c>, followed by the scenario's name.</remarks>
 internal static class ResultComparison
 {
-    // The members that may differ in a correct repetition, at any depth of the file.
+    // The JSON members that may differ between two correct grades. They are skipped at any depth of the file.
     private static readonly string[] Ignored =
     [
-        // They depend on when, where and how the grade ran.
+        // These depend on when, where and how the grade ran. "walls" lists the protections of the sandbox.
         "wallSeconds", "walls", "submission", "replay", "commit", "handedInAt", "courseRelease",
-        // They only describe a failure. The trace hash covers its time, which earlier releases didn't store.
+        // These only describe a failure. Its virtual time, which earlier releases didn't store, is covered by the trace hash.
         "reason", "unwritten", "evidence", "atSeconds",
-        // Of a shard, only the scenarios are repeated.
+        // A shard is one machine's share of the scenarios. Its file is verified by an unsharded grade of just those scenarios.
         "shard", "shardOf", "hiddenPoints", "coverage",
     ];
 
+    // The members that say what was graded. They are known before any trial has run.
     private static readonly string[] Provenance = ["lab", "submissionHash", "suiteHash", "framework", "models"];
 
     /// <summary>Lists only the differences in what was graded: the lab, the submission, the suite, the release and the models.</summary>
@@ -36,6 +38,7 @@ internal static class ResultComparison
         foreach (string member in ComparedNames(saved.Json, nowJson))
         {
             var (stored, today) = (Member(saved.Json, member), Member(nowJson, member));
+            // Scenarios are compared one by one, so that each difference can name its scenario.
             if (member == Difference.Tests && stored.GetArrayLength() == today.GetArrayLength())
                 differences.AddRange(CompareScenarios(saved.Result.Tests, stored, today));
             else
@@ -62,15 +65,18 @@ internal static class ResultComparison
                 .SelectMany((items, i) => Compare($"{path}[{i}]", items.First, items.Second));
         }
 
-        return areOfSameKind && JsonElement.DeepEquals(stored, now) ? [] : [$"{path}: {Short(stored)} in the file, {Short(now)} now"];
+        return areOfSameKind && JsonElement.DeepEquals(stored, now)
+            ? []
+            : [$"{path}: {Summarize(stored)} in the file, {Summarize(now)} now"];
     }
 
     private static IEnumerable<string> ComparedNames(JsonElement stored, JsonElement now) =>
         stored.EnumerateObject().Concat(now.EnumerateObject()).Select(member => member.Name).Except(Ignored);
 
+    // A missing member gives an element of the kind Undefined, which differs from every real value.
     private static JsonElement Member(JsonElement element, string name) => element.TryGetProperty(name, out var value) ? value : default;
 
-    private static string Short(JsonElement value) => value.ValueKind switch
+    private static string Summarize(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Undefined => "nothing",
         JsonValueKind.Array => $"{value.GetArrayLength()} entries",

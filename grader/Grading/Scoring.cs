@@ -17,12 +17,14 @@ namespace Labs.Grader.Grading;
 internal static class Scoring
 {
     /// <summary>Calculates the result of a scenario.</summary>
-    /// <param name="trials">The trials that count, in order.</param>
+    /// <param name="trials">The trials that count, each with its number, in ascending order.</param>
+    /// <param name="replay">Writes the command that replays a failed trial.</param>
     public static TestResult Combine(Scenario scenario, IReadOnlyList<(int Trial, TrialResult Result)> trials, SuggestedCommands replay)
     {
         var tally = TrialTally.Of(trials.Select(trial => trial.Result));
         var verdict = VerdictRule.OfGrade(scenario).Judge(tally);
         TrialResult[] repeatable = [.. trials.Select(trial => trial.Result).Where(IsRepeatable)];
+        // A probe is an optional method by which a student's server shows its state. A wrong state in a passed trial is only advice.
         var wrongState = trials.Select(trial => Advice.StateIn(trial.Result)).OfType<Violation>().FirstOrDefault();
         return new TestResult
         {
@@ -35,7 +37,8 @@ internal static class Scoring
             Passed = (int)tally.Passed,
             Failed = (int)tally.Failed,
             Inconclusive = (int)tally.NotChecked,
-            // The failed trials come first, and then the inconclusive ones. Of those, the ones that a limit has stopped come last.
+            // Only a few trials are listed, so the most useful come first: the failed trials, then the inconclusive ones, and last those
+            // that are inconclusive only because they reached a limit. (OrderBy puts false before true.)
             Failures =
             [
                 .. trials.Where(trial => trial.Result.Verdict != Verdict.Passed)
@@ -54,16 +57,16 @@ internal static class Scoring
         };
     }
 
-    /// <summary>Whether another run of the trial would give the same figures.</summary>
-    /// <remarks>It would not if a limit of processor time or memory has ended the trial, or if the submission is
-    /// nondeterministic.</remarks>
+    /// <summary>Whether another run of the trial would give the same trace hash, virtual time and counts.</summary>
+    /// <remarks>It would not if the trial's process was killed or died, if the trial stopped itself near a limit of processor time or
+    /// memory, or if the submission is nondeterministic.</remarks>
     public static bool IsRepeatable(TrialResult result) =>
         !KilledOrDied.Is(result) && !HostMeter.HasEnded(result) && result.Run.Failure?.Kind != FailureKind.Nondeterministic;
 
     private static CheckFinding? AdvisedRuleIn((int Trial, TrialResult Result) trial) =>
         Advice.RuleIn(trial.Result) is { } broken ? FindingOf(broken) with { Trial = trial.Trial } : null;
 
-    private static CheckFinding FindingOf(Violation found) => new() { Text = Line(found.Text), See = found.See, Rule = found.Rule };
+    private static CheckFinding FindingOf(Violation found) => new() { Text = Sanitize(found.Text), See = found.See, Rule = found.Rule };
 
     private static TestVerdict ForReports(Verdict verdict) => verdict switch
     {
@@ -75,29 +78,31 @@ internal static class Scoring
     private static TrialFailure Describe(string scenario, int trial, TrialResult result, SuggestedCommands replay)
     {
         var failure = result.Run.Failure;
-        var found = ReasonWords.Of(result);
+        // This is the explanation of why the trial didn't pass: its text, the broken rule, and a link to the lab's README (See).
+        var reason = ReasonWords.Of(result);
         return new TrialFailure
         {
             Trial = trial,
             Seed = result.Seed,
             Kind = failure is null ? "inconclusive" : FailureReport.Word(failure.Kind),
-            Reason = Line(found.ToString()),
-            Text = Line(found.Text),
-            See = found.See,
-            Rule = found.Rule,
-            Cause = found.Cause is { } cause ? FindingOf(cause) : null,
+            Reason = Sanitize(reason.ToString()),
+            Text = Sanitize(reason.Text),
+            See = reason.See,
+            Rule = reason.Rule,
+            Cause = reason.Cause is { } cause ? FindingOf(cause) : null,
             Place = failure?.Place is { } place
-                ? new FailurePlace { File = Line(place.File), Line = place.Line, Method = Line(place.Method) }
+                ? new FailurePlace { File = Sanitize(place.File), Line = place.Line, Method = Sanitize(place.Method) }
                 : null,
-            Topic = $"{found.Topic}",
+            Topic = $"{reason.Topic}",
             At = KilledOrDied.Is(result) ? null : failure?.At ?? result.Run.VirtualTime,
             Details = SourcePaths.InRepository(PlainText.Lines(failure?.Details ?? "")),
-            IsUnwritten = found.IsUnwritten(),
+            IsUnwritten = reason.IsUnwritten(),
             TraceHash = IsRepeatable(result) ? result.Run.TraceHash : null,
             Replay = replay.For(scenario, result.Seed),
         };
     }
 
-    // A submission controls these texts, so they may contain line breaks and control characters.
-    private static string Line(string text) => SourcePaths.InRepository(PlainText.Line(text));
+    // A submission controls these texts, so they may contain line breaks and control characters. Make each one plain line, with paths that
+    // are the same on every machine.
+    private static string Sanitize(string text) => SourcePaths.InRepository(PlainText.Line(text));
 }

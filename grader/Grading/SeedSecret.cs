@@ -5,21 +5,25 @@ using Labs.Grader.Processes;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The secret from which the seeds of a class are derived.</summary>
-/// <remarks>All students get the same seeds. Each seed is a separate keyed hash, so one leaked trial doesn't reveal the others. A result
-/// stores <see cref="SetId"/> in place of a base seed, and the files for students show no seeds.</remarks>
+/// <summary>Derives a grade's seeds from the instructor's secret, so that students can't tune their code to the graded trials.</summary>
+/// <remarks>
+/// <para>All students get the same seeds. Each seed is a separate HMAC of the lab, the scenario and the trial's number, so one leaked seed
+/// doesn't reveal the others. A result stores <see cref="SetId"/> in place of a base seed, and the files for students show no seeds.</para>
+/// <para>Don't change the hashed texts, or how a file is read. Stored results could then no longer be verified.</para>
+/// </remarks>
 internal sealed class SeedSecret
 {
     private const int BytesMin = 16;
     private const int BytesMax = 4096;
 
+    // The HMAC key, and the unchanged bytes of the file from which it was read.
     private readonly byte[] _secret;
-    private readonly byte[] _file;
+    private readonly byte[] _rawFile;
     private readonly string _lab;
 
-    private SeedSecret(byte[] secret, byte[] file, string lab) => (_secret, _file, _lab) = (secret, file, lab);
+    private SeedSecret(byte[] secret, byte[] file, string lab) => (_secret, _rawFile, _lab) = (secret, file, lab);
 
-    /// <summary>The id of the set of seeds, which is equal for equal sets but reveals no seed.</summary>
+    /// <summary>Identifies the lab's seeds under this secret, without revealing any of them.</summary>
     public ulong SetId => Draw($"labs-seed-set/1\n{_lab}");
 
     /// <summary>Reads the secret that the command line names, and warns if the sandbox can't hide it from submissions.</summary>
@@ -32,6 +36,7 @@ internal sealed class SeedSecret
         if (path is null) return null;
         if (seed is not null) throw new InputException("--seed and --seed-secret can't be combined; use one of them");
         var secret = Read(path, lab);
+        // A sandboxed process must be able to read some folders, such as those of .NET and of the grader.
         if (ProgramPaths.Covering(path) is { } folder)
             errors.WriteLine($"Warning: the sandbox can't hide the secret {path}, because submissions must be able to read {folder}. Move the secret out of that folder.");
         return secret;
@@ -43,39 +48,43 @@ internal sealed class SeedSecret
     public static SeedSecret Read(UserPath path, string lab)
     {
         byte[] file = InputFile.Read(path);
-        byte[] secret = Trim(AsPlainText(file) ?? file);
+        byte[] secret = Trim(NormalizeText(file) ?? file);
         if (secret.Length > BytesMax) throw new InputException($"{path} is not a secret: it has more than {BytesMax} bytes");
+        // It suffices that either form is long enough: the normalized text, or the raw bytes that For tries for old results.
         if (Math.Max(secret.Length, Trim(file).Length) < BytesMin)
             throw new InputException($"{path} is too short for a secret: it needs at least {BytesMin} random bytes, such as the output of 'openssl rand -hex 32'");
         return new SeedSecret(secret, file, lab);
     }
 
-    /// <summary>Returns the secret with which a stored result was graded; null if it isn't that of this file.</summary>
-    /// <remarks>Releases before 1.2.0 took a byte order mark and line ends as parts of the secret.</remarks>
-    /// <param name="setId">The result's id of the set of seeds.</param>
+    /// <summary>Returns the form of this secret with which a stored result was graded; null if the result has another secret.</summary>
+    /// <remarks>Releases before 1.2.0 didn't normalize the file, so a byte order mark and the kind of line ends were part of the key. That
+    /// form is tried second.</remarks>
+    /// <param name="setId">The <see cref="SetId"/> that the result has stored as its base seed.</param>
     public SeedSecret? For(ulong setId) =>
-        new[] { this, new SeedSecret(Trim(_file), _file, _lab) }.FirstOrDefault(secret => secret.SetId == setId);
+        new[] { this, new SeedSecret(Trim(_rawFile), _rawFile, _lab) }.FirstOrDefault(secret => secret.SetId == setId);
 
     public ulong SeedOf(string scenario, int trial) => Draw($"labs-seed/1\n{_lab}\n{scenario}\n{trial}");
 
     private static byte[] Trim(byte[] bytes) => bytes.AsSpan().Trim(" \t\r\n"u8).ToArray();
 
-    // Returns null for a file of random bytes.
-    private static byte[]? AsPlainText(byte[] file)
+    // Converts text to UTF-8 without a byte order mark, and with LF line ends. Returns null for a binary file, which is recognized by the
+    // replacement character U+FFFD that decoding puts in place of invalid bytes.
+    private static byte[]? NormalizeText(byte[] file)
     {
-        var (encoding, mark) = file switch
+        var (encoding, bomLength) = file switch
         {
             [0xFF, 0xFE, ..] => (Encoding.Unicode, 2),
             [0xFE, 0xFF, ..] => (Encoding.BigEndianUnicode, 2),
             [0xEF, 0xBB, 0xBF, ..] => (Encoding.UTF8, 3),
             _ => (Encoding.UTF8, 0),
         };
-        string text = encoding.GetString(file.AsSpan(mark));
+        string text = encoding.GetString(file.AsSpan(bomLength));
         return text.Contains('\uFFFD', StringComparison.Ordinal)
             ? null
             : Encoding.UTF8.GetBytes(text.Replace("\r\n", "\n", StringComparison.Ordinal));
     }
 
-    private ulong Draw(string purpose) =>
-        BinaryPrimitives.ReadUInt64BigEndian(HMACSHA256.HashData(_secret, Encoding.UTF8.GetBytes(purpose)));
+    // Returns the first 64 bits of the keyed hash of a message.
+    private ulong Draw(string message) =>
+        BinaryPrimitives.ReadUInt64BigEndian(HMACSHA256.HashData(_secret, Encoding.UTF8.GetBytes(message)));
 }
