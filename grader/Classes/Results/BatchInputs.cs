@@ -9,10 +9,10 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>A <i>batch</i> grades one lab for the whole class. If the instructor then edits, say, an extension in the roster, the gradebook is
 /// out of date, and <c>labs course</c> must not add it to the term's totals.</para>
-/// <para>In the table, <c>file</c> is an input's path relative to the results folder, and <c>hash</c> covers the content that can change a
-/// score. Most files have one row, with an empty <c>column</c>. The <i>grade file</i>, the table of grades from the learning platform, is
-/// different: it is exported again before each upload, so harmless changes are normal. It has a row for each relevant column, with that
-/// column's heading in <c>column</c> (see <see cref="GradeFileCells"/>). For example:</para>
+/// <para>In the table, <c>file</c> is an input's path relative to the results folder. Most files have one row, with an empty <c>column</c>.
+/// The <i>grade file</i>, the table of grades from the learning platform, is different: it is exported again before each upload, so
+/// harmless changes are normal. It has a row for each relevant column, with that column's heading in <c>column</c> (see
+/// <see cref="GradeFileCells"/>). For example:</para>
 /// <code>
 /// file        hash   column
 /// roster.csv  3f...              a file that is compared as a whole
@@ -122,8 +122,8 @@ internal static class BatchInputs
         var read => HashOf(cells.In(read)),
     };
 
-    // Hashes only what can change a score: in the decisions and adjustments, what the instructor has filled in, and in lab.json, the points
-    // and parts. Any other file is hashed byte for byte. Returns null for a missing file, which can't be compared.
+    // Of the decisions and adjustments, only what the instructor has filled in is hashed, and of lab.json, only the points and parts. Any
+    // other file is hashed byte for byte. Returns null for a missing file, which can't be compared.
     private static string? HashOfFile(UserPath folder, string name)
     {
         var file = folder.Combine(name);

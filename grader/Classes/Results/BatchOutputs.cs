@@ -3,8 +3,8 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Keeps <c>outputs.csv</c>, the list of what was made from a lab's results outside the results folder, so that a later run can
-/// warn the instructor about outputs that it makes stale.</summary>
+/// <summary>Keeps <c>outputs.csv</c>, the list of what was made from a lab's results, so that a later run can warn the instructor about
+/// outputs that it makes stale.</summary>
 /// <remarks>The column <c>file</c> has the path of a feedback folder or of a table of the term's totals, relative to the results folder.
 /// For totals, <c>gradebook_hash</c> is the hash of the gradebook from which they were computed. For a feedback folder it is empty, which
 /// is how the two kinds of rows are told apart.</remarks>

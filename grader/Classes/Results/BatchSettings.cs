@@ -6,8 +6,8 @@ namespace Labs.Grader.Classes;
 /// that aren't comparable.</summary>
 /// <remarks>
 /// <para>The settings are one line of <c>batch.txt</c> in the results folder. A run with a new release or a changed suite adds a line.
-/// Lines from all earlier releases must remain readable. For example, with shortened hashes:</para>
-/// <code>raft suite 9c1e framework 1.19.0 seed 0x1 trials own scenarios 12 4b7d with kv-server,e05a limit 30 code 77f2</code>
+/// Lines from all earlier releases must remain readable. Here is a line with shortened hashes:</para>
+/// <code>kv-raft suite 9c1e framework 1.19.0 seed 0x1 trials own scenarios 12 4b7d with raft,e05a limit 30 code 77f2</code>
 /// </remarks>
 /// <param name="Suite">The hash of the suite, including its points.</param>
 /// <param name="Release">The release of Labs, which follows the word <c>framework</c>.</param>

@@ -82,8 +82,8 @@ internal static class ClassChanges
     /// <param name="Score">The final score as written; empty if there is none.</param>
     /// <param name="Arithmetic">From <c>arithmetic</c>: the explanation of the score, such as "24 = 30 - 6 (2 days late)".</param>
     /// <param name="Submission">From <c>student</c>, which in a gradebook has the submission's name, despite its heading.</param>
-    /// <param name="Better">From <c>better_score</c>: the points of another graded version that would beat the final score; 0 if there is
-    /// none.</param>
+    /// <param name="Better">From <c>better_score</c>: the most points that other graded work would get; 0 if none beats the work that
+    /// counts.</param>
     private sealed record Line(string Name, string Sources, string Score, string Arithmetic, string Submission, decimal Better)
     {
         public string Points => PointsText.Read(Score) is { } score ? $"{PointsText.Write(score)} point{(score == 1 ? "" : "s")}" : "no final score";

@@ -9,8 +9,8 @@ namespace Labs.Grader.Classes;
 /// <summary>Fills in a lab's scores in the <i>grade file</i>, the table of grades that the instructor exports from a learning platform such
 /// as Canvas, and produces a copy that can be imported there again.</summary>
 /// <remarks>
-/// <para>An import overwrites real grades, so this class never guesses. It refuses to continue if the assignment's column is unclear, and
-/// enters a score only if the student's row is certain. Every other student keeps the exported value, and messages say why.</para>
+/// <para>An import overwrites real grades. So this class refuses to continue if the assignment's column is unclear, and enters a score only
+/// if the student's row is certain. Every other student keeps the exported value, and messages say why.</para>
 /// <para><see cref="GradeSheet"/> knows each platform's format. The copy has only the columns that the platform needs, typically those that
 /// identify a student and the assignment's column.</para>
 /// </remarks>
@@ -186,7 +186,6 @@ internal sealed partial class GradeFile
             : $", of {max} points; the assignment has no points in {Sheet.Platform}";
     }
 
-    // Returns the content of the file to import.
     private byte[] Write(Dictionary<Enrolled, decimal> entered)
     {
         int[] keptColumns = [.. Sheet.Kept(_column)];
@@ -202,8 +201,7 @@ internal sealed partial class GradeFile
         // Use CRLF, unless the export is a text file without any. A workbook has no source text.
         string lineEnd = Sheet.Columns.Table.Source?.Text.Contains("\r\n", StringComparison.Ordinal) == false ? "\n" : "\r\n";
 
-        // The header comes first. A platform recognizes some headings only in its exact spelling. Canvas also needs its second row, which
-        // has the maximum points.
+        // A platform recognizes some headings only in its exact spelling. Canvas also needs its second row, which has the maximum points.
         var lines = new List<string[]>();
         Append(column => Sheet.ExactNames.FirstOrDefault(name => Sheet.Columns.IndexOf(name) == column)
             ?? Sheet.Columns.Head[column].Trim());

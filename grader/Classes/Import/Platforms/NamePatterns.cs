@@ -9,8 +9,8 @@ namespace Labs.Grader.Classes;
 /// So every name is split in all possible ways into a prefix, an author that the roster knows, and a suffix. The prefix and suffix together
 /// are a <i>pattern</i>, and each pattern is judged by how many different authors it finds in the whole class.</para>
 /// <para>A pattern that mentions the lab, such as <c>raft-</c> or <c>-lab2</c>, is accepted unless a shorter pattern finds more authors.
-/// Any other pattern must find several authors, and more than there are folders named after just their author, and no shorter pattern may
-/// find any.</para>
+/// Any other pattern must find several authors, and no shorter pattern may find any. It must also find more authors than there are folders
+/// named after just their author. Those folders have the empty pattern, which never counts as a shorter one.</para>
 /// </remarks>
 internal sealed partial class NamePatterns
 {

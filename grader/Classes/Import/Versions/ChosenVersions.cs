@@ -15,7 +15,7 @@ namespace Labs.Grader.Classes;
 /// <item>A row from a later round beats one from an earlier round.</item>
 /// </list>
 /// </remarks>
-/// <param name="Versions">The versions that the winning rows choose, in the order in which they were given.</param>
+/// <param name="Versions">The versions that the winning rows choose, in their original order.</param>
 /// <param name="Answer">The first of the winning rows.</param>
 internal sealed record ChosenVersions(List<FoundVersion> Versions, Decision Answer)
 {
