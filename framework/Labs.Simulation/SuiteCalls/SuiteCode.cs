@@ -1,6 +1,7 @@
 namespace Labs.Simulation;
 
-/// <summary>Runs the code of a lab's test suite in the middle of a server's code, and decides what the suite's exceptions mean.</summary>
+/// <summary>Runs the code of a lab's test suite from inside a server's code, and turns the suite's exceptions into the end of the
+/// run.</summary>
 /// <remarks>The scenario runs on a separate node, the <i>tester</i>. But a server also calls the suite directly, for example to apply a
 /// command, and the suite checks that call at once. A failed check is an exception. It must never pass through the student's code, which
 /// could catch it and so hide the failure.</remarks>
@@ -11,13 +12,14 @@ internal sealed class SuiteCode(SimulatedNode tester)
 
     private Kernel Kernel => tester.Kernel;
 
-    // The tester never crashes.
+    // An incarnation is a node's life from one start until its crash. The tester never crashes, so its incarnation is never null.
     private Incarnation Tester => tester.Live!;
 
-    /// <summary>Runs the suite's code at once, as the tester. An exception ends the run, and doesn't reach the caller.</summary>
+    /// <summary>Runs the suite's code synchronously, with the tester as the current node. An exception ends the run, and doesn't reach the
+    /// caller.</summary>
     public void Run(Action code)
     {
-        var outer = Kernel.EventLoop.Enter(Tester, new TurnContext(Tester));
+        var previousContext = Kernel.EventLoop.Enter(Tester, new TurnContext(Tester));
         try
         {
             code();
@@ -28,20 +30,24 @@ internal sealed class SuiteCode(SimulatedNode tester)
         }
         finally
         {
-            Kernel.EventLoop.Leave(outer);
+            Kernel.EventLoop.Leave(previousContext);
         }
     }
 
-    /// <summary>Queues an action that completes a task of the scenario, so that this doesn't happen inside a server's code.</summary>
+    /// <summary>Completes a task that the scenario awaits, in a separate event of the tester at the current virtual time, so that the
+    /// scenario doesn't resume in the middle of a server's code.</summary>
     public void CompleteTask(Action complete) =>
         Tester.Scheduler.Schedule(Kernel.Now, new CancelableEvent(static run => ((Action)run!)(), complete));
 
-    /// <summary>Ends the run because the suite's code has thrown an exception.</summary>
-    /// <param name="isScenario">Whether the scenario's own body threw it, and not an invariant. The scenario's checks may rely on its
-    /// faults. So if Labs has left out a fault to simplify a failure, their failures make the run inconclusive.</param>
+    /// <summary>Ends the run because the suite's code has thrown an exception: as failed after a failed check, as undecided after a check
+    /// that can't tell, and otherwise as aborted.</summary>
+    /// <param name="isScenario">Whether the scenario's own body threw it, and not, for example, an invariant. The scenario's checks may
+    /// rely on the faults that it has injected. So if Labs has left out such a fault to shrink a failure, a failed check only makes the run
+    /// undecided.</param>
     public void EndRunBy(Exception error, bool isScenario = false)
     {
-        // The report must name the phase of the scenario in which the exception was thrown.
+        // The announcer tracks the scenario's phases. The report must name the phase in which the exception was thrown, although unwinding
+        // may have ended that phase by now.
         Kernel.Announcer?.EndBy(error);
         switch (error)
         {

@@ -3,9 +3,12 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Simulation;
 
-/// <summary>The place in a submission's code at which a run failed.</summary>
-/// <param name="File">The file's path, as the compiler was given it.</param>
-/// <param name="Line">The line's number, from 1.</param>
+/// <summary>A place in a submission's code, parsed from the stack trace of a failure, so that a report can point the student to
+/// it.</summary>
+/// <remarks>A failure keeps its stack trace only as text, so the frames are found with regular expressions. Compiler-generated names are
+/// translated back to the method that the student wrote.</remarks>
+/// <param name="File">The file's path, as it was passed to the compiler.</param>
+/// <param name="Line">The line number, starting at 1.</param>
 /// <param name="Method">The method with its type, such as <c>Server.Start</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record CodePlace(string File, int Line, string Method)
@@ -21,42 +24,49 @@ public sealed partial record CodePlace(string File, int Line, string Method)
     public static IEnumerable<CodePlace> WithCallersIn(string stackTrace)
     {
         ArgumentNullException.ThrowIfNull(stackTrace);
+        // StudentFrames judges a frame only by its method's name, which lets some of the lab's own code through. So check the path too.
         return stackTrace.Split('\n').Where(StudentFrames.Has).Select(line => Frame().Match(line)).Where(match => match.Success)
-            .Select(Of).Where(place => !LabFile().IsMatch(place.File)).DistinctBy(place => (place.File, place.Line)).Take(FramesMax);
+            .Select(FromFrame).Where(place => !LabFile().IsMatch(place.File)).DistinctBy(place => (place.File, place.Line))
+            .Take(FramesMax);
     }
 
     /// <summary>Formats the place as <c>FILE:LINE in METHOD</c>.</summary>
     public override string ToString() => $"{File}:{Line} in {Method}";
 
-    private static CodePlace Of(Match frame) => new(
+    private static CodePlace FromFrame(Match frame) => new(
         frame.Groups["file"].Value,
         int.Parse(frame.Groups["line"].Value, CultureInfo.InvariantCulture),
         NameInSource(frame.Groups["method"].Value));
 
-    // The compiler moves lambdas and local functions: 'Raft.<>c.<Start>b__7_0' is a part of Raft.Start.
+    // Reduces a frame's method to 'Type.Method'. The compiler moves lambdas, local functions and async bodies into generated members, whose
+    // names have the original method in angle brackets: 'Toy.Server.<>c.<Start>b__7_0' becomes 'Server.Start'.
     private static string NameInSource(string method)
     {
-        string[] names = MarkOfConstructor().Replace(InterfaceName().Replace(method, ""), "").Split('.', '+');
-        int generated = Array.FindIndex(names, name => name.StartsWith('<'));
-        if (generated < 1)
+        string[] names = ConstructorDot().Replace(InterfacePrefix().Replace(method, ""), "").Split('.', '+');
+        int firstGenerated = Array.FindIndex(names, name => name.StartsWith('<'));
+        if (firstGenerated < 1)
             return string.Join('.', names.TakeLast(2));
-        string? owner = names[generated..].Select(name => name.TrimStart('<').Split('>')[0]).FirstOrDefault(name => name.Length > 0);
-        return $"{names[generated - 1]}.{owner}";
+        // Take the first name in angle brackets that isn't empty. The class that holds lambdas, '<>c', has none.
+        string? sourceMethod = names[firstGenerated..].Select(name => name.TrimStart('<').Split('>')[0])
+            .FirstOrDefault(name => name.Length > 0);
+        return $"{names[firstGenerated - 1]}.{sourceMethod}";
     }
 
-    // The interface of an explicit implementation, in a name that the compiler has generated.
+    // Matches the interface of an explicit implementation inside a generated name, such as 'Toy.IServer.' in '<Toy.IServer.Vote>b__7_0'.
+    // Its dots would be mistaken for separators. In the name of a generated class, the compiler writes these dots as hyphens.
     [GeneratedRegex(@"(?<=<)(?:\w+[.-])+", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex InterfaceName();
+    private static partial Regex InterfacePrefix();
 
-    // The dot of '.ctor' or '.cctor'. In the name of a generated class, the compiler writes it as a hyphen.
+    // Matches the leading dot of '.ctor' or '.cctor', which is no separator either, and may likewise be written as a hyphen.
     [GeneratedRegex(@"[.-](?=c?ctor\b)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex MarkOfConstructor();
+    private static partial Regex ConstructorDot();
 
-    // A file of a lab's contract or suite.
+    // Matches a file of a lab's interfaces or tests: one in labs/NAME/api or labs/NAME/tests, or in a direct subfolder of these.
     [GeneratedRegex(@"\blabs[/\\][\w-]+[/\\](?:api|tests)(?:[/\\][^/\\]+){1,2}\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LabFile();
 
     [GeneratedRegex(@"^\s*at (?<method>[^\s(]+).*? in (?<file>.+):line (?<line>[0-9]{1,9})\s*$",
         RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
+    // Matches a frame with a line number, such as '   at Toy.Server.Start(INode node) in /src/Server.cs:line 7'. Nine digits fit an int.
     private static partial Regex Frame();
 }

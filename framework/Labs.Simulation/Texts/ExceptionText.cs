@@ -2,33 +2,35 @@ using System.Diagnostics;
 
 namespace Labs.Simulation;
 
-/// <summary>Reads the text of an exception, which may come from a student's code.</summary>
-/// <remarks>If a student has defined the exception's type, that code may throw, or return another text each time. So the text is read only
-/// once.</remarks>
+/// <summary>Safely gets the text of an exception for a failure report, even if a student has defined the exception's type.</summary>
+/// <remarks>A student's override of <c>Message</c> or <c>ToString</c> may throw, return a huge text, or return a different text each time.
+/// So each method reads the text only once, limits its length, and returns a placeholder if reading throws.</remarks>
 internal static class ExceptionText
 {
     private const int CharactersMax = 20_000;
 
     public static string Message(Exception error) => Read(error, static thrown => thrown.Message);
 
-    /// <summary>Returns the exception's type, message and stack trace.</summary>
+    /// <summary>Returns the exception's type, message and stack trace, without the simulator's frames and the framework's file
+    /// paths.</summary>
     public static string WithStackTrace(Exception error) =>
-        StudentFrames.WithoutInternals(Read(error, FromWhereItWasThrown));
+        StudentFrames.WithoutInternals(Read(error, WithoutCancellerFrames));
 
-    /// <summary>Shortens the text of a failure, which may contain a student's values.</summary>
-    /// <remarks>The end stays, because it says what to do.</remarks>
+    /// <summary>Cuts the middle out of an overlong failure text, which may quote a student's values.</summary>
+    /// <remarks>The end is kept, because it tells the student what to do.</remarks>
     public static string Shorten(string text) => text.Length <= CharactersMax
         ? text
         : $"{text[..(CharactersMax / 2)]} ... {text[^(CharactersMax / 2)..]}";
 
-    // If the base library cancels a wait, it puts the stack of the code that cancels before that of the await. That code is not at fault.
-    private static string FromWhereItWasThrown(Exception error)
+    // Like ToString, with one correction. When .NET cancels a wait, it prepends the stack of the cancelling code to the exception's
+    // StackTrace. That code is not at fault, so the trace is replaced by a new StackTrace, which has only the frames from the await on.
+    private static string WithoutCancellerFrames(Exception error)
     {
         string text = error.ToString();
         for (var inner = error; inner is not null; inner = inner.InnerException)
         {
-            if (inner.GetType().Assembly == typeof(object).Assembly && inner is OperationCanceledException { StackTrace: { } whole })
-                text = text.Replace(whole, new StackTrace(inner, fNeedFileInfo: true).ToString().TrimEnd(), StringComparison.Ordinal);
+            if (inner.GetType().Assembly == typeof(object).Assembly && inner is OperationCanceledException { StackTrace: { } fullTrace })
+                text = text.Replace(fullTrace, new StackTrace(inner, fNeedFileInfo: true).ToString().TrimEnd(), StringComparison.Ordinal);
         }
 
         return text;
@@ -41,9 +43,9 @@ internal static class ExceptionText
             var text = read(error) ?? "";
             return text.Length <= CharactersMax ? text : text[..CharactersMax];
         }
-        catch (Exception other)
+        catch (Exception readError)
         {
-            return $"(its Message property threw {other.GetType().Name})";
+            return $"(its Message property threw {readError.GetType().Name})";
         }
     }
 }

@@ -3,35 +3,39 @@ using System.Text;
 
 namespace Labs.Simulation;
 
-/// <summary>The one rule that makes a student's text safe for terminals and for the logs of workflows.</summary>
-/// <remarks><c>Labs.Reporting</c> references no project, so it compiles this file, too.</remarks>
+/// <summary>Escapes text that comes from a student's code, so that it can't control a terminal, hide other output, or issue commands in the
+/// log of a GitHub workflow.</summary>
+/// <remarks><c>Labs.Reporting</c> references no other project, and compiles this same file instead. So the file may depend only on
+/// .NET.</remarks>
 internal static class SafeText
 {
-    /// <summary>Returns a text as one line, in which each invisible character is written as its number.</summary>
+    /// <summary>Returns a text as a single line, with each line break or invisible character escaped as its code point, such as
+    /// <c>\u{202e}</c>.</summary>
     public static string Of(string text)
     {
         var safe = new StringBuilder(text.Length);
         foreach (var rune in text.EnumerateRunes())
         {
-            if (IsPlain(rune))
+            if (IsSafeToPrint(rune))
                 safe.Append(rune);
             else
                 safe.Append(CultureInfo.InvariantCulture, $"\\u{{{rune.Value:x}}}");
         }
 
-        // For GitHub's runner, this begins a command, even in the middle of a line.
+        // GitHub's runner treats "##[" as the start of a command, even in the middle of a line.
         return safe.Replace("##[", "# #[").ToString();
     }
 
-    /// <summary>Returns the same, but writes line ends and tabs as C# does.</summary>
+    /// <summary>Like <see cref="Of"/>, but writes line breaks and tabs as <c>\n</c>, <c>\r</c> and <c>\t</c>.</summary>
     public static string OfValue(string text) =>
         Of(new StringBuilder(text).Replace("\n", "\\n").Replace("\r", "\\r").Replace("\t", "\\t").ToString());
 
-    private static bool IsPlain(Rune rune) => Rune.GetUnicodeCategory(rune) switch
+    private static bool IsSafeToPrint(Rune rune) => Rune.GetUnicodeCategory(rune) switch
     {
         // Format characters can reverse text, or hide it.
         UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.Surrogate or UnicodeCategory.PrivateUse => false,
         UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator or UnicodeCategory.OtherNotAssigned => false,
+        // EnumerateRunes yields U+FFFD, the replacement character, for an unpaired surrogate.
         _ => rune.Value != 0xFFFD,
     };
 }

@@ -6,17 +6,28 @@ using Labs.Wire;
 
 namespace Labs.Simulation;
 
-/// <summary>Formats any value of a submission, with the elements of its collections.</summary>
+/// <summary>Formats an arbitrary value of a submission for traces and reports, with the elements of its collections and the members of its
+/// objects, as in <c>(Term=3, Votes={1, 2})</c>.</summary>
+/// <remarks>
+/// <para>There are two modes. <see cref="Of"/> may call the student's <c>ToString</c>, getters and enumerators. <see cref="OfData"/> is for
+/// values that are recorded in the middle of a run, where calling the student's code could change that run. It looks only into types that
+/// are known to be plain data.</para>
+/// <para>Both depth and length are limited, so cyclic and endless structures are harmless. An instance formats a single value.</para>
+/// </remarks>
+/// <param name="mayRunCode">Whether formatting may run the submission's code.</param>
 internal sealed class ValueText(bool mayRunCode)
 {
-    /// <summary>The text of a null. Fields and results show strings in quotes, so no string looks like it there.</summary>
+    /// <summary>The text of a null. Recorded fields and results show strings in quotes, so there it can't be confused with a
+    /// string.</summary>
     public const string Null = "null";
 
     private const int DepthMax = 4;
 
-    private static readonly Notation Buffers = new(TextMax: 200, BytesMax: 200, StructureMax: 200);
+    // Formats byte buffers in the same notation as messages, with these limits on their length.
+    private static readonly Notation ByteNotation = new(TextMax: 200, BytesMax: 200, StructureMax: 200);
 
-    private static readonly Type[] Containers =
+    // The generic types of .NET that OfData looks into.
+    private static readonly Type[] PlainContainers =
     [
         typeof(List<>), typeof(HashSet<>), typeof(SortedSet<>), typeof(Dictionary<,>), typeof(SortedDictionary<,>), typeof(KeyValuePair<,>),
         typeof(ValueTuple<,>), typeof(ValueTuple<,,>),
@@ -24,22 +35,25 @@ internal sealed class ValueText(bool mayRunCode)
 
     private readonly StringBuilder _text = new();
 
-    // A report shortens data field by field, so it needs the last fields, too.
+    // OfData keeps more text, because a report later shortens it field by field, and so needs the last fields too.
     private int CharactersMax => mayRunCode ? 400 : 2000;
 
+    /// <summary>Formats a value, running the submission's code where needed. Exceptions from that code reach the caller.</summary>
     public static string Of(object? value) => new ValueText(mayRunCode: true).Write(value);
 
     /// <summary>Formats a value without running any code of the submission. An object that would need it is shown as three dots.</summary>
     public static string OfData(object? value) => new ValueText(mayRunCode: false).Write(value);
 
+    /// <summary>Whether a type belongs to a lab's <i>contract</i>: the interfaces and data types in its <c>*.Api</c> assembly.</summary>
     public static bool IsOfContract(Type type) => type.Assembly.FullName?.Contains(".Api,", StringComparison.Ordinal) == true;
 
-    // A wrapper or a query of the base library could call the submission, so only real collections count.
-    private static bool IsData(Type type)
+    // Whether a value of this type can be formatted without running the submission's code. Being a .NET collection is not enough, because a
+    // read-only wrapper or a LINQ query could call into the submission.
+    private static bool IsPlainData(Type type)
     {
         if (type.IsArray || type.IsPrimitive || type.IsEnum || type == typeof(TimeSpan) || type == typeof(decimal) || IsOfContract(type))
             return true;
-        return type.IsGenericType && Containers.Contains(type.GetGenericTypeDefinition());
+        return type.IsGenericType && PlainContainers.Contains(type.GetGenericTypeDefinition());
     }
 
     private static bool IsSet(Type type) =>
@@ -59,7 +73,7 @@ internal sealed class ValueText(bool mayRunCode)
             case null:
                 _text.Append(Null);
                 break;
-            // What a student shows as a string is a label, and needs no quotes.
+            // A string that a student chooses to display, as with INode.Show, is a label, and needs no quotes.
             case string { Length: > 0 } text when mayRunCode && depth == 0:
                 _text.Append(text);
                 break;
@@ -67,18 +81,19 @@ internal sealed class ValueText(bool mayRunCode)
                 _text.Append(Notation.OfScalar(value));
                 break;
             case byte[] bytes:
-                _text.Append(Buffers.Short(bytes));
+                _text.Append(ByteNotation.Short(bytes));
                 break;
             case ReadOnlyMemory<byte> bytes:
-                _text.Append(Buffers.Short(bytes.Span));
+                _text.Append(ByteNotation.Short(bytes.Span));
                 break;
             case Memory<byte> bytes:
-                _text.Append(Buffers.Short(bytes.Span));
+                _text.Append(ByteNotation.Short(bytes.Span));
                 break;
             case Task task:
                 _text.Append(task.IsCompleted ? "completed" : "pending");
                 break;
-            case not null when !mayRunCode && !IsData(value.GetType()):
+            // Elide what would need the submission's code, and what is nested too deeply. Numbers and enums are shown at any depth.
+            case not null when !mayRunCode && !IsPlainData(value.GetType()):
             case not IFormattable when depth == DepthMax:
                 _text.Append("...");
                 break;
@@ -106,7 +121,8 @@ internal sealed class ValueText(bool mayRunCode)
             _text.Append(": ");
             Append(type.GetProperty("Value")!.GetValue(value), depth);
         }
-        else if (mayRunCode ? HasOwnText(type) : value is IFormattable)
+        // Use ToString. For OfData, only types that IsPlainData accepts get here, so IFormattable selects numbers and enums.
+        else if (mayRunCode ? HasCustomToString(type) : value is IFormattable)
         {
             _text.Append(value);
         }
@@ -116,17 +132,20 @@ internal sealed class ValueText(bool mayRunCode)
         }
     }
 
-    // The text that the compiler gives a record has only the type of each collection.
-    private static bool HasOwnText(Type type) =>
+    // Whether a type has a handwritten ToString. A record's generated ToString doesn't count, because it prints only the type of a
+    // collection, and not its elements.
+    private static bool HasCustomToString(Type type) =>
         type.GetMethod(nameof(ToString), Type.EmptyTypes) is { DeclaringType: { } declaring } method
         && declaring != typeof(object) && declaring != typeof(ValueType) && !method.IsDefined(typeof(CompilerGeneratedAttribute));
 
+    // Lists the public fields and then the public properties, each in order of declaration, which is the order of their metadata tokens.
     private IEnumerable<(string Name, object? Value)> MembersOf(object value)
     {
         const BindingFlags Public = BindingFlags.Public | BindingFlags.Instance;
         var type = value.GetType();
         foreach (var field in type.GetFields(Public).OrderBy(field => field.MetadataToken))
             yield return ($"{field.Name}=", field.GetValue(value));
+        // Reflection can't read spans, or indexers without an index. OfData reads only auto-properties, whose getters run no other code.
         var properties = type.GetProperties(Public).Where(property =>
             property is { CanRead: true, PropertyType.IsByRefLike: false } && property.GetIndexParameters().Length == 0
             && (mayRunCode || property.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute))));

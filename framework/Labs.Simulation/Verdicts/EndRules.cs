@@ -1,7 +1,13 @@
 namespace Labs.Simulation;
 
-/// <summary>The rules that say which failures of a run count, and which of two ends it keeps.</summary>
-/// <param name="IsLarge">Whether a step of a search has made the trial large.</param>
+/// <summary>Decides which failed checks count against a submission, and which end a run keeps if a final check finds a second
+/// one.</summary>
+/// <remarks>A failure is one of three things. It may not count at all: it breaks a rule that is only <i>advice</i>, or a budget (such as a
+/// number of messages) in a stress test. It may count, but be <i>tolerable</i>: even correct code can be unlucky, so grading accepts a few
+/// timeouts, for example. Or it proves a bug. A milder end must never hide a proven bug.</remarks>
+/// <param name="AdviceRules">The names of the lab's rules that cost no points.</param>
+/// <param name="IsLarge">Whether a scenario with random steps has turned the trial into a stress test, for example by many repetitions.
+/// Budgets then no longer apply.</param>
 internal sealed record EndRules(IEnumerable<string> AdviceRules, bool IsLarge)
 {
     public bool IsAdvice(Violation violation) => AdviceRules.Contains(violation.Rule);
@@ -13,32 +19,34 @@ internal sealed record EndRules(IEnumerable<string> AdviceRules, bool IsLarge)
         return !isLiftedBudget && !IsAdvice(violation);
     }
 
-    /// <summary>Whether an end is a failure that no tolerance, rule of advice or size of the trial can excuse.</summary>
+    /// <summary>Whether an end is a failure that counts and is not tolerable. Null, for a run that has not ended, proves nothing.</summary>
     public bool ProvesBug(RunEnd? end) => end switch
     {
+        // This is a Failed too, but correct code can reach the limit on total work in a stress test.
         RunEnd.OutOfWork => false,
         RunEnd.Failed(var failure) => !failure.Kind.IsTolerable() && Counts(failure.Kind, failure.Violation),
         _ => false,
     };
 
-    /// <summary>Returns the end that a run has after one of its final checks.</summary>
-    /// <param name="earlier">The end before the check.</param>
-    /// <param name="found">The end of the check itself.</param>
+    /// <summary>Combines a run's end with the outcome of a <i>final check</i>, which runs however the run has ended, such as the check of
+    /// the clients' history.</summary>
+    /// <param name="earlier">The run's end before the check.</param>
+    /// <param name="found">The outcome of the check; <see cref="RunEnd.Completed"/> if it has passed.</param>
     public RunEnd AfterFinalCheck(RunEnd earlier, RunEnd found)
     {
-        // This even replaces an exception of the scenario, because the wrong answer may have caused it.
+        // A proven bug even replaces an exception of the scenario, because the submission's wrong answer may have caused that exception.
         if (ProvesBug(found))
             return found;
 
-        // The check has run, and what it found costs nothing.
+        // The check has failed in a way that costs no points, which changes nothing.
         if (found is RunEnd.Failed(var failure) && !Counts(failure.Kind, failure.Violation))
             return earlier;
 
-        // A check that throws may have met a wrong answer. An end that can be tolerated must not hide that.
+        // A check that throws may have tripped over a wrong answer. A tolerable end must not hide that.
         if (found is RunEnd.Aborted && earlier is not RunEnd.Aborted)
             return found;
 
-        // Otherwise, the first stop stays, because later ones may be its consequences.
+        // Otherwise keep the first problem, because later problems may be its consequences.
         return earlier is RunEnd.Completed ? found : earlier;
     }
 }

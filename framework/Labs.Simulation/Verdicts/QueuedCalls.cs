@@ -1,30 +1,36 @@
 namespace Labs.Simulation;
 
-/// <summary>The scenario's calls that wait for a busy client. They have no events, so a failure adds a note.</summary>
+/// <summary>Tracks the scenario's calls that are queued behind an earlier call to the same client, so that a failure report can mention
+/// them.</summary>
+/// <remarks>Some labs promise a student's client only one call at a time. A queued call has not reached the student's code, so it leaves no
+/// event in the trace. If the run then stalls, the scenario may be at fault, and without a note the report couldn't tell.</remarks>
 internal sealed class QueuedCalls
 {
-    private readonly HashSet<Waiting> _calls = new(ReferenceEqualityComparer.Instance);
+    // Compared by reference, because two calls that wait for the same node are equal as records.
+    private readonly HashSet<WaitingCall> _calls = new(ReferenceEqualityComparer.Instance);
 
-    /// <summary>Counts a call as waiting until the result is disposed, or its node crashes.</summary>
+    /// <summary>Registers a call as waiting for a node, until the result is disposed or the node crashes.</summary>
     public IDisposable Add(SimulatedNode node)
     {
-        var call = new Waiting(this, node, node.Incarnation);
+        var call = new WaitingCall(this, node, node.Incarnation);
         _calls.Add(call);
         return call;
     }
 
-    /// <summary>Adds a note for each client for which a call waits.</summary>
+    /// <summary>Adds a note to the trace for each client that has a queued call. It is meant for the moment of a failure.</summary>
     public void Note(Kernel kernel)
     {
-        var open = _calls.Where(call => call.Node.IsUp && call.Node.Incarnation == call.Life);
-        foreach (string client in open.Select(call => call.Node.Address).Distinct().Order(StringComparer.Ordinal))
+        // A crash doesn't remove its node's calls from the set, so skip those from before the latest crash.
+        var stillWaiting = _calls.Where(call => call.Node.IsUp && call.Node.Incarnation == call.Life);
+        foreach (string client in stillWaiting.Select(call => call.Node.Address).Distinct().Order(StringComparer.Ordinal))
         {
             var note = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), "tester", EventKind.Note, $"a call waits because {client} is busy");
             kernel.Trace.Record(note with { Variant = EventVariant.QueuedCall, Value = client });
         }
     }
 
-    private sealed record Waiting(QueuedCalls Owner, SimulatedNode Node, int Life) : IDisposable
+    // Life is the number of the node's incarnation (its time from one start until a crash) in which the call was queued.
+    private sealed record WaitingCall(QueuedCalls Owner, SimulatedNode Node, int Life) : IDisposable
     {
         public void Dispose() => Owner._calls.Remove(this);
     }

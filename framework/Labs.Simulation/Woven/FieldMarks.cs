@@ -1,14 +1,18 @@
 namespace Labs.Simulation;
 
-/// <summary>Receives the reads and writes of a submission's fields, and of the items of its collections.</summary>
-/// <remarks>The weaver adds calls to this class. They record nothing unless the run keeps its fields.</remarks>
+/// <summary>Hooks through which a submission reports each access to its fields and collections, so that a failure report can say which
+/// values the code read, and which line changed them.</summary>
+/// <remarks>Labs rewrites (<i>weaves</i>) a submission's compiled code to call these hooks, the <i>marks</i>. For example, <c>_term = 5</c>
+/// is preceded by <c>Writes(this, "_term", file, line)</c>. All runs execute the marks, but only a run that is repeated for a report
+/// records fields. So a mark must be very cheap when nothing is recorded, and must never change the run.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class FieldMarks
 {
     private static int _recordingRuns;
 
-    /// <summary>Whether a run that keeps its fields is going on in this process.</summary>
-    /// <remarks>The marks are very frequent, and this is faster to read than the kernel of the calling thread.</remarks>
+    /// <summary>Whether any run in this process is recording fields.</summary>
+    /// <remarks>The marks are very frequent, and this static field is faster to read than the thread-static
+    /// <see cref="SourceMarks.Kernel"/>. It is only a first filter, because the recording run may be on another thread.</remarks>
     internal static bool AreNeeded => _recordingRuns > 0;
 
     /// <summary>Marks that code is about to read a field of an object.</summary>
@@ -46,15 +50,16 @@ public static class FieldMarks
             Add(UseKind.WritesItems, collection, member: null, file, line);
     }
 
-    /// <summary>Notes that a run which keeps its fields begins.</summary>
+    /// <summary>Turns the marks on for a run that records fields. Each call must be paired with <see cref="EndRun"/>.</summary>
     internal static void BeginRun() => Interlocked.Increment(ref _recordingRuns);
 
-    /// <summary>Notes that such a run has ended.</summary>
+    /// <summary>Notes that a run which records fields has ended.</summary>
     internal static void EndRun() => Interlocked.Decrement(ref _recordingRuns);
 
+    // member is a field's name, or an item's key or index. Only writes have a file and a line.
     private static void Add(UseKind kind, object? owner, object? member, string? file, int line)
     {
-        // A static constructor runs only in the first trial of a process.
+        // Skip static constructors. They run only once per process, so the record would depend on which trials have run before.
         if (SourceMarks.Kernel?.Fields is { } fields && owner is not null && !StaticConstructorGuard.IsRunning)
             fields.AddUse(new FieldUse(kind, owner, member, file, line));
     }

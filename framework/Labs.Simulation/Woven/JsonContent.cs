@@ -6,13 +6,20 @@ using Labs.Framework;
 
 namespace Labs.Simulation;
 
-/// <summary>Makes sure that submissions pass only data to System.Text.Json.</summary>
-/// <remarks>Students may use System.Text.Json, because existing solutions do. But it writes all public members of any object. For a task,
-/// one of them is its number, which depends on earlier work in the process. The weaver adds calls to this class when it loads a submission.
-/// The compiler's rule LABS006 checks the types in the sources, but type arguments are known only here.</remarks>
+/// <summary>Makes sure that a submission passes only plain data to System.Text.Json, so that serializing can't make its runs
+/// unrepeatable.</summary>
+/// <remarks>
+/// <para>Students may use System.Text.Json, because existing solutions do. But it writes all public members of any object, and some of
+/// these expose the state of the process. For example, a task's <c>Id</c> depends on how many tasks came before it.</para>
+/// <para>The analyzer rule LABS006 checks the types that appear in the source, but in generic code the actual type is known only at run
+/// time. So Labs rewrites (<i>weaves</i>) a submission's compiled code to call this class first. It walks the type as the serializer would,
+/// and accepts only known scalars, collections, and the student's or the lab's own types that consist of these. Anything unknown is
+/// refused.</para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class JsonContent
 {
+    // The types, besides primitives and enums, that are accepted without looking inside.
     private static readonly FrozenSet<Type> Leaves = FrozenSet.ToFrozenSet(
     [
         typeof(decimal), typeof(string), typeof(Half), typeof(Int128), typeof(UInt128), typeof(DateTime), typeof(DateTimeOffset),
@@ -26,31 +33,35 @@ public static class JsonContent
     /// <exception cref="MessageException">A value of this type could hold more than data.</exception>
     public static void Check<T>()
     {
-        if (Known<T>.Problem is { } problem) throw new MessageException(problem);
+        if (CheckResult<T>.Problem is { } problem) throw new MessageException(problem);
     }
 
-    /// <summary>Refuses a call to System.Text.Json that takes a type as a value.</summary>
+    /// <summary>Refuses an overload of System.Text.Json that takes a <see cref="Type"/> argument, which can't be passed to
+    /// <see cref="Check"/>.</summary>
     /// <exception cref="MessageException">Always.</exception>
     public static void Refuse() =>
         throw new MessageException(
             "The type can't be passed to System.Text.Json as a value; write it in angle brackets, as in Serialize<Note>(note).");
 
-    private static string? Find(Type type, HashSet<Type> seen)
+    // Returns null if a type is acceptable, and otherwise names the offending part, such as "Note.Pending (Task)". The other Find methods
+    // do likewise. A type that was already seen is skipped, so that recursive types end the walk.
+    private static string? FindProblem(Type type, HashSet<Type> seen)
     {
         if (IsLeaf(type) || !seen.Add(type)) return null;
-        if (Nullable.GetUnderlyingType(type) is { } inner) return Find(inner, seen);
+        if (Nullable.GetUnderlyingType(type) is { } inner) return FindProblem(inner, seen);
         if (typeof(Delegate).IsAssignableFrom(type)) return type.Name;
-        return Content(type) is not { } content ? type.Name : content.Kind switch
+        return TypeInfoOf(type) is not { } info ? type.Name : info.Kind switch
         {
-            JsonTypeInfoKind.Enumerable => content.ElementType is { } element ? Find(element, seen) : type.Name,
-            JsonTypeInfoKind.Dictionary => (content.KeyType is { } key ? Find(key, seen) : null)
-                ?? (content.ElementType is { } value ? Find(value, seen) : type.Name),
-            JsonTypeInfoKind.Object when IsOwn(type) => FindMember(content, seen),
+            JsonTypeInfoKind.Enumerable => info.ElementType is { } element ? FindProblem(element, seen) : type.Name,
+            JsonTypeInfoKind.Dictionary => (info.KeyType is { } key ? FindProblem(key, seen) : null)
+                ?? (info.ElementType is { } value ? FindProblem(value, seen) : type.Name),
+            JsonTypeInfoKind.Object when IsUserTypeOrTuple(type) => FindInMembers(info, seen),
             _ => type.Name,
         };
     }
 
-    private static JsonTypeInfo? Content(Type type)
+    // Returns the serializer's own description of a type; null if the serializer rejects the type.
+    private static JsonTypeInfo? TypeInfoOf(Type type)
     {
         try
         {
@@ -62,31 +73,34 @@ public static class JsonContent
         }
     }
 
-    private static string? FindMember(JsonTypeInfo content, HashSet<Type> seen)
+    // Checks the members of an object, and the subclasses that it declares with [JsonDerivedType].
+    private static string? FindInMembers(JsonTypeInfo info, HashSet<Type> seen)
     {
-        foreach (var member in Members(content))
+        foreach (var member in Members(info))
         {
-            if (Find(member.PropertyType, seen) is { } found) return $"{content.Type.Name}.{member.Name} ({found})";
+            if (FindProblem(member.PropertyType, seen) is { } found) return $"{info.Type.Name}.{member.Name} ({found})";
         }
 
-        var kinds = content.PolymorphismOptions;
-        return FindNamesake(content, "") ?? kinds?.DerivedTypes
-            .Select(derived => Find(derived.DerivedType, seen)
-                ?? FindNamesake(Content(derived.DerivedType), kinds.TypeDiscriminatorPropertyName))
+        var polymorphism = info.PolymorphismOptions;
+        return FindNameCollision(info, "") ?? polymorphism?.DerivedTypes
+            .Select(derived => FindProblem(derived.DerivedType, seen)
+                ?? FindNameCollision(TypeInfoOf(derived.DerivedType), polymorphism.TypeDiscriminatorPropertyName))
             .FirstOrDefault(found => found is not null);
     }
 
-    private static IEnumerable<JsonPropertyInfo> Members(JsonTypeInfo content) =>
-        content.Properties.Where(member => member.Get is not null || member.Set is not null);
+    // A member without any accessor, such as one with [JsonIgnore], is never read or written.
+    private static IEnumerable<JsonPropertyInfo> Members(JsonTypeInfo info) =>
+        info.Properties.Where(member => member.Get is not null || member.Set is not null);
 
-    // Some options ignore case, or write names such as last_term. Then two such names are an error. System.Text.Json throws the same
-    // exception object to all servers and in all runs, so they could leave notes in its stack trace.
-    private static string? FindNamesake(JsonTypeInfo? content, string discriminator)
+    // Finds two members whose JSON names could collide, because some options ignore case, or turn LastTerm into last_term. After such a
+    // collision, System.Text.Json throws the same cached exception object to all servers and in all runs, so they could pass data through
+    // its stack trace. The discriminator is the extra property that names a subclass, such as "$type", or is empty.
+    private static string? FindNameCollision(JsonTypeInfo? info, string discriminator)
     {
-        if (content is null) return null;
+        if (info is null) return null;
         var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase) { Bare(discriminator) };
-        return Members(content).FirstOrDefault(member => !names.Add(Bare(member.Name))) is { } second
-            ? $"{content.Type.Name}.{second.Name} (apart from case and underscores, this name occurs twice)"
+        return Members(info).FirstOrDefault(member => !names.Add(Bare(member.Name))) is { } second
+            ? $"{info.Type.Name}.{second.Name} (apart from case and underscores, this name occurs twice)"
             : null;
     }
 
@@ -96,23 +110,25 @@ public static class JsonContent
     private static bool IsLeaf(Type type) =>
         (type.IsPrimitive && type != typeof(nint) && type != typeof(nuint)) || type.IsEnum || Leaves.Contains(type);
 
-    // Excludes all types that derive from types of the base library, except tuples and key/value pairs.
-    private static bool IsOwn(Type type)
+    // Whether an object may be checked member by member. Types of .NET, and types derived from them, may expose the state of the process,
+    // so of these only tuples and key/value pairs qualify. 'object' doesn't, because it could hold anything.
+    private static bool IsUserTypeOrTuple(Type type)
     {
         if (type.IsGenericType && type.Namespace is "System" or "System.Collections.Generic"
             && type.Name.Split('`')[0] is "ValueTuple" or "Tuple" or "KeyValuePair")
             return true;
-        for (var at = type; at is not null && at != typeof(object) && at != typeof(ValueType); at = at.BaseType)
+        for (var level = type; level is not null && level != typeof(object) && level != typeof(ValueType); level = level.BaseType)
         {
-            if (at.Assembly == typeof(object).Assembly || at.Namespace?.Split('.')[0] == "System") return false;
+            if (level.Assembly == typeof(object).Assembly || level.Namespace?.Split('.')[0] == "System") return false;
         }
 
         return type != typeof(object);
     }
 
-    private static class Known<T>
+    // Caches the result for each type. Problem is the message for the student, or null if the type is acceptable.
+    private static class CheckResult<T>
     {
-        public static readonly string? Problem = Find(typeof(T), []) is { } found
+        public static readonly string? Problem = FindProblem(typeof(T), []) is { } found
             ? $"{found} can't be converted to JSON, because it can expose the state of the process; use records of numbers, strings and lists, "
                 + "and JsonElement instead of object."
             : null;

@@ -2,14 +2,16 @@ using Labs.Framework;
 
 namespace Labs.Simulation;
 
-/// <summary>Makes sure that submissions create no random number generator through a type parameter.</summary>
-/// <remarks>The compiler's rules see only the parameter. The weaver adds calls to this class when it loads a submission.</remarks>
+/// <summary>Stops a submission from creating an unseeded <see cref="Random"/> through generic code, which would make its runs
+/// unrepeatable.</summary>
+/// <remarks>Our analyzers reject <c>new Random()</c> at compile time, but in <c>new T()</c> or <c>new Lazy&lt;T&gt;()</c> they see only the
+/// type parameter. So Labs rewrites (<i>weaves</i>) a submission's compiled code to call <see cref="Check"/> first.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RandomGuard
 {
-    /// <summary>Checks the type of an object that is created without arguments.</summary>
-    /// <typeparam name="T">The type.</typeparam>
-    /// <exception cref="MessageException">It is <see cref="Random"/>, which would have no seed.</exception>
+    /// <summary>Checks the type of an object that is about to be created by its parameterless constructor.</summary>
+    /// <typeparam name="T">The type to be created.</typeparam>
+    /// <exception cref="MessageException">The type is <see cref="Random"/>. The student sees the message as it is.</exception>
     public static void Check<T>()
         where T : allows ref struct
     {

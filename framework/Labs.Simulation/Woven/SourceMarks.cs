@@ -2,21 +2,26 @@ using Labs.Framework;
 
 namespace Labs.Simulation;
 
-/// <summary>Receives the lines at which a submission sends, saves, replies, returns and waits.</summary>
+/// <summary>Hooks through which a submission reports the source lines at which it sends, saves, replies, returns and waits, so that a
+/// failure report can cite those lines.</summary>
 /// <remarks>
-/// <para>The weaver adds calls to this class. They record nothing unless the run is traced. A stack trace wouldn't do: it lacks inlined
-/// methods, and a handler has already returned when its reply is sent.</para>
-/// <para>Many marks only leave a hint in a field, which the next action or mark consumes. So their order matters, and most hints expire
-/// with their turn. For example, a student's method of a contract, which calls another contract, is woven like this:</para>
+/// <para>Labs rewrites (<i>weaves</i>) a submission's compiled code to call these hooks, the <i>marks</i>. A stack trace wouldn't do: it
+/// lacks inlined methods, and a handler has already returned when its reply is sent. Each mark forwards to a recorder of the kernel.
+/// <c>Lines</c> and <c>Waits</c> exist in every traced run, and <c>Fields</c> only in some. An untraced run records nothing, and must still
+/// be the same run.</para>
+/// <para>Many marks only leave a <i>hint</i>, such as "line 50 is about to save", which the next effect or mark consumes. So their order
+/// matters, and most hints expire at the end of the simulator's current event. A lab's <i>contract</i> is the set of interfaces through
+/// which the submission and the tests call each other. A student's method that implements one of them, and calls another, is woven like
+/// this:</para>
 /// <code>
 /// public Task PutAsync(string key)
 /// {
-///     if (BeginsStep(this, "PutAsync")) StepArgument(key);                    // for the record of fields
-///     if (BeginsEntry("Kv:PutAsync")) { Argument("key", key); EndsEntry(); }  // the event of the call
+///     if (BeginsStep(this, "PutAsync")) StepArgument(key);                    // lets field changes be attributed to this call
+///     if (BeginsEntry("Kv:PutAsync")) { Argument("key", key); EndsEntry(); }  // the trace event for the call
 ///     Acts(...); BeginsCall(...); CallsContract("WriteAsync");                // hints for what the callee does
 ///     var task = store.WriteAsync(key);
-///     EndsCall(); Asked(task, ...);                                           // the hints end
-///     Exits(task, ...);                                                       // the event of the result, once there is one
+///     EndsCall(); Asked(task, ...);                                           // drops the unused hints
+///     Exits(task, ...);                                                       // the trace event for the result, once known
 ///     return task;
 /// }
 /// </code>
@@ -25,17 +30,22 @@ namespace Labs.Simulation;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SourceMarks
 {
-    /// <summary>The kernel of the calling thread; null if its run is untraced.</summary>
+    /// <summary>The simulator that runs on the calling thread; null unless its run is traced.</summary>
     [field: ThreadStatic]
     internal static Kernel? Kernel { get; set; }
 
-    /// <summary>Marks a line of a method that is about to send, save, write, print or set a timer.</summary>
+    /// <summary>Marks a line that is about to have a visible effect, such as sending, saving, printing or setting a timer.</summary>
+    /// <remarks><paramref name="method"/> contains the line. It links the line to the caller that <see cref="Calls"/> has
+    /// reported.</remarks>
     public static void Acts(string file, int line, string method) => Kernel?.Lines!.Sources.AboutToAct(new SourceLine(file, line), method);
 
-    /// <summary>Marks a line that is about to call a method which acts or makes a reply.</summary>
+    /// <summary>Marks a line that is about to call <paramref name="method"/>, a helper that has an effect or creates a reply. The effect's
+    /// trace event can then name this line too.</summary>
     public static void Calls(string file, int line, string method) => Kernel?.Lines!.Sources.AddCaller(new SourceLine(file, line), method);
 
-    /// <summary>Marks a line that is about to call a method of another class, or of a contract, which returns a task.</summary>
+    /// <summary>Marks a line that is about to call a task-returning method of another class or of a contract, so that requests which the
+    /// callee sends can name this line, even after an await.</summary>
+    /// <remarks><paramref name="arguments"/> is null unless the callee is a contract's method whose arguments are plain values.</remarks>
     public static void BeginsCall(object?[]? arguments, string file, int line, string method)
     {
         if (Kernel is not null)
@@ -49,31 +59,36 @@ public static class SourceMarks
             ClassCall.End();
     }
 
-    /// <summary>Marks a line of a method that has made a reply, or an object that may be serialized.</summary>
+    /// <summary>Marks a line of <paramref name="method"/> that has created a reply, or an object that may be serialized. The line is
+    /// attached to the object, which is sent only later.</summary>
     public static void Makes(object? reply, string file, int line, string method)
     {
         if (Kernel is { } kernel && reply is not null)
             kernel.Lines!.AddMaker(reply, new SourceLine(file, line), method);
     }
 
-    /// <summary>Marks that the submission itself is about to call a method of a lab's contract.</summary>
-    /// <param name="method">The method's name. After the name of an assembly and a colon, only a call within that is left out.</param>
+    /// <summary>Marks that the submission itself is about to call a contract's method. Unlike a call from the tests, such a call normally
+    /// stays out of the trace.</summary>
+    /// <param name="method">A plain name, such as <c>Put</c>, always hides the call. <c>Kv:Put</c> hides it only if the callee is in the
+    /// assembly <c>Kv</c>, so a call into another lab's solution is still shown.</param>
     public static void CallsContract(string method) => Kernel?.Lines!.Entries.Announce(method);
 
-    /// <summary>Marks the start of a contract's method for the record of fields, whoever has called it.</summary>
-    /// <returns>Whether a step begins. Only then do the calls of <see cref="StepArgument"/> follow.</returns>
+    /// <summary>Marks the start of a contract's method, whoever has called it, for the recorder of fields. That recorder divides a node's
+    /// execution into <i>steps</i>, and compares the node's fields before and after each.</summary>
+    /// <returns>Whether a new step begins. Only then do the calls of <see cref="StepArgument"/> follow.</returns>
     public static bool BeginsStep(object target, string method) => Kernel?.Fields?.BeginCall(target, method) == true;
 
     /// <summary>Marks an argument of the method of <see cref="BeginsStep"/>.</summary>
     public static void StepArgument(object? value) => Kernel?.Fields?.AddArgument(value);
 
-    /// <summary>Marks the start of a method of a lab's contract.</summary>
-    /// <param name="method">The names of its assembly and of the method, with a colon between them.</param>
-    /// <returns>Whether the call is an event. Only then do its arguments and <see cref="EndsEntry"/> follow.</returns>
+    /// <summary>Marks the start of a contract's method, for a trace event such as <c>Put(key: "a")</c>.</summary>
+    /// <param name="method">The method's name, prefixed with its assembly, such as <c>Kv:Put</c>.</param>
+    /// <returns>Whether the call is shown in the trace. Only then do <see cref="Argument"/> and <see cref="EndsEntry"/> follow.</returns>
     public static bool BeginsEntry(string method)
     {
         if (Kernel is not { Lines: { } lines })
             return false;
+        // An object that was created before this call must not be taken for the source of the bytes that the call returns.
         lines.Bytes.LastMade = null;
         return lines.Entries.Begin(method);
     }
@@ -81,36 +96,42 @@ public static class SourceMarks
     /// <summary>Marks an argument of the method of <see cref="BeginsEntry"/>.</summary>
     public static void Argument(string name, object? value) => Kernel?.Lines!.Entries.Add(name, value);
 
-    /// <summary>Marks the end of the calls of <see cref="Argument"/>.</summary>
+    /// <summary>Marks that all arguments have been passed to <see cref="Argument"/>, and records the call's trace event.</summary>
     public static void EndsEntry() => Kernel?.Lines!.Entries.End();
 
-    /// <summary>Marks a line at which a method of a lab's contract returns a value or a task. The line is 0 if it is unknown.</summary>
+    /// <summary>Marks a line at which a contract's method returns a value or a task. The line is 0 if it is unknown.</summary>
+    /// <remarks><paramref name="hasResult"/> says whether the method's signature declares a result, which a plain <c>Task</c>
+    /// doesn't.</remarks>
     public static void Exits(object? result, bool hasResult, string file, int line, string method) =>
         Kernel?.Lines!.Exits.Return(method, result, hasResult, OriginIfKnown(file, line, ""));
 
-    /// <summary>Marks a line at which a method of a lab's contract returns bytes, whoever has called it.</summary>
+    /// <summary>Marks a line at which a contract's method returns bytes, even if the call is not shown in the trace. If other code forwards
+    /// these bytes, the trace can then name the line that produced them.</summary>
     public static void ReturnsBytes(ReadOnlyMemory<byte> result, string file, int line, string method) =>
         Kernel?.Lines!.Bytes.Add(result, method, OriginIfKnown(file, line, ""));
 
-    /// <summary>Marks a line that has called a method of a lab's contract, with the task that it got, if any.</summary>
+    /// <summary>Marks that a line's call of a contract's method has returned. <paramref name="answer"/> is the returned task, or null if
+    /// the method returns no task.</summary>
     public static void Asked(Task? answer, string file, int line, string method) =>
         Kernel?.Lines!.EndContractCall(method, answer, new SourceLine(file, line));
 
-    /// <summary>Marks a line of a method that is about to complete a task.</summary>
+    /// <summary>Marks a line of <paramref name="method"/> that is about to complete a task, as with <c>SetResult</c>.</summary>
     public static void Completes(string file, int line, string method) =>
         Kernel?.Lines!.Tasks.BeginCompletion(OriginIfKnown(file, line, method));
 
     /// <summary>Marks that the line of <see cref="Completes"/> has completed its task.</summary>
     public static void Completed() => Kernel?.Lines!.Tasks.EndCompletion();
 
-    /// <summary>Marks a line that is about to read from a channel.</summary>
+    /// <summary>Marks a line that is about to read from a channel, to detect an abandoned earlier read that would swallow the
+    /// item.</summary>
     public static void Reads(object? reader, string file, int line)
     {
         if (Kernel is { } kernel && reader is not null)
             kernel.Lines!.Channels.Read(reader, new SourceLine(file, line));
     }
 
-    /// <summary>Marks a line that has tried to write to a channel.</summary>
+    /// <summary>Marks a line that has called a channel's <c>TryWrite</c>, whose result is <paramref name="isTaken"/>. Only failures are
+    /// recorded.</summary>
     public static void Wrote(bool isTaken, string file, int line)
     {
         if (!isTaken)
@@ -127,17 +148,19 @@ public static class SourceMarks
     /// <summary>Marks a line that is about to await an item from a channel.</summary>
     public static void AwaitsChannel(string file, int line) => Kernel?.Waits!.Awaits.Await(WaitTarget.Item, new SourceLine(file, line));
 
-    /// <summary>Marks a line that is about to await room in a channel.</summary>
+    /// <summary>Marks a line that is about to await a write to a channel, which may be full.</summary>
     public static void AwaitsRoom(string file, int line) => Kernel?.Waits!.Awaits.Await(WaitTarget.Room, new SourceLine(file, line));
 
     /// <summary>Marks a line that is about to await the next tick of a <see cref="PeriodicTimer"/>.</summary>
     public static void AwaitsTick(string file, int line) => Kernel?.Waits!.Awaits.Await(WaitTarget.Tick, new SourceLine(file, line));
 
-    /// <summary>Marks a task that <c>Task.Delay</c> has returned.</summary>
+    /// <summary>Marks a task that <c>Task.Delay</c> has returned, so that a report can say what an await of the task is waiting
+    /// for.</summary>
     public static void Delays(Task task) => Kernel?.Waits!.Targets.Describe(task, EventVariant.ForDelay, "a delay");
 
     /// <summary>Marks a line that continues after an await.</summary>
-    /// <remarks>Unlike the other marks, it acts in untraced runs, too: it counts towards a limit on endless loops.</remarks>
+    /// <remarks>Unlike the other marks, this one also has an effect in untraced runs: it counts towards a limit that stops endless
+    /// loops.</remarks>
     public static void Resumes(string file, int line)
     {
         StepBudget.CountAwait();
@@ -148,21 +171,23 @@ public static class SourceMarks
         kernel.Waits!.Awaits.Resume(file, line);
     }
 
-    /// <summary>Marks a line that has taken the task of a <see cref="TaskCompletionSource"/>.</summary>
+    /// <summary>Marks a line that has read the task of a <see cref="TaskCompletionSource"/>. If the method returns that task without any
+    /// await, the line counts as the place of the wait.</summary>
     public static void Promises(Task task, string file, int line) => Kernel?.Waits!.Awaits.Promise(task, new SourceLine(file, line));
 
     /// <summary>Marks a task that <c>Task.WhenAll</c> or <c>Task.WhenAny</c> has returned.</summary>
     public static void Combines(Task task, bool isAll) =>
         Kernel?.Waits!.Targets.Describe(task, isAll ? EventVariant.ForAll : EventVariant.ForAny, isAll ? "Task.WhenAll" : "Task.WhenAny");
 
-    /// <summary>Marks a line that has asked for a lock, and returns the task that it got.</summary>
+    /// <summary>Marks a line that has called <c>EnterAsync</c> on a lock. <paramref name="turn"/> is that call's task, which completes when
+    /// the lock is acquired, and is returned unchanged.</summary>
     public static Task<IDisposable> Enters(AsyncLock gate, Task<IDisposable> turn, string file, int line)
     {
         Kernel?.Waits!.Targets.AddLockRequest(gate, turn, new SourceLine(file, line));
         return turn;
     }
 
-    // The weaver passes line 0 if it doesn't know the line.
+    // The weaver passes line 0 if it doesn't know the line. method contains the line, and serves to look up its caller; "" skips that.
     private static Origin? OriginIfKnown(string file, int line, string method) =>
         line == 0 ? null : Kernel!.Lines!.Sources.OriginOf(new SourceLine(file, line), method);
 }

@@ -1,10 +1,17 @@
 namespace Labs.Simulation;
 
-/// <summary>Keeps static constructors of a submission from carrying data between servers and runs.</summary>
-/// <remarks>The weaver adds calls to this class when it loads a submission.</remarks>
+/// <summary>Keeps a submission's static constructors from carrying data between servers and between runs.</summary>
+/// <remarks>
+/// <para>A static constructor, which includes the static field initializers, runs once per process, but a process runs many trials. That
+/// opens two leaks: cyclic initialization (see <see cref="Read"/>), and cached exceptions (see <see cref="Replace"/>).</para>
+/// <para>Labs rewrites (<i>weaves</i>) a submission's compiled code so that each static constructor becomes <c>Begin&lt;T&gt;(); try { body
+/// } catch (Exception e) { throw Replace(e); } End();</c> and each read of one of its static readonly fields is preceded by
+/// <see cref="Read"/>.</para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class StaticConstructorGuard
 {
+    // The types whose static constructors are in progress, with the innermost on top. They nest when one of them first uses another type.
     [ThreadStatic]
     private static Stack<Type>? _running;
 
@@ -18,9 +25,11 @@ public static class StaticConstructorGuard
     /// <summary>Records that the innermost static constructor has ended.</summary>
     public static void End() => _running!.Pop();
 
-    /// <summary>Refuses to read a static field of a type whose static constructor waits for the innermost one.</summary>
-    /// <remarks>The field may have no value yet. This depends on which of the two types was used first, and all later runs would share the
-    /// result.</remarks>
+    /// <summary>Precedes a read of a static field of <typeparamref name="T"/>, and throws if the read is part of an initialization
+    /// cycle.</summary>
+    /// <remarks>Suppose that A's static constructor triggers B's, which reads a field of A. That field may have no value yet, whereas it
+    /// would have one if B had been used first. All later runs would share the result, so a trial would depend on the trials before it. A
+    /// static constructor may read the fields of its own type.</remarks>
     public static void Read<T>()
         where T : allows ref struct
     {
@@ -31,12 +40,14 @@ public static class StaticConstructorGuard
             + "move the fields into one class");
     }
 
-    /// <summary>Returns an exception with the same text, but without the student's objects.</summary>
-    /// <remarks>The runtime throws the same exception object again in later runs, so the original could carry data between them.</remarks>
+    /// <summary>Ends the innermost static constructor, which has thrown, and returns a substitute exception that keeps only the
+    /// text.</summary>
+    /// <remarks>The runtime caches the exception of a failed static constructor, and throws it again in later runs. The original could hold
+    /// a student's mutable objects, and so carry data between runs.</remarks>
     public static Exception Replace(Exception thrown)
     {
         End();
-        // The exception of an inner static constructor was already replaced.
+        // If a nested static constructor has failed, its exception was already replaced, so just pass its message on.
         return new InvalidOperationException(thrown is TypeInitializationException { InnerException: { } inner }
             ? inner.Message
             : $"a static constructor or initializer threw {thrown.GetType().Name}: {thrown.Message}");

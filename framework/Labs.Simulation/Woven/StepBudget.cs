@@ -2,26 +2,34 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Simulation;
 
-/// <summary>Counts the steps of a submission, to detect endless loops in the same way on every machine.</summary>
+/// <summary>Counts the work of a submission, to detect endless loops and recursion in the same way on every machine.</summary>
 /// <remarks>
 /// <para>When Labs loads a submission, it rewrites the compiled code, which is called <i>weaving</i>. The classes of this folder receive
 /// the calls that weaving adds. They are public so that woven code can call them. The weaver is in <c>Labs.Testing</c>.</para>
-/// <para>This class gets a call at the start of nearly every method, and at each round of a loop. Each is one <i>step</i>. A timeout would
-/// depend on the machine, but a number of steps doesn't. If an instant of virtual time uses up its steps, <c>KernelThread</c> stops the
-/// code.</para>
+/// <para>Woven code calls this class at the start of nearly every method, and in each iteration of a loop. Each call is one <i>step</i>. A
+/// timeout would depend on the machine, but a number of steps doesn't. Each instant of virtual time gets a new budget of steps. Code that
+/// uses them up could catch an exception, so <c>KernelThread</c> <i>parks</i> its thread instead, which means that it blocks the
+/// thread.</para>
+/// <para>The state is thread-static, because each run has its own thread. The hooks are extremely hot, so they must stay small enough to be
+/// inlined, with the rare cases in separate methods.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class StepBudget
 {
+    // The remaining steps. The budget is used up when this becomes negative.
     [ThreadStatic]
-    private static long _left;
+    private static long _stepsLeft;
 
+    // The simulator that runs on this thread; null if there is none.
     [ThreadStatic]
     private static Kernel? _kernel;
 
+    // The lowest stack address that a submission may use, since the stack grows downwards. 0 means no limit.
     [ThreadStatic]
-    private static nuint _stackEnd;
+    private static nuint _stackLimit;
 
+    // Once fewer steps than this are left, each loop iteration is reported to the LoopFinder, which works out the loop to blame. It must
+    // never be negative, because TickAt relies on the same comparison to notice that the budget is used up.
     [ThreadStatic]
     private static long _watchedBelow;
 
@@ -29,73 +37,76 @@ public static class StepBudget
     private static Overrun? _overrun;
 
     /// <summary>The number of parked threads in this process that have not ended.</summary>
-    /// <remarks>Each keeps its stack and its run.</remarks>
+    /// <remarks>Each of them keeps its stack and its whole run in memory.</remarks>
     public static int ParkedThreads => ParkedThread.Count;
 
-    /// <summary>Counts a backward branch whose line is unknown.</summary>
+    /// <summary>Counts an iteration (a backward branch) of a loop whose source line is unknown.</summary>
     public static void Tick()
     {
-        if (--_left < 0)
-            UsedUp(isInLoop: true);
+        if (--_stepsLeft < 0)
+            OnStepsUsedUp(isInLoop: true);
     }
 
-    /// <summary>Counts a backward branch of the loop that begins at a line.</summary>
+    /// <summary>Counts an iteration of the loop that begins at the given line.</summary>
     public static void TickAt(string file, int line)
     {
-        if (--_left < _watchedBelow)
+        if (--_stepsLeft < _watchedBelow)
             TickNearLimit(file, line);
     }
 
-    /// <summary>Counts a method call, and checks the stack's size.</summary>
+    /// <summary>Counts a method call, and checks that the stack has not grown too deep.</summary>
     public static unsafe void Enter()
     {
-        if (--_left < 0)
-            UsedUp(isInLoop: false);
-        // RuntimeHelpers.TryEnsureSufficientExecutionStack takes ten times as long.
+        if (--_stepsLeft < 0)
+            OnStepsUsedUp(isInLoop: false);
+        // A local's address serves as the stack pointer. RuntimeHelpers.TryEnsureSufficientExecutionStack takes ten times as long.
         byte here;
-        if ((nuint)(&here) < _stackEnd)
-            StackUsedUp();
+        if ((nuint)(&here) < _stackLimit)
+            OnStackUsedUp();
     }
 
-    internal static long Left => _left;
+    internal static long Left => _stepsLeft;
 
-    /// <summary>The turn that has cost the remaining steps; null if none has.</summary>
+    /// <summary>The limit whose violation has made <see cref="End"/> take away the remaining steps; null if that hasn't happened.</summary>
     internal static Overrun? Overrun => _overrun;
 
-    /// <summary>Sets the size of the stack that a submission may use on the calling thread from here on.</summary>
+    /// <summary>Lets a submission use the given number of bytes of the calling thread's stack, counted from the current depth.</summary>
     internal static unsafe void GrantStack(int bytes)
     {
         byte here;
-        _stackEnd = (nuint)(&here) - (nuint)bytes;
+        _stackLimit = (nuint)(&here) - (nuint)bytes;
     }
 
-    /// <summary>Sets the number of remaining steps on a kernel's thread.</summary>
+    /// <summary>Replaces the calling thread's budget with a new one. A null kernel detaches the thread from its run.</summary>
     internal static void Grant(Kernel? kernel, long steps)
     {
         _kernel = kernel;
         _overrun = null;
-        _left = steps;
+        _stepsLeft = steps;
         _watchedBelow = steps / LoopLimits.WatchedFraction;
     }
 
-    /// <summary>Passes each round of a loop to the <see cref="LoopFinder"/>, until new steps are granted.</summary>
+    /// <summary>Reports every loop iteration to the <see cref="LoopFinder"/>, however many steps are left, until the next
+    /// <see cref="Grant"/> or <see cref="Limit"/>.</summary>
     internal static void WatchLoops() => _watchedBelow = long.MaxValue;
 
-    /// <summary>Counts the end of an await. A task that is already completed doesn't end the turn.</summary>
+    /// <summary>Counts a finished await towards a separate limit in <see cref="LoopLimits"/>. Awaiting a completed task doesn't yield, so a
+    /// loop around such an await is still endless.</summary>
     internal static void CountAwait() => _kernel?.LoopLimits.CountRead();
 
-    /// <summary>Reduces the number of remaining steps.</summary>
-    /// <remarks>The next step parks the thread if none are left.</remarks>
-    internal static void Charge(long steps) => _left -= steps;
+    /// <summary>Deducts steps for an expensive operation. A negative number adds steps.</summary>
+    /// <remarks>This never parks the thread itself. The next step does, if none are left.</remarks>
+    internal static void Charge(long steps) => _stepsLeft -= steps;
 
-    /// <summary>Limits the remaining steps, and stops watching loops.</summary>
+    /// <summary>Caps the remaining steps, and stops reporting loop iterations ahead of the limit.</summary>
     internal static void Limit(long steps)
     {
-        _left = Math.Min(_left, steps);
+        _stepsLeft = Math.Min(_stepsLeft, steps);
         _watchedBelow = 0;
     }
 
-    /// <summary>Takes away the remaining steps, because a turn has exceeded a limit.</summary>
+    /// <summary>Takes away the remaining steps, so that the next step parks the thread. This is how other limits stop the code, such as the
+    /// limit on messages that are sent without an await.</summary>
     internal static void End(Overrun overrun)
     {
         _overrun = overrun;
@@ -106,22 +117,24 @@ public static class StepBudget
     private static void TickNearLimit(string file, int line)
     {
         _kernel?.LoopLimits.Finder.AddRound(file, line);
-        if (_left < 0)
-            UsedUp(isInLoop: true);
+        if (_stepsLeft < 0)
+            OnStepsUsedUp(isInLoop: true);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static void UsedUp(bool isInLoop)
+    private static void OnStepsUsedUp(bool isInLoop)
     {
+        // After its run, a parked thread is released with no steps, and exceptions unwind its stack. Throwing is safe in a loop, but at the
+        // start of an async method it could end the process.
         if (ParkedThread.Unwinding is { } thread)
             thread.Step(canThrow: isInLoop);
         else if (_kernel is { } kernel)
             kernel.Thread.Park(isStackFull: false);
-        // A thread without a kernel has left the simulation, which is reported separately.
+        // A thread without a kernel is outside the simulation, so it gets no limit. Code that escapes to it is reported separately.
         else
-            _left = long.MaxValue;
+            _stepsLeft = long.MaxValue;
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static void StackUsedUp() => _kernel?.Thread.Park(isStackFull: true);
+    private static void OnStackUsedUp() => _kernel?.Thread.Park(isStackFull: true);
 }

@@ -1,22 +1,29 @@
 namespace Labs.Simulation;
 
-/// <summary>Replaces <see cref="Console"/> in woven submissions, so that they print into their own trial.</summary>
-/// <remarks><see cref="Console.SetOut"/> would use one lock for the whole process, which a student's endless <c>ToString</c> would keep
-/// forever. On threads without a trial, this class uses the normal console.</remarks>
+/// <summary>Stands in for <see cref="Console"/> in a submission, so that each trial captures its own output, even if trials run in
+/// parallel.</summary>
+/// <remarks>
+/// <para>Labs rewrites (<i>weaves</i>) a submission's compiled code to call this class instead. It changes only the declaring type of each
+/// call, so every overload of <c>Write</c> and <c>WriteLine</c> must exist here with the same signature. On a thread without a trial, the
+/// output goes to the real console.</para>
+/// <para><see cref="Console.SetOut"/> wouldn't do. It uses one lock for the whole process, which a student's endless <c>ToString</c> would
+/// hold forever.</para>
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class StudentConsole
 {
+    // What each use of the console costs in the StepBudget.
     private const int Steps = 100;
 
-    /// <summary>The writer for woven code on the calling thread; null for the console.</summary>
+    /// <summary>The writer that captures the output of the calling thread's trial; null to use the real console.</summary>
     [field: ThreadStatic]
     public static TextWriter? Current { get; set; }
 
     /// <summary>The output of the running trial.</summary>
-    public static TextWriter Out => Charged() ?? Console.Out;
+    public static TextWriter Out => ChargeAndGetWriter() ?? Console.Out;
 
     /// <summary>The error output of the running trial, which is its normal output.</summary>
-    public static TextWriter Error => Charged() ?? Console.Error;
+    public static TextWriter Error => ChargeAndGetWriter() ?? Console.Error;
 
     /// <inheritdoc cref="Out"/>
     public static void Write(bool value) => Out.Write(value);
@@ -70,6 +77,7 @@ public static class StudentConsole
     public static void Write(string format, object? arg0, object? arg1, object? arg2) => Out.Write(format, arg0, arg1, arg2);
 
     /// <inheritdoc cref="Out"/>
+    /// <remarks>As on the real console, a null array stands for null arguments, and doesn't throw.</remarks>
     public static void Write(string format, params object?[]? arg) => Out.Write(format, arg ?? [null, null]);
 
     /// <inheritdoc cref="Out"/>
@@ -130,18 +138,22 @@ public static class StudentConsole
     public static void WriteLine(string format, object? arg0, object? arg1, object? arg2) => Out.WriteLine(format, arg0, arg1, arg2);
 
     /// <inheritdoc cref="Out"/>
+    /// <remarks>As on the real console, a null array stands for null arguments, and doesn't throw.</remarks>
     public static void WriteLine(string format, params object?[]? arg) => Out.WriteLine(format, arg ?? [null, null]);
 
     /// <inheritdoc cref="Out"/>
     public static void WriteLine(string format, params ReadOnlySpan<object?> arg) => Out.WriteLine(format, arg);
 
-    /// <summary>Returns the trial's writer, and counts printing as several steps.</summary>
-    /// <remarks>So an endless loop that prints ends as soon as one that doesn't.</remarks>
-    private static TextWriter? Charged()
+    /// <summary>Charges the cost of printing to the <see cref="StepBudget"/>, and returns the trial's writer; null outside a
+    /// trial.</summary>
+    /// <remarks>That budget stops endless loops by counting calls and iterations. Printing is far slower than either, so without the charge
+    /// a loop that prints would take much longer to stop.</remarks>
+    private static TextWriter? ChargeAndGetWriter()
     {
         if (Current is not { } writer)
             return null;
         StepBudget.Charge(Steps);
+        // A traced run puts a writer in front that also adds the printed lines to the trace.
         return SourceMarks.Kernel?.Printed?.Before(writer) ?? writer;
     }
 }
