@@ -4,18 +4,28 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Whether a run shows that a stub works apart from what it omits. A broken solution would lose its points, too.</summary>
-/// <remarks>The evidence is the first of these that the stub's demands have: another scenario of its part, which it passes; the earlier
-/// parts; or a failure by a rule that its header names after <c>breaks:</c>.</remarks>
+/// <summary>The outcome of checking that a <i>stub</i> loses its points for the intended reason, and not because it is simply
+/// broken.</summary>
+/// <remarks>
+/// <para>A stub is a solution that deliberately omits one part of a lab, or one feature of that part. Lab authors run stubs to show that
+/// their suite withholds the points for missing work. But a stub that crashes at startup loses those points too, and says nothing about the
+/// suite. So the run must also contain evidence that the rest of the stub works.</para>
+/// <para><see cref="StubDemands"/> says which scenarios the stub must lose and pass. The evidence is the first of these for which the
+/// demands list anything: the stub passes another scenario of its own part; it passes the earlier parts; or it fails by one of the lab's
+/// rules that its file names after <c>breaks:</c>.</para>
+/// <para>The author may run only some scenarios. Evidence that is missing for that reason must give a <see cref="Gap"/>, not a
+/// <see cref="Defect"/>.</para>
+/// </remarks>
 internal abstract record StubProof
 {
     private const string FailsBeforeAnyRule = "it fails before any rule can judge it";
     private const string NameTheRule = "name the rule that it breaks after 'breaks:'";
 
-    private static readonly string[] KindsOfRules =
+    // The kinds of failure that a lab's rules report, as opposed to an exception or a hang. Results store the kind as a word.
+    private static readonly string[] RuleFailureKinds =
         [.. new[] { FailureKind.Safety, FailureKind.Liveness, FailureKind.Budget }.Select(FailureReport.Word)];
 
-    /// <summary>Judges the results of the scenarios that were chosen for the run.</summary>
+    /// <summary>Looks for the evidence in the results of the scenarios that were run.</summary>
     public static StubProof Of(StubDemands stub, IReadOnlyList<TestResult> tests)
     {
         var lost = tests.Where(test => stub.MustLose.Contains(test.Name) && test.Verdict != TestVerdict.Passed).ToList();
@@ -27,6 +37,7 @@ internal abstract record StubProof
     private static StubProof ByOthersOfPart(StubDemands stub, IReadOnlyList<TestResult> tests, List<TestResult> lost)
     {
         var others = tests.Where(test => stub.OthersOfPart.Contains(test.Name)).ToList();
+        // Passed is a number of trials, and a single passed trial is enough.
         if (others.Exists(test => test.Passed > 0)) return new Proved();
         if (others.Count < stub.OthersOfPart.Count) return new Gap("no scenario that it passes was chosen");
         if (FailsWithoutRule([.. lost, .. others])) return new Defect(FailsBeforeAnyRule, others);
@@ -37,7 +48,7 @@ internal abstract record StubProof
     private static StubProof ByEarlierParts(StubDemands stub, IReadOnlyList<TestResult> tests, List<TestResult> lost)
     {
         if (NeverBreaksNamedRule(stub, lost)) return RuleNotBroken(stub, lost);
-        // It is enough that an earlier part ran, because VariantVerdict reports a failure there.
+        // It is enough that a scenario of an earlier part ran. If the stub failed it, VariantVerdict reports that separately.
         if (tests.Any(test => stub.MustPass.Contains(test.Name))) return new Proved();
         return new Gap("no scenario of an earlier part was chosen");
     }
@@ -54,25 +65,27 @@ internal abstract record StubProof
     private static bool BreaksNamedRule(StubDemands stub, List<TestResult> lost) =>
         lost.SelectMany(test => test.Failures).Any(failure => stub.Breaks.Contains(failure.Rule));
 
-    // This is certain only if the stub has lost all scenarios that it must lose. Otherwise, one that didn't run might show the rule.
+    // This is not just the negation of BreaksNamedRule. It holds only if the stub names a rule, and has lost every scenario that it must
+    // lose. Otherwise, a scenario that didn't run might still show the violation.
     private static bool NeverBreaksNamedRule(StubDemands stub, List<TestResult> lost) =>
         stub.Breaks.Count > 0 && lost.Count >= stub.MustLose.Count && !BreaksNamedRule(stub, lost);
 
     private static Defect RuleNotBroken(StubDemands stub, List<TestResult> lost) =>
         new($"it never fails by the rule {string.Join(" or ", stub.Breaks)}", lost);
 
-    // Whether it fails, but only in ways that no rule judges, such as by an exception.
+    // Whether the stub fails, but never by violating a rule: for example, it only throws exceptions.
     private static bool FailsWithoutRule(List<TestResult> tests)
     {
         var failures = tests.SelectMany(test => test.Failures).ToList();
-        return failures.Count > 0 && !failures.Exists(failure => KindsOfRules.Contains(failure.Kind));
+        return failures.Count > 0 && !failures.Exists(failure => RuleFailureKinds.Contains(failure.Kind));
     }
 
+    /// <summary>The run shows that the stub works, apart from what it omits.</summary>
     public sealed record Proved : StubProof;
 
-    /// <summary>The run can't show whether the stub works. This is a warning.</summary>
+    /// <summary>The run doesn't show whether the stub works. This is reported as a warning.</summary>
     public sealed record Gap(string Reason) : StubProof;
 
-    /// <summary>The stub is broken, as these scenarios show. This is an error.</summary>
+    /// <summary>The stub is broken, as the results in <paramref name="Tests"/> show. This is reported as an error.</summary>
     public sealed record Defect(string Reason, IReadOnlyList<TestResult> Tests) : StubProof;
 }

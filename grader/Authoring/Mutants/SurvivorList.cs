@@ -1,15 +1,23 @@
 namespace Labs.Grader.Authoring;
 
-/// <summary>A list of generated mutants that are known to survive, with the reasons.</summary>
-/// <remarks>The file is in the lab's bank. It has the name of a generated mutant on one line, and the reason on the next, indented. Lines
-/// that begin with # are comments.</remarks>
-/// <param name="Judgment">What these mutants are, for a message.</param>
+/// <summary>A file in which a lab's author lists the generated mutants that the suite is known not to catch, so that later runs skip
+/// them.</summary>
+/// <remarks>
+/// <para>In mutation testing, Labs generates mutants by making small changes to the reference solution, such as removing a statement. A
+/// mutant that the suite doesn't catch <i>survives</i>, and the author has to find out why. The list records the answer, so that only new
+/// survivors need attention.</para>
+/// <para>Each entry has two lines: the mutant's name, and then the reason, indented. The reason is mandatory, but is only for human
+/// readers. Blank lines, and lines with # in the first column, are ignored.</para>
+/// </remarks>
+/// <param name="Judgment">What the listed mutants are, in a word or two for the message that says how many were skipped.</param>
 internal sealed record SurvivorList(string FileName, string Judgment)
 {
-    /// <summary>The list of the correct mutants, and the list of the wrong ones that the suite misses.</summary>
+    /// <summary>The two standard lists: mutants that are still correct programs, and real bugs that the suite is known to miss.</summary>
     public static readonly IReadOnlyList<SurvivorList> All = [new("equivalent.txt", "equivalent"), new("gaps.txt", "known gaps")];
 
-    /// <summary>Finds the listed mutants; returns none if there is no file.</summary>
+    /// <summary>Returns those of the generated mutants that this list names. A missing file counts as an empty list.</summary>
+    /// <param name="folder">The folder with the lab's mutants, which contains the file.</param>
+    /// <param name="generated">All generated mutants of the lab. With only a subset, valid entries would be refused as stale.</param>
     /// <exception cref="InputException">The file is malformed, or lists a mutant that is not generated.</exception>
     public IReadOnlyList<Mutant> Find(string folder, IReadOnlyList<Mutant> generated)
     {

@@ -2,27 +2,34 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Whether a suite has correctly judged a variant, a vacuous solution or a stub.</summary>
-/// <remarks>A variant must pass every scenario, a vacuous solution must lose every one, and a stub must meet its
-/// <see cref="StubDemands"/>.</remarks>
-/// <param name="Unearned">The scenarios that it must lose, but that gave it points.</param>
-/// <param name="Unfair">The scenarios that it must pass, but in which a trial didn't pass. It may lack optional parts.</param>
+/// <summary>Says whether a lab's suite gave the expected results for a variant, a vacuous solution or a stub.</summary>
+/// <remarks>
+/// <para>Lab authors test a suite with solutions whose proper grade is known. A <i>variant</i> is another correct design, and must pass
+/// every scenario. A <i>vacuous</i> solution does next to nothing, and must lose every scenario. A <i>stub</i> omits one part of the lab or
+/// one feature, and its <see cref="StubDemands"/> say which scenarios it must lose and which it must pass.</para>
+/// <para>"Must pass" is stricter here than in a grade, which tolerates a few timeouts: every trial has to pass.</para>
+/// </remarks>
+/// <param name="Unearned">The scenarios that the solution must lose, but passed.</param>
+/// <param name="Unfair">The scenarios that the solution must pass, but in which some trial didn't pass. An optional scenario whose code the
+/// solution doesn't implement (<see cref="TestResult.IsLeftOut"/>) is exempt.</param>
 /// <param name="Proof">Whether a stub works apart from the feature that it omits; null for other solutions.</param>
 internal sealed record VariantVerdict(IReadOnlyList<TestResult> Unearned, IReadOnlyList<TestResult> Unfair, StubProof? Proof = null)
 {
     public IReadOnlyList<TestResult> Misjudged => [.. Unearned, .. Unfair];
 
+    /// <summary>Whether the results are as expected. A stub that the run shows neither to work nor to be broken is accepted.</summary>
     public bool IsRight => Misjudged.Count == 0 && Proof is not StubProof.Defect;
 
     public static VariantVerdict Of(MutantResult result)
     {
-        var won = result.Tests.Where(test => test.Verdict == TestVerdict.Passed);
-        var flawed = result.Tests.Where(test => test.Passed < test.Trials && !test.IsLeftOut);
-        if (result.Mutant.IsVacuous) return new(Unearned: [.. won], Unfair: []);
-        if (result.Demands is not { } stub) return new(Unearned: [], Unfair: [.. flawed]);
+        var passed = result.Tests.Where(test => test.Verdict == TestVerdict.Passed);
+        var notAlwaysPassed = result.Tests.Where(test => test.Passed < test.Trials && !test.IsLeftOut);
+        if (result.Mutant.IsVacuous) return new(Unearned: [.. passed], Unfair: []);
+        // Only a stub has demands, so a solution without them is a variant.
+        if (result.Demands is not { } stub) return new(Unearned: [], Unfair: [.. notAlwaysPassed]);
         return new(
-            Unearned: [.. won.Where(test => stub.MustLose.Contains(test.Name))],
-            Unfair: [.. flawed.Where(test => stub.MustPass.Contains(test.Name))],
+            Unearned: [.. passed.Where(test => stub.MustLose.Contains(test.Name))],
+            Unfair: [.. notAlwaysPassed.Where(test => stub.MustPass.Contains(test.Name))],
             StubProof.Of(stub, result.Tests));
     }
 }

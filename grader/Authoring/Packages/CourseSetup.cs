@@ -4,23 +4,30 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The files that each repository needs to build and grade labs with the packages, whatever its labs are.</summary>
+/// <summary>Assembles the files that a repository needs to build and grade labs with the NuGet packages of Labs, whichever labs it
+/// contains.</summary>
+/// <remarks>A clone of Labs builds the framework from source. The students' repository, and a course created by <c>labs new</c>, use the
+/// packages instead. Both get the same setup from here: launcher scripts, build settings, reference documents, and the feed and version of
+/// the packages. The fixed files come from <see cref="Kit"/>.</remarks>
 internal static class CourseSetup
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
-    /// <summary>Lists the files.</summary>
-    /// <param name="course">The instructor's repository, whose license and settings replace those of Labs.</param>
+    /// <summary>Returns the files, with paths relative to the root of the repository that gets them.</summary>
+    /// <param name="course">The root of the instructor's repository. If it has its own license, or settings for Git and editors, these
+    /// replace the defaults.</param>
     public static IEnumerable<SourceFile> Files(Feed feed, string course)
     {
-        var own = new FileTree(course);
-        // The build files of a clone are in Labs.Sdk.
+        var courseTree = new FileTree(course);
+        // A course that uses the packages also keeps its own Directory.Build.* files. In a clone of Labs, those files are the build of Labs
+        // itself, which other repositories get through the package Labs.Sdk, so they must not be copied.
         bool usesPackages = CourseLayout.VersionIn(course) is not null;
         return
         [
-            .. Kit.RootFiles().Select(OwnOr),
+            .. Kit.RootFiles().Select(PreferCourseCopy),
             .. Kit.Files.ContentOf(Kit.Course)
-                .Select(file => usesPackages && file.Path.StartsWith("Directory.Build.", StringComparison.Ordinal) ? OwnOr(file) : file),
+                .Select(file =>
+                    usesPackages && file.Path.StartsWith("Directory.Build.", StringComparison.Ordinal) ? PreferCourseCopy(file) : file),
             .. Kit.Documents(),
             .. feed.Files,
             feed.Configuration(),
@@ -28,9 +35,10 @@ internal static class CourseSetup
             SourceFile.OfText(CourseLayout.Version, feed.Version),
         ];
 
-        SourceFile OwnOr(SourceFile file) => own.Has(file.Path) ? own.Read(file.Path) : file;
+        SourceFile PreferCourseCopy(SourceFile file) => courseTree.Has(file.Path) ? courseTree.Read(file.Path) : file;
     }
 
+    // Adds the version of Labs.Sdk to the global.json of Labs. MSBuild looks there for the version of an SDK that a project imports.
     private static SourceFile GlobalJson(string version)
     {
         var settings = JsonNode.Parse(Kit.Files.Read(Kit.GlobalJson).Content)!;

@@ -4,17 +4,21 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The NuGet feed from which a repository gets the packages of Labs.</summary>
-/// <param name="Source">Its address, or its folder.</param>
-/// <param name="Files">The packages, if the feed is a folder of the repository.</param>
+/// <summary>The NuGet feed from which a course's or a student's repository gets the packages of Labs.</summary>
+/// <remarks>By default, the feed is a folder that is committed to the repository itself, so the instructor needs no package server. With
+/// <c>--feed</c>, the instructor names an external folder or URL instead.</remarks>
+/// <param name="Source">The feed's URL or folder, as it appears in <c>nuget.config</c>.</param>
+/// <param name="Files">The files to add to the repository; empty for an external feed.</param>
 internal sealed record Feed(string Source, string Version, IEnumerable<SourceFile> Files)
 {
     private const string Name = "labs";
 
-    // GitHub has refused to copy a template with a file of more than 10,000,000 bytes.
+    // The package of the labs tool is large, so it is stored in pieces: GitHub has refused to copy a template repository that contains a
+    // file of more than 10,000,000 bytes.
     private const int PieceBytesMax = 8_000_000;
 
-    // The launchers join up to nine pieces in a new folder, and install the tool from there with these settings.
+    // The launcher scripts (course/lab and course/lab.cmd) join the pieces in a new folder, and install the tool from there with this NuGet
+    // configuration. They rely on the file names in SplitIntoPieces, and can join at most nine pieces.
     private const string PiecesConfiguration = """
         <configuration>
           <packageSources>
@@ -23,20 +27,23 @@ internal sealed record Feed(string Source, string Version, IEnumerable<SourceFil
         </configuration>
         """;
 
-    /// <summary>Creates a folder feed inside the repository.</summary>
-    /// <remarks>NuGet reads a package's version from its content, and needs only some number in the file's name. Git sends a changed file
-    /// as a difference only if its path stays the same, and if no other path has a similar end.</remarks>
+    /// <summary>Creates a feed in a folder of the repository.</summary>
+    /// <remarks>The file names contain "0" instead of the version, as in <c>Labs.Wire.0.nupkg</c>, to keep updates small. Git sends a
+    /// changed file as a delta only if its path stays the same, and no other path has a similar ending. NuGet doesn't mind: it needs some
+    /// number in the name, but reads the real version from the package's content.</remarks>
     public static Feed InRepository(PackageSet packages)
     {
         var files = packages.Files.SelectMany(file => file.Path.StartsWith($"{PackageSet.ToolId}.", StringComparison.Ordinal)
-            ? InPieces(file)
+            ? SplitIntoPieces(file)
             : [file with { Path = file.Path.Replace(packages.Version, "0", StringComparison.Ordinal) }]);
         return new Feed(CourseLayout.Packages, packages.Version, [.. files.Select(file => file.In(CourseLayout.Packages))]);
     }
 
-    /// <summary>Refers to a feed that the instructor names.</summary>
-    /// <param name="packages">The packages that the instructor will put there; null if the feed already has this release.</param>
-    /// <exception cref="InputException">The address has a password, or the folder lacks a package.</exception>
+    /// <summary>Creates a reference to an external feed.</summary>
+    /// <param name="source">The URL or folder after <c>--feed</c>. Its <c>Shown</c> is the text as the instructor typed it.</param>
+    /// <param name="packages">The packages that the instructor will publish there; null if the feed should already contain the current
+    /// release. That is checked only for a folder.</param>
+    /// <exception cref="InputException">The URL is not HTTP or HTTPS, or contains credentials; or the folder lacks a package.</exception>
     public static Feed Named(UserPath source, PackageSet? packages)
     {
         string version = packages?.Version ?? Release.Current;
@@ -49,6 +56,7 @@ internal sealed record Feed(string Source, string Version, IEnumerable<SourceFil
                 : throw new InputException("the address after --feed contains a user name or password, which all students would get; remove it");
         }
 
+        // The source is a folder, written as a file: URL or as a path. An absolute path parses as a file URI too, so check the text.
         string folder = Path.GetFullPath(
             source.Shown.StartsWith("file:", StringComparison.Ordinal) && address is not null ? address.LocalPath : source.Full);
         if (packages is null && PackageSet.Ids.FirstOrDefault(id => !Contains(folder, $"{id}.{version}.nupkg")) is { } missing)
@@ -56,12 +64,13 @@ internal sealed record Feed(string Source, string Version, IEnumerable<SourceFil
         return new Feed(folder, version, []);
     }
 
-    /// <summary>Creates <c>nuget.config</c>.</summary>
-    /// <remarks>No other feed is asked for a package of Labs, so no stranger's package can replace one.</remarks>
+    /// <summary>Creates the repository's <c>nuget.config</c>.</summary>
+    /// <remarks>It maps all <c>Labs.*</c> packages to this feed alone, so that a stranger's package of the same name on nuget.org can't
+    /// replace one of them (dependency confusion).</remarks>
     public SourceFile Configuration()
     {
-        bool isPlain = Source.StartsWith("http:", StringComparison.OrdinalIgnoreCase);
-        var insecure = isPlain ? new XAttribute("allowInsecureConnections", true) : null;
+        bool isPlainHttp = Source.StartsWith("http:", StringComparison.OrdinalIgnoreCase);
+        var insecure = isPlainHttp ? new XAttribute("allowInsecureConnections", true) : null;
         var configuration = new XElement(
             "configuration",
             new XElement("packageSources", new XElement("add", new XAttribute("key", Name), new XAttribute("value", Source), insecure)),
@@ -72,11 +81,11 @@ internal sealed record Feed(string Source, string Version, IEnumerable<SourceFil
             new("packageSource", new XAttribute("key", source), new XElement("package", new XAttribute("pattern", pattern)));
     }
 
-    private static IEnumerable<SourceFile> InPieces(SourceFile tool) => tool.Content.Chunk(PieceBytesMax)
+    private static IEnumerable<SourceFile> SplitIntoPieces(SourceFile tool) => tool.Content.Chunk(PieceBytesMax)
         .Select((piece, index) => new SourceFile($"{PackageSet.ToolId}.nupkg.{index + 1}", piece))
         .Append(SourceFile.OfText("pieces.config", PiecesConfiguration));
 
-    // A folder feed has its packages at the top, or in a folder for each name and version.
+    // A folder feed is either flat, or laid out as ID/VERSION/FILE with lower-case names.
     private static bool Contains(string folder, string package) => Directory.Exists(folder) && Directory.EnumerateFiles(
         folder,
         package,

@@ -5,7 +5,12 @@ using System.Xml.Linq;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>A NuGet package, without its version.</summary>
+/// <summary>Describes a NuGet package, and writes it as a <c>.nupkg</c> file: a zip archive with the content and a <c>.nuspec</c>
+/// manifest.</summary>
+/// <remarks>The grader writes packages itself, because the installed tool must be able to put them into the students' repository. The
+/// output must be reproducible, so it may not depend on the clock or on the order of <paramref name="Files"/>. The version is passed
+/// separately, because <see cref="PackageSet"/> may derive it from a hash of the content.</remarks>
+/// <param name="Files">The content, with paths inside the archive. The README, license and manifest are added automatically.</param>
 internal sealed record Package(string Id, string Description, IReadOnlyList<SourceFile> Files)
 {
     public const string Framework = "net10.0";
@@ -16,13 +21,14 @@ internal sealed record Package(string Id, string Description, IReadOnlyList<Sour
     private static readonly XNamespace Nuspec = "http://schemas.microsoft.com/packaging/2013/05/nuspec.xsd";
     private static readonly XNamespace ContentTypes = "http://schemas.openxmlformats.org/package/2006/content-types";
 
-    /// <summary>The type of the package; null for a library.</summary>
+    /// <summary>NuGet's package type, such as <c>DotnetTool</c>; null for a library.</summary>
     public string? Type { get; init; }
 
-    /// <summary>The packages that it needs. One without a version is a package of Labs, and has the same version as this one.</summary>
+    /// <summary>The packages that a library depends on. They are ignored if <see cref="Type"/> is set.</summary>
+    /// <remarks>A null version marks another package of Labs, which must have exactly the same version as this one.</remarks>
     public IReadOnlyList<(string Id, string? Version)> Dependencies { get; init; } = [];
 
-    /// <summary>Lists all files of the archive, sorted by path.</summary>
+    /// <summary>Lists all files of the archive, sorted by path, and followed by the list of their content types.</summary>
     public IReadOnlyList<SourceFile> Entries(string version)
     {
         List<SourceFile> files =
@@ -33,20 +39,21 @@ internal sealed record Package(string Id, string Description, IReadOnlyList<Sour
             SourceFile.OfText($"{Id}.nuspec", Manifest(version).ToString()),
         ];
         files.Sort((one, other) => string.CompareOrdinal(one.Path, other.Path));
-        return [.. files, SourceFile.OfText("[Content_Types].xml", TypesOf(files).ToString())];
+        return [.. files, SourceFile.OfText("[Content_Types].xml", ContentTypesOf(files).ToString())];
     }
 
     /// <summary>Creates the package's file. The same content always gives the same bytes.</summary>
     public SourceFile Write(string version)
     {
         using var archive = new MemoryStream();
-        HandoutFolder.WriteArchive(archive, Entries(version), DateOf(version));
+        HandoutFolder.WriteArchive(archive, Entries(version), TimestampOf(version));
         return new SourceFile($"{Id}.{version}.nupkg", archive.ToArray());
     }
 
-    // NuGet gives an unpacked file its date in the package, and MSBuild doesn't copy a file whose size and date are unchanged. So each
-    // version gets another date, within about 17 years. A zip archive stores only even seconds.
-    private static DateTimeOffset DateOf(string version) =>
+    // Each version needs its own timestamp. NuGet gives an unpacked file its date from the archive, and MSBuild skips copying a file whose
+    // size and date are unchanged, so with a fixed date an old DLL could survive an upgrade. To stay reproducible, derive the date from 28
+    // bits of the version's hash. Zip stores only even seconds, hence the factor 2; the dates then span about 17 years.
+    private static DateTimeOffset TimestampOf(string version) =>
         HandoutFolder.Date.AddSeconds(2 * (BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(version))) >> 4));
 
     private XElement Manifest(string version) => Element("package", Element(
@@ -56,24 +63,27 @@ internal sealed record Package(string Id, string Description, IReadOnlyList<Sour
         Element("authors", "Labs"),
         Element("description", Description),
         Element("license", new XAttribute("type", "file"), License),
-        // nuget.org demands this address beside a license file.
+        // nuget.org requires this exact URL in a package that has a license file.
         Element("licenseUrl", "https://aka.ms/deprecateLicenseUrl"),
         Element("readme", Readme),
         Element("tags", "distributed-systems education simulation"),
         Type is null
-            ? Element("dependencies", Element("group", new XAttribute("targetFramework", Framework), Needs(version)))
+            ? Element(
+                "dependencies", Element("group", new XAttribute("targetFramework", Framework), DependencyElements(version)))
             : Element("packageTypes", Element("packageType", new XAttribute("name", Type)))));
 
-    private IEnumerable<XElement> Needs(string version) => Dependencies.Select(needed => Element(
+    // In NuGet's syntax, "[1.2.3]" means exactly that version, and "1.2.3" means at least that version.
+    private IEnumerable<XElement> DependencyElements(string version) => Dependencies.Select(dependency => Element(
         "dependency",
-        new XAttribute("id", needed.Id),
-        new XAttribute("version", needed.Version ?? $"[{version}]"),
+        new XAttribute("id", dependency.Id),
+        new XAttribute("version", dependency.Version ?? $"[{version}]"),
         new XAttribute("exclude", "Build,Analyzers")));
 
     private static XElement Element(string name, params object[] content) => new(Nuspec + name, content);
 
-    // NuGet doesn't read this list, but some feeds do.
-    private static XElement TypesOf(IEnumerable<SourceFile> files) => new(
+    // Creates [Content_Types].xml, which NuGet itself doesn't read, but some feeds do. It has a Default element for each file extension,
+    // and an Override element for each file without an extension.
+    private static XElement ContentTypesOf(IEnumerable<SourceFile> files) => new(
         ContentTypes + "Types",
         files.Select(file => Path.GetExtension(file.Path) is ['.', .. var extension]
                 ? (Kind: "Default", Key: "Extension", Value: extension)

@@ -5,10 +5,13 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>All packages of Labs, with one version. They are made of the running grader's own files.</summary>
+/// <summary>Builds all NuGet packages of Labs, with one shared version, from the running grader's own files.</summary>
 /// <remarks>
+/// <para>The packages let instructors and students work without the sources of Labs. There is one for each library of the framework,
+/// <c>Labs.Sdk</c> with the build settings and analyzers, and <c>Labs.Tool</c> with the grader itself. The binaries come from
+/// <see cref="ProgramFiles"/>, and the other files from <see cref="Kit"/>.</para>
 /// <para>The grader writes the packages itself, even for <c>dotnet pack</c>, because the installed tool must be able to put them into a
-/// handout, with the same bytes each time.</para>
+/// <i>handout</i> (the students' repository), with the same bytes each time.</para>
 /// <para>The tool in a handout contains no lab. So a changed lab needs no new tool, and a handout with some labs reveals nothing about the
 /// others. The tool is not precompiled to machine code, because a handout would then need a copy of the tool for each platform.</para>
 /// </remarks>
@@ -41,33 +44,37 @@ internal sealed class PackageSet
     ];
 
     private readonly ProgramFiles _program = new();
-    private readonly IReadOnlyList<SourceFile> _course;
+    private readonly IReadOnlyList<SourceFile> _bundledLabs;
 
     private PackageSet(IReadOnlyList<SourceFile> course, string? version)
     {
-        _course = course;
-        // NuGet never fetches a version again, so other content must have another version.
-        Version = version ?? $"{Release.Current}-h{Hash()}";
+        _bundledLabs = course;
+        // NuGet caches a version forever, so different content must get a different version. Unless the caller fixes the version, append a
+        // hash of the content, as in "1.2.0-h0123456789". Hashing reads the other fields, so this must come last.
+        Version = version ?? $"{Release.Current}-h{HashContent()}";
     }
 
     public static IEnumerable<string> Ids => [.. Libraries.Select(library => library.Id), SdkId, ToolId];
 
     public string Version { get; }
 
+    /// <summary>The <c>.nupkg</c> files, each named <c>ID.VERSION.nupkg</c>.</summary>
     public IReadOnlyList<SourceFile> Files => field ??= [.. Packages(Version).Select(package => package.Write(Version))];
 
-    /// <summary>Creates the packages of this release.</summary>
-    /// <param name="course">The files of the labs that the tool uses outside any repository.</param>
+    /// <summary>Creates the packages to publish, whose version is the plain release number.</summary>
+    /// <param name="course">The files of the labs to bundle with the tool, which it uses when it runs outside any repository.</param>
     public static PackageSet ForRelease(IReadOnlyList<SourceFile> course) => new(course, Release.Current);
 
-    /// <summary>Creates the packages for a repository. They contain no lab, so they stay the same when a lab changes.</summary>
+    /// <summary>Creates the packages for a handout or a course, whose version includes a hash of their content.</summary>
+    /// <remarks>They contain no lab, so they stay the same when a lab changes.</remarks>
     public static PackageSet ForRepository() => new([], version: null);
 
+    /// <summary>Creates <c>Labs.Tool</c>, in the layout that <c>dotnet tool install</c> expects.</summary>
     public Package Tool()
     {
         var files = _program.All()
             .Append(SourceFile.OfText("DotnetToolSettings.xml", ToolSettings))
-            .Concat(Kit.All().Concat(_course).Select(file => file.In(Installation.KitName)))
+            .Concat(Kit.All().Concat(_bundledLabs).Select(file => file.In(Installation.KitName)))
             .Select(file => file.In($"tools/{Package.Framework}/any"));
         var notices = Kit.Files.Read(Kit.Notices) with { Path = Path.GetFileName(Kit.Notices) };
         return new Package(ToolId, "The labs command: hands out, grades and runs labs in distributed systems.", [.. files, notices])
@@ -76,7 +83,8 @@ internal sealed class PackageSet
         };
     }
 
-    private string Hash()
+    // The packages contain their own version, which is not known yet. So hash them as they would be with the plain release number.
+    private string HashContent()
     {
         var lines =
             from package in Packages(Release.Current)
@@ -94,6 +102,7 @@ internal sealed class PackageSet
             Dependencies = [.. _program.DependenciesOf(id)],
         };
 
+    // The build files keep the paths that they have in a clone, so that a lab builds in the same way with and without the package.
     private Package Sdk(string version)
     {
         var properties = SourceFile.OfText("Version.props", $"""
@@ -104,9 +113,10 @@ internal sealed class PackageSet
               </PropertyGroup>
             </Project>
             """);
-        var own = Kit.Files.ContentOf(Kit.Sdk).Concat(_program.Analyzers()).Append(properties).Select(file => file.In("Sdk"));
+        var sdkFolder = Kit.Files.ContentOf(Kit.Sdk).Concat(_program.Analyzers()).Append(properties)
+            .Select(file => file.In("Sdk"));
         return new Package(
-            SdkId, "Builds labs, with compile errors for code that would leave the simulation.", [.. own, .. Kit.BuildFiles()])
+            SdkId, "Builds labs, with compile errors for code that would leave the simulation.", [.. sdkFolder, .. Kit.BuildFiles()])
         {
             Type = "MSBuildSdk",
         };

@@ -3,25 +3,35 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Shows that each rule is really checked: a mutant breaks it, and a search finds that mutant by this rule.</summary>
-/// <param name="baseSeed">The base seed of the trials; null for that of a grade.</param>
+/// <summary>Verifies that a lab's suite really enforces each <i>rule</i>, that is, each requirement that the lab's README states.</summary>
+/// <remarks>
+/// <para>A check that can never fail goes unnoticed as long as only correct code is tested. So each rule needs a <i>mutant</i>: a solution
+/// with a planted bug, whose file names the rule after <c>breaks:</c>. <see cref="Problems"/> only compares these names with the rules.
+/// <see cref="Run"/> runs the mutants, and demands a violation of the named rule; failing by another rule doesn't count.</para>
+/// <para>The violation must normally be found by a <i>search</i>, a scenario that chooses its steps at random, as opposed to a scripted
+/// (<i>staged</i>) one. <see cref="Rule.OnlyStaged"/> marks the exceptions.</para>
+/// </remarks>
+/// <param name="baseSeed">The seed from which the trials' seeds are derived; null for the one that a grade uses by default.</param>
 internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? baseSeed = null)
 {
     private const int ScenariosNamedMax = 4;
 
+    // This includes the mutants that break only an advisory rule, which gives a warning and costs no points.
     private readonly IReadOnlyList<Mutant> _mutants = MutantBank.Open(catalog, suite.Suite.Lab).WithAdvice();
 
+    /// <summary>The warnings about the headers of the mutants' files.</summary>
     public IEnumerable<string> Warnings => _mutants.SelectMany(mutant => mutant.Warnings);
 
+    // The rules to verify. Those of parts that the course has dropped from the lab are left out, but a mutant may still name them.
     private IReadOnlyList<Rule> Rules => suite.Suite.KeptRules;
 
-    /// <summary>Lists the rules that no mutant breaks, and the mutants that name no rule of the lab.</summary>
+    /// <summary>Returns a message for each rule that no mutant claims to break, and for each unknown rule that a mutant names.</summary>
     public IEnumerable<string> Problems()
     {
         string[] ids = [.. suite.Suite.Rules.Select(rule => rule.Id)];
-        // A rule with general hints belongs to the framework, which checks it. So it needs no mutant in the lab.
-        var ownRules = Rules.Where(rule => rule.GeneralHints is null);
-        foreach (string id in ownRules.Select(rule => rule.Id).Except(_mutants.SelectMany(mutant => mutant.Breaks)))
+        // Only rules that the framework has generated have GeneralHints. The framework checks those, so the lab needs no mutants for them.
+        var authorsRules = Rules.Where(rule => rule.GeneralHints is null);
+        foreach (string id in authorsRules.Select(rule => rule.Id).Except(_mutants.SelectMany(mutant => mutant.Breaks)))
             yield return $"no mutant breaks the rule {id}; write one, with the line 'breaks: {id}'";
         foreach (var mutant in _mutants)
         {
@@ -30,22 +40,22 @@ internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? 
         }
     }
 
-    /// <summary>Looks for a failure by each rule in the mutants that break it, and prints the results.</summary>
-    /// <param name="trialsMax">The largest number of trials of each scenario; it never has more than in a grade.</param>
-    /// <returns>Whether each mutant was found by its rules.</returns>
+    /// <summary>Runs each mutant until it violates each chosen rule that it claims to break, and prints the results.</summary>
+    /// <param name="trialsMax">The maximum number of trials per scenario. A scenario never gets more than it has in a grade.</param>
+    /// <returns>Whether all of these violations were found.</returns>
     public bool Run(Func<Rule, bool> isChosen, int trialsMax, TrialThreads threads)
     {
-        // Mutants are the author's code, so the bans for students don't apply.
+        // Mutants are the author's code, so they may use APIs that are forbidden to students.
         var compiler = new MutantCompiler(suite, catalog, checksBans: false);
-        var work = _mutants.Select(
+        var claims = _mutants.Select(
             mutant => (Mutant: mutant, Rules: Rules.Where(rule => mutant.Breaks.Contains(rule.Id) && isChosen(rule)).ToList()))
-            .Where(one => one.Rules.Count > 0).ToList();
-        var results = new List<(bool IsFound, string Line)>[work.Count];
-        threads.Run("Mutants", work.Count, index =>
+            .Where(claim => claim.Rules.Count > 0).ToList();
+        var results = new List<(bool IsFound, string Line)>[claims.Count];
+        threads.Run("Mutants", claims.Count, index =>
         {
-            var (mutant, rules) = work[index];
-            var subject = compiler.Load(mutant);
-            results[index] = rules.ConvertAll(rule => Find(rule, mutant, subject, trialsMax));
+            var (mutant, rules) = claims[index];
+            var loadedMutant = compiler.Load(mutant);
+            results[index] = rules.ConvertAll(rule => FindViolation(rule, mutant, loadedMutant, trialsMax));
         });
         var lines = results.SelectMany(result => result).ToList();
         lines.ForEach(line => threads.Output.WriteLine(line.Line));
@@ -53,29 +63,33 @@ internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? 
         return lines.TrueForAll(line => line.IsFound);
     }
 
-    // Searches must find the mutant, unless only staged scenarios can check the rule. Of these, take the one that the mutant's file names,
-    // or else those of the rule's part, because those of other parts would only take time.
-    private List<Scenario> ScenariosFor(Rule rule, Mutant mutant, Subject subject)
+    // Chooses among the searches or, for a rule that only staged scenarios can check, among those. To save time, it narrows them down to
+    // the scenario that the mutant's file names, or else to those of the rule's part of the lab. If there are none, it keeps them all. A
+    // rule's Table is the README's table that states it, which is usually named after a part.
+    private List<Scenario> ScenariosFor(Rule rule, Mutant mutant, Subject loadedMutant)
     {
         bool needsSearch = rule.OnlyStaged is null;
         var usable = suite.Suite.Scenarios
-            .Where(scenario => scenario.IsSearch == needsSearch && !OptionalPart.IsMissing(scenario, subject)).ToList();
+            .Where(scenario => scenario.IsSearch == needsSearch && !OptionalPart.IsMissing(scenario, loadedMutant)).ToList();
         var named = usable.FindAll(scenario => scenario.Name == mutant.ShownIn);
         if (named.Count == 1) return named;
         var ofPart = usable.FindAll(scenario => scenario.Part == rule.Table);
         return ofPart.Count > 0 ? ofPart : usable;
     }
 
-    private (bool IsFound, string Line) Find(Rule rule, Mutant mutant, Subject subject, int trialsMax)
+    // Runs the first trial of every scenario, then the second, and so on, until the rule is violated. Line is the text for the report.
+    private (bool IsFound, string Line) FindViolation(Rule rule, Mutant mutant, Subject loadedMutant, int trialsMax)
     {
-        var scenarios = ScenariosFor(rule, mutant, subject);
+        var scenarios = ScenariosFor(rule, mutant, loadedMutant);
         var brokenInstead = new SortedSet<string>(StringComparer.Ordinal);
         for (int trial = 0; trial < trialsMax && scenarios.Exists(scenario => trial < scenario.Trials); trial++)
         {
             foreach (var scenario in scenarios.Where(scenario => trial < scenario.Trials))
             {
                 ulong seed = Seeds.Derive(baseSeed ?? Seeds.OfLab(suite.Suite.Lab.Name), scenario.SeedName, trial);
-                var run = TrialRunner.Run(scenario, subject, seed, new TrialOptions { Probing = Probing.Never }).Run;
+                // Probing would repeat a failed trial just to explain it, which isn't needed here.
+                var run = TrialRunner.Run(scenario, loadedMutant, seed, new TrialOptions { Probing = Probing.Never }).Run;
+                // An advisory rule doesn't fail the run, so its violation is in Advice.
                 if ((run.Failure?.Violation ?? run.Advice) is not { } broken) continue;
                 if (broken.Rule == rule.Id) return (true, $"  {rule.Id}: {mutant.Name} breaks it in trial {trial + 1} of {scenario.Name}");
                 brokenInstead.Add(broken.Rule ?? $"{FailureReport.Word(run.Failure!.Kind)} without a rule");
@@ -84,7 +98,7 @@ internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? 
 
         string tried = scenarios.Count > ScenariosNamedMax
             ? $"{scenarios.Count} scenarios"
-            : string.Join(", ", scenarios.Select(one => one.Name));
+            : string.Join(", ", scenarios.Select(scenario => scenario.Name));
         string instead = brokenInstead.Count == 0 ? "it passes" : $"it breaks only {string.Join(", ", brokenInstead)}";
         return (false, $"  {rule.Id}: NOT FOUND in {mutant.Name}; {instead} in {tried}");
     }

@@ -7,12 +7,16 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Finds the time limits in hidden scenarios that come from no rule, so that students can't know them.</summary>
+/// <summary>Finds time limits in hidden scenarios that don't come from a rule, and that students therefore can't know.</summary>
 /// <remarks>
-/// <para>A time in a scenario is often harmless: <c>PassAsync(time)</c> only lets time pass. And the text of a call doesn't show whether it
-/// sets a limit, because most waits take either a rule or a time. So this class asks the compiler what each call means.</para>
-/// <para>The framework has only a few ways to set a limit. A lab's own methods, such as a wait for a leader, pass their parameter on to
-/// one of these. So a parameter counts as a limit if its method mentions it in a limit.</para>
+/// <para>Students can't read a hidden scenario. They see only the lab's <i>rules</i>, the requirements that its README states. So
+/// <c>WithinAsync(Rules.Answer, ...)</c> is fair, but <c>WithinAsync(400.Milliseconds(), ...)</c> is not.</para>
+/// <para>A text search can't find these limits. Many times are harmless: <c>PassAsync(time)</c> only lets time pass. And most waits have
+/// overloads for both a rule and a time. So this class uses Roslyn's semantic model. <see cref="LimitIn"/> finds the places where a time
+/// becomes a limit, and <see cref="IsAtLeastRuleLimit"/> decides whether that time is fair.</para>
+/// <para>The framework has only a few ways to set a limit. A lab's own helpers, such as a wait for a leader, pass their parameter on to one
+/// of these, so the analysis follows parameters into the helpers. It is a heuristic: for example, it knows only the initial value of a
+/// local variable, and ignores later assignments.</para>
 /// </remarks>
 internal sealed class UnstatedTimeLimits
 {
@@ -20,11 +24,11 @@ internal sealed class UnstatedTimeLimits
 
     private readonly BuiltSuite _suite;
     private readonly Compilation _compilation;
-    private readonly Dictionary<IParameterSymbol, bool> _isLimit = new(SymbolEqualityComparer.Default);
+    private readonly Dictionary<IParameterSymbol, bool> _isUsedAsLimit = new(SymbolEqualityComparer.Default);
 
     private UnstatedTimeLimits(BuiltSuite suite) => (_suite, _compilation) = (suite, SuiteCompilation.Parse(suite));
 
-    /// <summary>Lists such limits, in one sentence each.</summary>
+    /// <summary>Returns a message, with file and line, for each such limit in the suite's hidden scenarios.</summary>
     public static IEnumerable<string> InHidden(BuiltSuite suite) =>
         suite.Sources.Any(file => SuiteInputs.IsHidden(file.Path)) ? new UnstatedTimeLimits(suite).Find() : [];
 
@@ -38,10 +42,11 @@ internal sealed class UnstatedTimeLimits
         let line = node.GetLocation().GetLineSpan().StartLinePosition.Line + 1
         select $"labs/{_suite.Suite.Lab.Name}/{tree.FilePath}, line {line}: {problem}";
 
+    // Returns null if the syntax node is harmless.
     private string? ProblemOf(SyntaxNode node, SemanticModel model)
     {
         if (LimitIn(node, model) is { } limit)
-            return IsOfRule(limit.Time, model) ? null : $"{limit.Name} sets a time limit that no rule states; {limit.Fix}";
+            return IsAtLeastRuleLimit(limit.Time, model) ? null : $"{limit.Name} sets a time limit that no rule states; {limit.Fix}";
         return node switch
         {
             InvocationExpressionSyntax call => ProblemOfCall(call, model),
@@ -51,12 +56,13 @@ internal sealed class UnstatedTimeLimits
         };
     }
 
-    // Returns null unless this very piece of code makes a time into a limit.
+    // Recognizes an argument that is used as a limit, and an assignment to Cluster.Patience, the timeout of client operations. Returns null
+    // for any other syntax node; it doesn't look for limits in the node's descendants.
     private Limit? LimitIn(SyntaxNode node, SemanticModel model) => node switch
     {
         ArgumentSyntax argument when model.GetOperation(argument) is IArgumentOperation { Parameter: { } parameter } =>
             LimitOfArgument(argument.Expression, parameter),
-        AssignmentExpressionSyntax assignment when assignment.Left.DescendantNodesAndSelf().Any(one => IsPatience(one, model)) =>
+        AssignmentExpressionSyntax assignment when assignment.Left.DescendantNodesAndSelf().Any(part => IsPatience(part, model)) =>
             new Limit(assignment.Right, nameof(Cluster.Patience), $"assign a rule of the class Rules to {nameof(Cluster.PatienceRule)} instead"),
         _ => null,
     };
@@ -66,33 +72,36 @@ internal sealed class UnstatedTimeLimits
         if (!IsTime(parameter.Type)) return null;
         var method = parameter.ContainingSymbol;
         if (!IsMember<TimeRule>(method, nameof(TimeRule.Plus)))
-            return IsLimit(parameter.OriginalDefinition) ? new Limit(time, method.Name, UseRule) : null;
+            return IsUsedAsLimit(parameter.OriginalDefinition) ? new Limit(time, method.Name, UseRule) : null;
 
-        // More time than a rule allows is fair, but a minus sign can make it less.
+        // This is rule.Plus(time). Allowing more time than the rule states is fair, but a negative time would shorten the limit. The value
+        // is unknown here, so any minus in the expression counts.
         bool hasMinus = time.DescendantTokens().Any(token => token.Text is "-" or "Negate" or "Subtract");
         return hasMinus ? new Limit(time, method.Name, "don't subtract from a rule's time") : null;
     }
 
-    private bool IsLimit(IParameterSymbol parameter)
+    // Whether a method uses this TimeSpan parameter as a time limit. A method without source, from the framework or .NET, is recognized by
+    // its name. For a lab's own method, some limit in its body must mention the parameter, directly or through local variables.
+    private bool IsUsedAsLimit(IParameterSymbol parameter)
     {
         if (parameter.DeclaringSyntaxReferences is not [var declaration, ..])
             return parameter.ContainingSymbol.Name is nameof(Cluster.WithinAsync) or nameof(Cluster.UntilAsync) or nameof(Task.WaitAsync);
 
-        // The first entry ends the search in a method that calls itself.
-        if (!_isLimit.TryAdd(parameter, false)) return _isLimit[parameter];
+        // Cache a provisional "no" first, so that the analysis of a recursive method terminates.
+        if (!_isUsedAsLimit.TryAdd(parameter, false)) return _isUsedAsLimit[parameter];
         var model = _compilation.GetSemanticModel(declaration.SyntaxTree);
-        var method = declaration.GetSyntax().Ancestors().First(one => one is not BaseParameterListSyntax);
-        var times = method.DescendantNodes().Select(node => LimitIn(node, model)?.Time).OfType<ExpressionSyntax>();
-        return _isLimit[parameter] = times.Any(Mentions);
+        var method = declaration.GetSyntax().Ancestors().First(ancestor => ancestor is not BaseParameterListSyntax);
+        var limitTimes = method.DescendantNodes().Select(node => LimitIn(node, model)?.Time).OfType<ExpressionSyntax>();
+        return _isUsedAsLimit[parameter] = limitTimes.Any(Mentions);
 
         bool Mentions(ExpressionSyntax? code) => code is not null && code.DescendantNodesAndSelf().OfType<IdentifierNameSyntax>()
             .Select(name => model.GetSymbolInfo(name).Symbol)
-            .Any(symbol => SymbolEqualityComparer.Default.Equals(symbol, parameter) || Mentions(FirstValueOf(symbol, usedIn: code)));
+            .Any(symbol => SymbolEqualityComparer.Default.Equals(symbol, parameter) || Mentions(InitialValueOf(symbol, usedIn: code)));
     }
 
-    // Returns the value in the declaration of a local variable, as in "var time = VALUE" or "VALUE is { } time"; null for other symbols.
-    // A variable that is declared inside the code that uses it gives null too, so that following the values comes to an end.
-    private static ExpressionSyntax? FirstValueOf(ISymbol? symbol, SyntaxNode usedIn) =>
+    // Returns the initial value of a local variable, as in "var time = VALUE" or "VALUE is { } time"; null for other symbols. It also
+    // returns null for a variable that is declared inside usedIn, because following such a value could loop forever.
+    private static ExpressionSyntax? InitialValueOf(ISymbol? symbol, SyntaxNode usedIn) =>
         (symbol as ILocalSymbol)?.DeclaringSyntaxReferences[0].GetSyntax() switch
         {
             null => null,
@@ -101,7 +110,9 @@ internal sealed class UnstatedTimeLimits
             var declaration => declaration.FirstAncestorOrSelf<IsPatternExpressionSyntax>()?.Expression,
         };
 
-    // A scenario can also let some time pass, and then call the method Check of a rule that has a limit. That ignores the rule's limit.
+    // Reports two kinds of call. The first takes a time, but can't be resolved, as happens with a helper from another lab's files. The
+    // second checks a TimeRule by hand, as in "await PassAsync(time); rule.Check(task.IsCompleted, ...)", which ignores the rule's limit.
+    // Such a check is accepted if the enclosing member reads the limit of some TimeRule.
     private static string? ProblemOfCall(InvocationExpressionSyntax call, SemanticModel model)
     {
         if (model.GetSymbolInfo(call).Symbol is not { } method)
@@ -114,32 +125,39 @@ internal sealed class UnstatedTimeLimits
         if (call.Expression is not MemberAccessExpressionSyntax { Expression: var rule }) return null;
         if (model.GetTypeInfo(rule).Type?.Name != nameof(TimeRule)) return null;
         var member = call.FirstAncestorOrSelf<MemberDeclarationSyntax>()!;
-        bool usesLimit = member.DescendantNodes().OfType<MemberAccessExpressionSyntax>().Any(access => ReadsLimit(access, model));
+        bool usesLimit = member.DescendantNodes().OfType<MemberAccessExpressionSyntax>()
+            .Any(access => ReadsRuleLimit(access, model));
         return usesLimit ? null : $"{call.Expression} checks a rule without waiting for the rule's time; wait with WithinAsync({rule}, ...) instead";
     }
 
+    // [Scenario(LimitSeconds = ...)] limits the virtual time of the whole trial. A hidden scenario may not set it below both the default
+    // and the limits of all visible scenarios.
     private bool EndsTrialEarly(AttributeArgumentSyntax setting, SemanticModel model) =>
         setting.NameEquals?.Name.Identifier.Text == nameof(ScenarioAttribute.LimitSeconds)
         && model.GetConstantValue(setting.Expression).Value is int seconds
         && seconds < _suite.Suite.Scenarios.Where(scenario => !scenario.IsHidden).Select(scenario => scenario.LimitSeconds)
             .Append(TimeLimits.ScenarioSeconds).Min();
 
-    // Whether a time is at least that of a rule, such as Rules.Answer.Limit, or is null, which sets no limit.
-    private static bool IsOfRule(ExpressionSyntax time, SemanticModel model) => time switch
+    // Whether a time is visibly no shorter than a rule's limit: Rules.Answer.Limit itself, a sum that contains it, or a whole multiple of
+    // it. The constant null is accepted too, because it sets no limit.
+    private static bool IsAtLeastRuleLimit(ExpressionSyntax time, SemanticModel model) => time switch
     {
-        ParenthesizedExpressionSyntax inner => IsOfRule(inner.Expression, model),
-        BinaryExpressionSyntax { OperatorToken.Text: "+" } sum => IsOfRule(sum.Left, model) || IsOfRule(sum.Right, model),
+        ParenthesizedExpressionSyntax inner => IsAtLeastRuleLimit(inner.Expression, model),
+        BinaryExpressionSyntax { OperatorToken.Text: "+" } sum =>
+            IsAtLeastRuleLimit(sum.Left, model) || IsAtLeastRuleLimit(sum.Right, model),
         BinaryExpressionSyntax { OperatorToken.Text: "*" } product =>
-            (IsOfRule(product.Left, model) && IsWholeFactor(product.Right, model))
-            || (IsWholeFactor(product.Left, model) && IsOfRule(product.Right, model)),
-        InvocationExpressionSyntax call => ReadsLimit(call.Expression, model),
-        IdentifierNameSyntax name when FirstValueOf(model.GetSymbolInfo(name).Symbol, name) is { } first => IsOfRule(first, model),
-        _ => ReadsLimit(time, model) || model.GetConstantValue(time) is { HasValue: true, Value: null },
+            (IsAtLeastRuleLimit(product.Left, model) && IsPositiveIntConstant(product.Right, model))
+            || (IsPositiveIntConstant(product.Left, model) && IsAtLeastRuleLimit(product.Right, model)),
+        InvocationExpressionSyntax call => ReadsRuleLimit(call.Expression, model),
+        IdentifierNameSyntax name when InitialValueOf(model.GetSymbolInfo(name).Symbol, name) is { } initial =>
+            IsAtLeastRuleLimit(initial, model),
+        _ => ReadsRuleLimit(time, model) || model.GetConstantValue(time) is { HasValue: true, Value: null },
     };
 
-    private static bool IsWholeFactor(ExpressionSyntax factor, SemanticModel model) => model.GetConstantValue(factor).Value is int and >= 1;
+    private static bool IsPositiveIntConstant(ExpressionSyntax factor, SemanticModel model) =>
+        model.GetConstantValue(factor).Value is int and >= 1;
 
-    private static bool ReadsLimit(ExpressionSyntax code, SemanticModel model) =>
+    private static bool ReadsRuleLimit(ExpressionSyntax code, SemanticModel model) =>
         IsMember<TimeRule>(model.GetSymbolInfo(code).Symbol, nameof(TimeRule.Limit), nameof(TimeRule.ApplyIn));
 
     private static bool IsPatience(SyntaxNode node, SemanticModel model) =>
@@ -152,6 +170,6 @@ internal sealed class UnstatedTimeLimits
 
     /// <summary>A place where a time becomes a limit.</summary>
     /// <param name="Name">The method or property that gets the time.</param>
-    /// <param name="Fix">What to write instead, as a clause.</param>
+    /// <param name="Fix">The advice with which the message ends.</param>
     private sealed record Limit(ExpressionSyntax Time, string Name, string Fix);
 }

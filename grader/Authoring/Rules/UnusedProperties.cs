@@ -2,16 +2,22 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Finds the properties of a declared protocol that demand nothing in a whole grade, so that any solution keeps them.</summary>
+/// <summary>Warns a lab's author about properties that hold only vacuously, and so test nothing.</summary>
+/// <remarks>An author can declare a protocol by its events and <i>properties</i>, from which Labs generates the scenarios. A property such
+/// as "every value that is broadcast is delivered" <i>applies</i> in a trial only if it demands something there. If no trial ever
+/// broadcasts a value, every solution satisfies it. So this class runs a correct solution through the trials of a grade, and sees which
+/// properties applied.</remarks>
 internal static class UnusedProperties
 {
-    /// <summary>Runs the trials of a grade until each property has applied, and returns a sentence for each that never has.</summary>
+    /// <summary>Returns a message for each property that applies in no trial of the suite's searches (its randomized scenarios).</summary>
+    /// <remarks>If the solution fails a trial before all properties have applied, the only message says so.</remarks>
     /// <param name="load">Loads a correct solution. It is called only if the suite has properties.</param>
     public static List<string> In(Suite suite, Func<Subject> load, CancellationToken cancel)
     {
         List<string> unused = [.. suite.KeptRules.Where(rule => rule.IsProperty).Select(rule => rule.Id)];
         if (unused.Count == 0) return [];
         var subject = load();
+        // Interleave the scenarios, so that a property that applies in only one of them is seen early, and the loop can stop.
         var trials = suite.Scenarios.Where(scenario => scenario.IsSearch)
             .SelectMany(scenario => Enumerable.Range(0, scenario.Trials), (scenario, number) => (Scenario: scenario, Number: number))
             .OrderBy(trial => trial.Number);

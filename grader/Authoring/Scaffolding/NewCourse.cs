@@ -1,34 +1,41 @@
 namespace Labs.Grader.Authoring;
 
-/// <summary>Turns a folder into an instructor's repository that uses the packages, so that a course needs no clone of Labs.</summary>
+/// <summary>Sets up a folder as a <i>course</i>: an instructor's repository that uses the NuGet packages of Labs instead of a
+/// clone.</summary>
+/// <remarks>This happens when <c>labs new</c> runs outside any repository. The user may simply be in the wrong folder, so all checks come
+/// before the first write, and no existing file may be replaced by different content.</remarks>
 internal static class NewCourse
 {
+    /// <summary>The name of the folder for the reference solutions of a course's labs.</summary>
     public const string Solutions = "solutions-reference";
 
-    private static readonly string[] Projects = ["*.csproj", "*.sln", "*.slnx"];
+    private static readonly string[] ProjectPatterns = ["*.csproj", "*.sln", "*.slnx"];
 
     /// <summary>Writes the files of a course that has no lab yet.</summary>
-    /// <remarks>A license and the settings for Git and editors stay as they are.</remarks>
-    /// <exception cref="InputException">The folder is used for something else.</exception>
+    /// <remarks>An existing license, and existing settings for Git and editors, are kept.</remarks>
+    /// <exception cref="InputException">The folder is the home or root folder, or contains other projects or conflicting files.</exception>
     public static void Write(string folder)
     {
         const string Fix = "run 'labs new' in a new folder, or in the repository of a course";
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
-        // The settings of labs would apply to all projects below the folder.
+        // MSBuild would apply the course's Directory.Build.props to every project below the folder. So refuse the home folder, the root of
+        // a file system (which has no parent), and a folder with other projects in its top levels.
         if ((home.Length > 0 && RealPath.AreSame(folder, home)) || Path.GetDirectoryName(folder) is null)
             throw new InputException($"a course can't be created directly in {folder}; {Fix}");
-        var nearby = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 };
-        if (Projects.SelectMany(pattern => Directory.EnumerateFiles(folder, pattern, nearby)).FirstOrDefault() is { } project)
+        var topLevels = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = 2 };
+        if (ProjectPatterns.SelectMany(pattern => Directory.EnumerateFiles(folder, pattern, topLevels)).FirstOrDefault() is { } project)
             throw new InputException($"a course can't be created here, because it would change the build of {project}; {Fix}");
 
         SourceFile[] files =
             [.. CourseSetup.Files(Feed.InRepository(PackageSet.ForRepository()), folder), .. Kit.AuthorsGuides()];
-        var present = new FileTree(folder);
-        var other = files.FirstOrDefault(file => present.Has(file.Path) && !present.Read(file.Path).Content.SequenceEqual(file.Content));
-        if (other is not null)
-            throw new InputException($"a course can't be created here, because it would overwrite {other.Path}; {Fix}");
+        var existing = new FileTree(folder);
+        var conflict = files.FirstOrDefault(file =>
+            existing.Has(file.Path) && !existing.Read(file.Path).Content.SequenceEqual(file.Content));
+        if (conflict is not null)
+            throw new InputException($"a course can't be created here, because it would overwrite {conflict.Path}; {Fix}");
         OutputFile.CreateFolder(Path.Combine(folder, Solutions));
-        // The solution file marks a repository, so it comes last.
+        // Labs recognizes a repository by its .sln file. Write that last, so that an interrupted setup isn't mistaken for a course.
+        // "isAlone: false" allows unrelated files in the folder.
         HandoutFolder.Write(folder, [.. files, SlnFile.Of([])], isAlone: false);
     }
 }

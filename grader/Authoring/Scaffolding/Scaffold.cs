@@ -5,15 +5,24 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Creates a new lab with a declaration that works, including contract, skeleton, solution and handout.</summary>
+/// <summary>Generates a small, working lab from templates for <c>labs new</c>, as a starting point for a lab's author.</summary>
+/// <remarks>
+/// <para>The lab has two halves. <c>labs/NAME</c> is what students get: the README, interfaces, starter code and tests. The reference
+/// solution and its mutants go into the instructor's folder of solutions.</para>
+/// <para>The templates are under <see cref="Kit.Scaffolding"/>. Each half combines the files for the chosen kind of lab (such as
+/// <c>service/lab</c>) with project files that all kinds share (<c>lab</c>). Placeholders such as <c>$name$</c> are replaced in both paths
+/// and contents.</para>
+/// </remarks>
 internal sealed partial class Scaffold(LabCatalog catalog)
 {
     private const string Extension = ".template";
 
-    /// <summary>Writes the files, and adds the lab to all lists of labs.</summary>
-    /// <param name="kind">The folder of the template, <c>service</c> or <c>protocol</c>. Both use the same project files.</param>
+    /// <summary>Writes the lab's files, and registers the lab in <c>labs/README.md</c> and the repository's <c>.sln</c> file.</summary>
+    /// <param name="kind">The template's folder: <c>service</c> (clients call operations) or <c>protocol</c> (servers report
+    /// events).</param>
     /// <returns>The new files, relative to the repository's root.</returns>
-    /// <exception cref="InputException">The lab already exists, or a file can't be written.</exception>
+    /// <exception cref="InputException">The repository has no folder of solutions, the lab already exists, or a file can't be
+    /// written.</exception>
     public IReadOnlyList<string> Write(LabName name, string kind)
     {
         if (!Directory.Exists(catalog.SolutionsFolder))
@@ -23,31 +32,34 @@ internal sealed partial class Scaffold(LabCatalog catalog)
         }
 
         string lab = Path.Combine("labs", name.Folder);
-        string solution = Path.Combine(Solutions, name.Folder);
+        string solution = Path.Combine(SolutionsFolderName, name.Folder);
         foreach (string folder in new[] { lab, solution })
         {
             if (Path.Exists(FullPath(folder))) throw new InputException($"{folder} already exists; choose another name, or delete it first");
         }
 
-        // A page that can't be changed is refused before any file is written.
+        // Prepare the new README first, so that a README that can't be edited is refused before any file is written.
         string readme = Path.Combine(catalog.LabsFolder, "README.md");
-        byte[]? newReadme = WithEntry(EditedText.Read(readme), name);
+        byte[]? newReadme = WithLabListed(EditedText.Read(readme), name);
         return InputException.OnFileError<IReadOnlyList<string>>("the lab can't be written", () =>
         {
-            List<string> students = [.. Fill($"{kind}/lab", lab, name), .. Fill("lab", lab, name)];
-            List<string> own = [.. Fill($"{kind}/solution", solution, name), .. Fill("solution", solution, name)];
+            List<string> studentFiles = [.. WriteTemplates($"{kind}/lab", lab, name), .. WriteTemplates("lab", lab, name)];
+            List<string> instructorFiles =
+                [.. WriteTemplates($"{kind}/solution", solution, name), .. WriteTemplates("solution", solution, name)];
             if (newReadme is not null) OutputFile.Write(readme, newReadme);
-            if (CourseLayout.VersionIn(catalog.Root) is not null) own.AddRange(Fill("course", "", name));
-            AddToSolution(lab, students);
-            AddToSolution(solution, own);
-            return [.. students, .. own];
+            // A course that uses the packages, unlike a clone of Labs, gets its general pages and settings with its first lab.
+            if (CourseLayout.VersionIn(catalog.Root) is not null) instructorFiles.AddRange(WriteTemplates("course", "", name));
+            AddToSlnFile(lab, studentFiles);
+            AddToSlnFile(solution, instructorFiles);
+            return [.. studentFiles, .. instructorFiles];
         });
     }
 
-    private string Solutions => Path.GetFileName(catalog.SolutionsFolder);
+    private string SolutionsFolderName => Path.GetFileName(catalog.SolutionsFolder);
 
-    // Writes only the files that don't exist yet.
-    private IEnumerable<string> Fill(string template, string target, LabName name)
+    // Instantiates a folder of templates, skips files that already exist, and yields the paths of the new ones. As an iterator, it writes
+    // nothing until it is enumerated.
+    private IEnumerable<string> WriteTemplates(string template, string target, LabName name)
     {
         var files = Kit.Files.ContentOf($"{Kit.Scaffolding}/{template}");
         foreach (var file in files.Where(file => file.Path.EndsWith(Extension, StringComparison.Ordinal)))
@@ -55,22 +67,24 @@ internal sealed partial class Scaffold(LabCatalog catalog)
             string path = Path.Combine(target, name.FillIn(file.Path[..^Extension.Length]).Replace('/', Path.DirectorySeparatorChar));
             if (File.Exists(FullPath(path))) continue;
             Directory.CreateDirectory(Path.GetDirectoryName(FullPath(path))!);
-            File.WriteAllText(FullPath(path), name.FillIn(file.Text()).Replace("$solutions$", Solutions, StringComparison.Ordinal));
+            File.WriteAllText(
+                FullPath(path), name.FillIn(file.Text()).Replace("$solutions$", SolutionsFolderName, StringComparison.Ordinal));
             yield return path;
         }
     }
 
-    private void AddToSolution(string folder, IEnumerable<string> written)
+    // Adds the new projects to the .sln file, grouped under a solution folder.
+    private void AddToSlnFile(string folder, IEnumerable<string> written)
     {
-        // Only the students' solution has their own tests.
+        // The project for a student's own tests belongs only in the .sln file of the students' repository.
         var projects = written.Where(path => path.EndsWith(".csproj", StringComparison.Ordinal))
             .Where(path => !path.Split(Path.DirectorySeparatorChar).Contains(MyTests.Folder)).ToList();
         if (Dotnet.Run(catalog.Root, ["sln", CourseLayout.Solution, "add", "--solution-folder", folder, .. projects]) is { } error)
             throw new InputException($"{error}; add {string.Join(", ", projects)} to {CourseLayout.Solution} with dotnet sln");
     }
 
-    // The new lab comes after the last entry, which may span several lines. The result is null if the page has no list of labs.
-    private static byte[]? WithEntry(EditedText page, LabName name)
+    // Returns the README with the lab appended to its numbered list of labs, in the file's encoding; null if it has no such list.
+    private static byte[]? WithLabListed(EditedText page, LabName name)
     {
         if (Entries().Matches(page.Text) is not [.., var last]) return null;
         int number = int.Parse(last.Groups["number"].ValueSpan, System.Globalization.CultureInfo.InvariantCulture) + 1;
@@ -80,6 +94,8 @@ internal sealed partial class Scaffold(LabCatalog catalog)
 
     private string FullPath(string path) => Path.Combine(catalog.Root, path);
 
+    // Matches a list item that begins with a link, such as "4. [`raft`](raft/README.md): ...", with its continuation lines and its final
+    // line break. The item ends before a blank line, the end of the text, or the next item.
     [GeneratedRegex(
         "^(?<number>[0-9]{1,3})\\. \\[.*\\n([^\\n]+\\n)*?(?=\\r?\\n|\\z|[0-9]{1,3}\\. )",
         RegexOptions.Multiline | RegexOptions.ExplicitCapture,

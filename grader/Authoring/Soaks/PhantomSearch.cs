@@ -4,19 +4,28 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Shrinks a failing run of each mutant of a lab, and repeats the smallest run on the reference solution.</summary>
-/// <remarks>If that fails too, the run is a phantom: it blames a submission for a bug that it doesn't have.</remarks>
-/// <param name="attemptsMax">The largest number of smaller runs to try for each mutant.</param>
+/// <summary>Checks that shrinking a failure never produces a run that even correct code fails. This is <c>labs phantoms</c>.</summary>
+/// <remarks>
+/// <para>To explain a failure, Labs <i>shrinks</i> it: it repeats the trial with fewer and fewer of its faults and delays (its
+/// <i>deviations</i>). A scenario may silently rely on a fault that was removed, and then fail any submission. Such a false alarm is a
+/// <i>phantom</i>: it blames a student for a bug that isn't there.</para>
+/// <para>The lab's mutants, which are solutions with planted bugs, supply the failures. For each mutant, this class finds a failing trial,
+/// shrinks it, and replays the smallest run on the reference solution, which must not fail.</para>
+/// </remarks>
+/// <param name="attemptsMax">The maximum number of runs that the shrinker may try for each mutant.</param>
 internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int attemptsMax)
 {
+    // The number of trials per scenario in which to look for a mutant's failure. A mutant that fails none of them is skipped.
     private const int TrialsMax = 5;
 
     private readonly MutantBank _bank = MutantBank.Open(catalog, suite.Suite.Lab);
     private readonly MutantCompiler _compiler = new(suite, catalog, checksBans: false);
-    private readonly ConcurrentDictionary<int, string> _phantoms = [];
-    private int _shrunk;
 
-    /// <summary>Searches, and prints each phantom, even if the search is canceled.</summary>
+    // The report of each phantom, by the mutant's index, so that the order of the output doesn't depend on the threads.
+    private readonly ConcurrentDictionary<int, string> _phantoms = [];
+    private int _shrunkCount;
+
+    /// <summary>Checks the mutants in parallel, and prints the phantoms found, even if the search is canceled.</summary>
     /// <param name="every">Selects only every n-th mutant; 1 selects all.</param>
     /// <returns>Whether no phantom was found.</returns>
     public bool Run(int every, TrialThreads threads)
@@ -33,7 +42,7 @@ internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int at
         }
 
         threads.Output.WriteLine(
-            $"{suite.Suite.Lab.Name}: {_shrunk} runs of {mutants.Length} mutants were shrunk; {_phantoms.Count} of them fail on the reference.");
+            $"{suite.Suite.Lab.Name}: {_shrunkCount} runs of {mutants.Length} mutants were shrunk; {_phantoms.Count} of them fail on the reference.");
         return _phantoms.IsEmpty;
     }
 
@@ -43,9 +52,10 @@ internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int at
             return;
         var shrinker = new Shrinker(attempts => attempts.Select(attempt => Run(scenario, mutant, attempt)), attemptsMax);
         shrinker.Run(seed, scenario.ServersOf(seed));
+        // Original is null if the failure can't be shrunk.
         if (shrinker.Original is null)
             return;
-        Interlocked.Increment(ref _shrunk);
+        Interlocked.Increment(ref _shrunkCount);
         var smallest = shrinker.Best;
         if (Run(scenario, reference, smallest.Attempt) is not { Verdict: Verdict.Failed } phantom)
             return;
@@ -55,15 +65,16 @@ internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int at
             + string.Concat(smallest.Result.Run.Deviations.Select(deviation => $"    {deviation.Key}\n"));
     }
 
-    // Each mutant begins with another scenario, so that most scenarios are shrunk once.
+    // Returns the first failing trial; null if there is none. Each mutant starts at a different scenario, chosen by its index, so that most
+    // scenarios get shrunk at least once.
     private (Scenario Scenario, ulong Seed)? FindFailure(int index, Subject mutant)
     {
         var scenarios = suite.Suite.Scenarios;
         for (int trial = 0; trial < TrialsMax; trial++)
         {
-            for (int place = 0; place < scenarios.Count; place++)
+            for (int offset = 0; offset < scenarios.Count; offset++)
             {
-                var scenario = scenarios[(index + place) % scenarios.Count];
+                var scenario = scenarios[(index + offset) % scenarios.Count];
                 ulong seed = Seeds.Derive(1, scenario.SeedName, trial);
                 if (TrialRunner.Run(scenario, mutant, seed, new TrialOptions { Probing = Probing.Never }).Verdict == Verdict.Failed)
                     return (scenario, seed);

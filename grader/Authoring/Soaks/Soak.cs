@@ -4,18 +4,29 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Runs many trials of scenarios, and prints how near they came to each limit.</summary>
-/// <remarks>A correct solution must pass all trials.</remarks>
-/// <param name="Subsets">The number of times that each trial is repeated without some of its deviations.</param>
+/// <summary>Runs a correct solution through many trials, to show a lab's author that the suite doesn't fail correct code. This is
+/// <c>labs soak</c>.</summary>
+/// <remarks>
+/// <para>Unlike a grade, a soak tolerates no failure. For each scenario, it prints a <see cref="SoakTally"/>, which also shows how close
+/// the solution came to each limit.</para>
+/// <para>To explain a student's failure, Labs shrinks it: it repeats the trial without some of its faults and delays (its
+/// <i>deviations</i>). Students can also replay a trial on fewer servers. Correct code must not fail such runs either, which
+/// <paramref name="Subsets"/> and <paramref name="Servers"/> test.</para>
+/// </remarks>
+/// <param name="Subject">The solution, compiled and loaded.</param>
+/// <param name="Seed">The seed from which the seeds of all trials are derived.</param>
+/// <param name="Subsets">How often each trial is repeated with a random subset of its deviations.</param>
 /// <param name="Servers">The number of servers; null for the number that each scenario asks for.</param>
 internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong Seed, int Subsets, int? Servers)
 {
+    // The number of trials of a scenario that CanSavePlans checks, at most.
     private const int PlansMax = 100;
 
-    private static readonly int[] Shares = [0, 10, 50, 90, 100];
+    private static readonly int[] KeepPercentages = [0, 10, 50, 90, 100];
 
-    /// <summary>Runs the trials. If the work is canceled, it prints those that have ended.</summary>
-    /// <returns>Whether all of them passed.</returns>
+    /// <summary>Runs the scenarios one after another, each with its trials in parallel. If canceled, it prints the results so
+    /// far.</summary>
+    /// <returns>Whether all trials passed, and all saved plans gave the same runs.</returns>
     public bool Run(IReadOnlyList<Scenario> scenarios, TrialThreads threads)
     {
         bool havePassed = true;
@@ -33,13 +44,15 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
             {
                 threads.Run($"Scenario {index + 1} of {scenarios.Count}", TrialsOf(scenario), trial =>
                 {
-                    long begun = Stopwatch.GetTimestamp();
-                    foreach (var result in Runs(scenario, Seeds.Derive(Seed, scenario.SeedName, trial)))
+                    // RunsOf is lazy, so each iteration performs one run, and is timed separately.
+                    long runStart = Stopwatch.GetTimestamp();
+                    foreach (var result in RunsOf(scenario, Seeds.Derive(Seed, scenario.SeedName, trial)))
                     {
-                        tally.Add(result, Stopwatch.GetElapsedTime(begun));
+                        tally.Add(result, Stopwatch.GetElapsedTime(runStart));
+                        // Measure the coverage of pairs of faults only over as many trials as a grade has.
                         if (trial < scenario.Trials)
                             pairs.Add(result.Run.Search);
-                        begun = Stopwatch.GetTimestamp();
+                        runStart = Stopwatch.GetTimestamp();
                     }
                 });
             }
@@ -48,6 +61,7 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
                 tally.Print(threads.Output, scenario.Name, Stopwatch.GetElapsedTime(start));
             }
 
+            // "&" doesn't short-circuit, so the plans are checked even after a failed trial.
             havePassed &= tally.HavePassed & (!scenario.IsSearch || CanSavePlans(threads.Output, scenario, tally));
         }
 
@@ -55,12 +69,14 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
         return havePassed;
     }
 
+    // A search is a scenario that chooses its steps at random, and the steps of one trial are its plan. Shrinking and replaying need a plan
+    // to give the same run after it has been saved as text and parsed again. Checks that, and prints the result.
     private bool CanSavePlans(TextWriter output, Scenario search, SoakTally tally)
     {
         var check = new PlanCheck(search, Subject);
         int plans = Math.Min(TrialsOf(search), PlansMax);
         var seeds = Enumerable.Range(0, plans).Select(i => Seeds.Derive(Seed, search.SeedName, i)).ToList();
-        // The first plans seldom have a rare step.
+        // The first few plans seldom contain a rare step. If any trial of the soak had a step that can't be parsed, check its plan too.
         if (tally.UnreadableSeed is { } unreadable) seeds.Add(unreadable);
         string? problem = check.Run(seeds);
         output.WriteLine(problem is null ? "  saved plans give the same runs" : $"  A SAVED PLAN DIFFERS: {problem}");
@@ -69,36 +85,39 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
         return problem is null;
     }
 
-    private IEnumerable<TrialResult> Runs(Scenario scenario, ulong seed) =>
-        Subsets == 0 && Servers is null ? [TrialRunner.Run(scenario, Subject, seed, Options(scenario))] : RunSubsets(scenario, seed);
+    private IEnumerable<TrialResult> RunsOf(Scenario scenario, ulong seed) =>
+        Subsets == 0 && Servers is null ? [TrialRunner.Run(scenario, Subject, seed, Options(scenario))] : RunWithSubsets(scenario, seed);
 
-    // A search counts its situations only if it may read probes.
+    // A search reports its coverage only in a probed run, which reads the servers' state through their inspection methods. ChecksSteps
+    // makes a run note any step that couldn't be parsed back from a saved plan.
     private static TrialOptions Options(Scenario scenario) =>
         new() { Probing = scenario.IsSearch ? Probing.Always : Probing.AfterFailure, ChecksSteps = true };
 
-    // Runs a trial with all its deviations, and then with random subsets of them. Inconclusive results are left out, because a scenario
-    // may rely on its faults.
-    private IEnumerable<TrialResult> RunSubsets(Scenario scenario, ulong seed)
+    // Runs a trial with all its deviations, which Schedule.Everything makes it record, and then with random subsets of them. A scenario may
+    // rely on its faults or its usual number of servers, and is inconclusive without them. Such results are left out.
+    private IEnumerable<TrialResult> RunWithSubsets(Scenario scenario, ulong seed)
     {
-        var all = TrialRunner.Run(scenario, Subject, seed, Options(scenario) with { Schedule = Schedule.Everything, Servers = Servers });
-        if (Servers is null || all.Verdict != Verdict.Inconclusive)
-            yield return all;
+        var fullRun = TrialRunner.Run(
+            scenario, Subject, seed, Options(scenario) with { Schedule = Schedule.Everything, Servers = Servers });
+        if (Servers is null || fullRun.Verdict != Verdict.Inconclusive)
+            yield return fullRun;
         var random = new Random((int)seed);
         for (int subset = 0; subset < Subsets; subset++)
         {
-            var shares = new Dictionary<string, int>(StringComparer.Ordinal);
-            var keys = all.Run.Deviations.Select(deviation => deviation.Key).Where(IsKept).ToList();
+            var percentByKind = new Dictionary<string, int>(StringComparer.Ordinal);
+            var keys = fullRun.Run.Deviations.Select(deviation => deviation.Key).Where(IsKept).ToList();
             var result = TrialRunner.Run(scenario, Subject, seed, new TrialOptions { Schedule = new Schedule(keys), Servers = Servers });
             if (result.Verdict != Verdict.Inconclusive)
                 yield return result;
 
-            // Each kind has a different share: none, a few, half, most or all.
+            // A key's first word is the kind of deviation, as in "crash raft/1 #2". In each subset, every kind gets its own random
+            // percentage, so that a run can keep all crashes, for example, and no delays.
             bool IsKept(string key)
             {
                 string kind = key.Split(' ')[0];
-                if (!shares.TryGetValue(kind, out int share))
-                    shares.Add(kind, share = Shares[random.Next(Shares.Length)]);
-                return random.Next(100) < share;
+                if (!percentByKind.TryGetValue(kind, out int percent))
+                    percentByKind.Add(kind, percent = KeepPercentages[random.Next(KeepPercentages.Length)]);
+                return random.Next(100) < percent;
             }
         }
     }

@@ -3,28 +3,45 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>The sum of a scenario's trials in a soak. Its counts don't depend on their order, and it doesn't grow.</summary>
+/// <summary>Aggregates one scenario's trials in a <i>soak</i>, a long test of a suite with a correct solution, and prints a summary for the
+/// lab's author.</summary>
+/// <remarks>A soak can have millions of trials, which finish on several threads in any order. So memory use must not grow with the number
+/// of trials, and the counts must not depend on their order. That is why the examples of failures and warnings are those with the lowest
+/// seeds, and not the first to arrive.</remarks>
 internal sealed class SoakTally
 {
-    private const int ShownMax = 5;
+    private const int FailuresShownMax = 5;
 
     private readonly Lock _lock = new();
-    private readonly SortedSet<string> _firstFailures = new(StringComparer.Ordinal);
+
+    // A line for each of a few trials that didn't pass. The lines begin with the seed, and only those that sort first are kept.
+    private readonly SortedSet<string> _shownFailures = new(StringComparer.Ordinal);
+
+    // For each of the scenario's limits, such as the time to elect a leader, the largest value that any trial reached.
     private readonly Dictionary<(string What, long Limit, bool IsTime), Margin> _worst = [];
+
+    // For each state that the scenario's author has named as worth reaching, the number of trials that reached it, which may be 0.
     private readonly SortedDictionary<string, long> _situations = new(StringComparer.Ordinal);
+
+    // The number of large trials (stress tests), by the reason why they ended without a verdict; None if they reached one.
     private readonly SortedDictionary<EarlyEnd, long> _largeTrials = [];
+
+    // For each advisory rule, which warns but costs no points, the number of trials that reported it, and their lowest seed.
     private readonly SortedDictionary<string, (long Trials, ulong Seed)> _advice = new(StringComparer.Ordinal);
+
     private (TimeSpan Time, ulong Seed) _slowest;
     private TrialTally _trials = TrialTally.Empty;
     private bool _hasUncheckedHistory;
 
-    /// <summary>Whether all trials have passed. A scenario has none if it can't run on the requested number of servers.</summary>
+    /// <summary>Whether all trials have passed. This is also true without any trials, as when the scenario can't run on the requested
+    /// number of servers.</summary>
     public bool HavePassed => _trials.Count == 0 || VerdictRule.AllMustPass.Judge(_trials) == Verdict.Passed;
 
-    /// <summary>The lowest seed whose plan has a step that can't be read; null if there is none.</summary>
+    /// <summary>The lowest seed of a trial with a random step that couldn't be parsed back from a saved plan; null if there is
+    /// none.</summary>
     public ulong? UnreadableSeed { get; private set; }
 
-    /// <summary>Adds a trial, and the real time that it took; any thread may call it.</summary>
+    /// <summary>Adds a trial, and the wall-clock time that it took. This method is thread-safe.</summary>
     public void Add(TrialResult result, TimeSpan time)
     {
         lock (_lock)
@@ -34,8 +51,9 @@ internal sealed class SoakTally
             if (result.Run.Search is { HasUnreadableStep: true }) UnreadableSeed = Math.Min(UnreadableSeed ?? result.Seed, result.Seed);
             if (time > _slowest.Time) _slowest = (time, result.Seed);
             if (result.Verdict != Verdict.Passed)
-                _firstFailures.Add($"{Seeds.Format(result.Seed)} {result.Verdict}: {result.Run.Failure?.Reason ?? result.Run.Inconclusive}");
-            if (_firstFailures.Count > ShownMax) _firstFailures.Remove(_firstFailures.Last());
+                _shownFailures.Add(
+                    $"{Seeds.Format(result.Seed)} {result.Verdict}: {result.Run.Failure?.Reason ?? result.Run.Inconclusive}");
+            if (_shownFailures.Count > FailuresShownMax) _shownFailures.Remove(_shownFailures.Last());
             if (result.Run.Advice?.Rule is { } rule)
             {
                 var (trials, seed) = _advice.GetValueOrDefault(rule, (0, result.Seed));
@@ -54,13 +72,14 @@ internal sealed class SoakTally
         }
     }
 
-    /// <summary>Prints how many trials passed, the first failures, the advice, the worst value of each limit, and the situations.</summary>
+    /// <summary>Prints the summary.</summary>
+    /// <param name="time">The wall-clock time for all of the scenario's trials.</param>
     public void Print(TextWriter output, string scenario, TimeSpan time)
     {
         lock (_lock)
         {
             output.WriteLine($"{scenario}: {_trials.Passed:N0} of {_trials.Count:N0} passed in {time.TotalSeconds:N1} s");
-            foreach (string failure in _firstFailures) output.WriteLine($"  {failure}");
+            foreach (string failure in _shownFailures) output.WriteLine($"  {failure}");
             if (_hasUncheckedHistory)
                 output.WriteLine("  WARNING: a trial that stops early may hide wrong answers; give ClientHistory a model, or register your own history check with World.AtAnyEnd");
             foreach (var (rule, (trials, seed)) in _advice)
@@ -71,7 +90,7 @@ internal sealed class SoakTally
             foreach (var (end, trials) in _largeTrials)
                 output.WriteLine($"  large trials that {Describe(end)}: {trials:N0}");
             foreach (var margin in _worst.Values.OrderBy(margin => margin.What, StringComparer.Ordinal).ThenBy(margin => margin.Limit))
-                Print(output, margin);
+                PrintMargin(output, margin);
             foreach (var (situation, trials) in _situations.OrderByDescending(situation => situation.Value))
                 output.WriteLine(trials == 0 ? $"  NEVER reached: {situation}" : $"  reached in {trials,9:N0} trials ({100.0 * trials / _trials.Count,5:N1} %)  {situation}");
         }
@@ -86,7 +105,8 @@ internal sealed class SoakTally
         _ => "were checked to their end",
     };
 
-    private static void Print(TextWriter output, Margin margin)
+    // Prints a line such as "worst 2.000 s of 5.000 s (2.5 x)", followed by the limit's name. The factor is the headroom.
+    private static void PrintMargin(TextWriter output, Margin margin)
     {
         string factor = margin.Used == 0 ? "" : $" ({(double)margin.Limit / margin.Used:N1} x)";
         output.WriteLine($"  worst {Show(margin.Used),12} of {Show(margin.Limit),12}{factor}  {margin.What}");

@@ -5,17 +5,23 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Records the trace hashes of a lab's trials in a file, and compares later runs with it.</summary>
-/// <remarks>If all hashes stay the same after a change of a suite or the framework, no run has changed, so nothing has to be measured
-/// again.</remarks>
+/// <summary>Shows whether a change to a suite or the framework has altered any trial. This is <c>labs record</c> and
+/// <c>labs compare</c>.</summary>
+/// <remarks>Trials are deterministic, and each run yields a hash of all its events, the <i>trace hash</i>. An author records the hashes of
+/// some trials before a refactoring, and compares them afterwards. If they are all the same, the runs haven't changed, so nothing that was
+/// measured with the suite has to be measured again. The file has a line for each trial, <c>SCENARIO SEED VERDICT HASH</c>, and lines are
+/// compared as text.</remarks>
+/// <param name="load">Compiles and loads the solution to run. It is called only after the file has been checked.</param>
 internal sealed class TraceRecording(Suite suite, Func<Subject> load, TrialThreads threads)
 {
+    // The seeds of the recorded trials are derived from this one. A comparison takes its seeds from the file.
     private const ulong Seed = 1;
 
-    /// <summary>Runs some trials of every scenario, and writes a line for each: scenario, seed, verdict and hash.</summary>
+    /// <summary>Runs the given number of trials of every scenario, and writes their lines to a file.</summary>
     /// <exception cref="InputException">The file can't be written.</exception>
     public void Record(int trials, UserPath file)
     {
+        // Refuse an unwritable file before spending time on the trials.
         OutputFile.Check(file);
         var runs = suite.Scenarios.SelectMany(scenario =>
             Enumerable.Range(0, trials).Select(trial => (scenario.Name, scenario, Seeds.Derive(Seed, scenario.SeedName, trial))));
@@ -35,24 +41,26 @@ internal sealed class TraceRecording(Suite suite, Func<Subject> load, TrialThrea
             .Where(line => line.Item.Length > 0)
             .ToList();
         if (recorded.Count == 0) throw new InputException($"{file} has no trials; write it with labs record");
-        string[] now = Run([.. recorded.Select(line => Parse($"{file}:{line.Index + 1}", line.Item))]);
-        var differing = recorded.Select(line => line.Item).Zip(now).Where(pair => pair.First != pair.Second).ToList();
+        string[] current = Run([.. recorded.Select(line => Parse($"{file}:{line.Index + 1}", line.Item))]);
+        var differing = recorded.Select(line => line.Item).Zip(current).Where(pair => pair.First != pair.Second).ToList();
         foreach (var scenario in differing.GroupBy(pair => pair.First.Split(' ')[0]))
             threads.Output.WriteLine($"{scenario.Key}: {scenario.Count()} trials differ, first {scenario.First().First} (now {scenario.First().Second})");
-        threads.Output.WriteLine($"{Quantity.Count(now.Length, "trial")} of {suite.Lab.Name} compared with {file}: {differing.Count:N0} differ");
+        threads.Output.WriteLine(
+            $"{Quantity.Count(current.Length, "trial")} of {suite.Lab.Name} compared with {file}: {differing.Count:N0} differ");
         return differing.Count == 0;
     }
 
-    private (string Name, Scenario Scenario, ulong Seed) Parse(string place, string line)
+    private (string Name, Scenario Scenario, ulong Seed) Parse(string location, string line)
     {
         if (line.Split(' ') is not [var name, var seed, _, _])
-            throw new InputException($"{place}: expected a scenario, a seed, a verdict and a hash; write the file with labs record");
+            throw new InputException($"{location}: expected a scenario, a seed, a verdict and a hash; write the file with labs record");
         var scenario = suite.Find(name) ?? throw new InputException(
-            $"{place}: {suite.Lab.Name} has no scenario '{PlainText.Line(name, most: 100)}'; name the lab that was recorded, or remove the scenario's lines");
-        return (name, scenario, InputException.OnFormatError($"{place}: ", () => Seeds.Parse(seed)));
+            $"{location}: {suite.Lab.Name} has no scenario '{PlainText.Line(name, most: 100)}'; name the lab that was recorded, or remove the scenario's lines");
+        return (name, scenario, InputException.OnFormatError($"{location}: ", () => Seeds.Parse(seed)));
     }
 
-    // A line keeps the name that it was recorded with, because the scenario may have been renamed.
+    // Runs the trials in parallel, and returns their lines in the given order. Name is separate from Scenario because a renamed scenario is
+    // still found by its old name. The line must then repeat the old name, or the rename alone would count as a difference.
     private string[] Run(IReadOnlyList<(string Name, Scenario Scenario, ulong Seed)> runs)
     {
         var subject = load();

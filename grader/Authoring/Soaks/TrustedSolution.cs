@@ -3,31 +3,40 @@ using Labs.Testing;
 
 namespace Labs.Grader.Authoring;
 
-/// <summary>Loads a lab author's own solution into this process, without a sandbox.</summary>
+/// <summary>Compiles a lab author's own solution and loads it into this process, for commands that test a suite with correct
+/// code.</summary>
+/// <remarks>There is no sandbox, so never use this class for a student's submission.</remarks>
 internal static class TrustedSolution
 {
-    /// <summary>Compiles and loads a solution, with the reference solutions of the lower labs that it lacks.</summary>
+    /// <summary>Compiles and loads a solution, together with the lower labs that it builds on, as a key/value service builds on
+    /// Raft.</summary>
+    /// <remarks>A lower lab comes from <paramref name="folder"/> if it has a subfolder there, and otherwise from the reference solutions.
+    /// Code from the folder must obey the same restrictions as a submission, such as the ban on threads.</remarks>
     /// <param name="folder">The solution's folder; null for the reference solution.</param>
-    /// <param name="models">The lower labs that the suite's models replace.</param>
-    /// <exception cref="InputException">The solution is missing, does not compile, or breaks a rule.</exception>
+    /// <param name="models">The lower labs that are not compiled, because the suite replaces them with its own fakes
+    /// (<i>models</i>).</param>
+    /// <exception cref="InputException">The solution is missing, does not compile, or violates the restrictions.</exception>
     public static Subject Load(LabCatalog catalog, BuiltSuite suite, string? folder, IReadOnlyList<string> models)
     {
         var lab = suite.Suite.Lab;
         if (folder is null && !Directory.Exists(Path.Combine(catalog.SolutionsFolder, lab.Name)))
             throw new InputException($"there is no reference solution of {lab.Name} in this repository; name a solution with --submission");
-        return Subject.Load([.. catalog.LabsBelow(lab, except: models).Prepend(lab).Select(one => Compile(one).Image)]).WithModels(models);
+        return Subject.Load([.. catalog.LabsBelow(lab, except: models).Prepend(lab).Select(each => Compile(each).Image)])
+            .WithModels(models);
 
-        CompiledSubmission Compile(Lab one)
+        CompiledSubmission Compile(Lab labToCompile)
         {
-            if (folder is null || (one != lab && !Has(one)))
-                return RoslynCompiler.CompileLab(one, SubmissionLocator.ReadSolution(catalog, one).Files, suite.Files.Contracts);
-            var sources = new SubmissionLocator(catalog, one) { NeedsLabFolder = one != lab }.Read(folder);
-            var compiled = RoslynCompiler.CompileLab(one, sources.Files, suite.Files.Contracts);
-            var broken = Verifier.AllViolations(compiled, CancellationToken.None);
-            return broken.Count == 0 ? compiled : throw BrokenRules.Refusal(broken);
+            if (folder is null || (labToCompile != lab && !HasFolderFor(labToCompile)))
+                return RoslynCompiler.CompileLab(
+                    labToCompile, SubmissionLocator.ReadSolution(catalog, labToCompile).Files, suite.Files.Contracts);
+            // Loose files in the folder belong to the main lab, so a lower lab is read only from its own subfolder.
+            var sources = new SubmissionLocator(catalog, labToCompile) { NeedsLabFolder = labToCompile != lab }.Read(folder);
+            var compiled = RoslynCompiler.CompileLab(labToCompile, sources.Files, suite.Files.Contracts);
+            var violations = Verifier.AllViolations(compiled, CancellationToken.None);
+            return violations.Count == 0 ? compiled : throw BrokenRules.Refusal(violations);
         }
 
-        bool Has(Lab below) =>
-            Directory.Exists(Path.Combine(folder, below.Name)) || Directory.Exists(Path.Combine(folder, "labs", below.Name));
+        bool HasFolderFor(Lab lowerLab) =>
+            Directory.Exists(Path.Combine(folder, lowerLab.Name)) || Directory.Exists(Path.Combine(folder, "labs", lowerLab.Name));
     }
 }
