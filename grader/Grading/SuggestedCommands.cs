@@ -4,21 +4,27 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Writes the commands that reports suggest, such as <c>replay</c> or <c>grade</c>, to paste into a shell.</summary>
-/// <remarks>Each command gets the options that choose the same code again: the submission, the models and the references. For example, a
-/// course may replace a lower lab with its model by default. If a run has used no model, its commands must switch that default off, and
-/// <see cref="ModelAdvice"/> suggests the model that was not used.</remarks>
+/// <summary>Builds the command lines that reports suggest, such as <c>./lab replay raft --scenario ...</c>, so that pasting one into a
+/// shell runs the same code as the run that the report is about.</summary>
+/// <remarks>
+/// <para>A lab can build on <i>lower labs</i>, as a key/value service builds on Raft. A run may replace the student's solution of a lower
+/// lab with the reference solution, or with a <i>model</i>, a stand-in that is part of the test suite. A command must repeat these choices
+/// and name the same submission, so every command goes through <see cref="WithOptions"/>.</para>
+/// <para>A course may use a model by default. If a run used no model, its commands must then switch that default off explicitly.</para>
+/// </remarks>
 /// <param name="Submission">The submission's folder as given by the user; null for the default.</param>
 /// <param name="WithReference">The lower labs for which the reference solution replaced the submission.</param>
 internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOnlyList<string> WithReference)
 {
-    /// <summary>The hidden plans and the student's own, which commands name by their files.</summary>
+    /// <summary>The tests that are saved lists of steps (<i>plans</i>), whether hidden or the student's own. Such a test is replayed by
+    /// naming its file, and not a scenario and a seed.</summary>
     public IReadOnlyList<MyPlan> Plans { get; init; } = [];
 
-    /// <summary>The parts that are due, separated by commas, if only these are graded; otherwise null.</summary>
+    /// <summary>The lab's parts that are due, as in <c>A,B</c>, if only these are graded; otherwise null.</summary>
     public string? DueParts { get; init; }
 
-    /// <summary>The release that ran the trials, if the commands may be run on another machine or much later; otherwise null.</summary>
+    /// <summary>The release of Labs that ran the trials. A replay command names it, because the command may be run on another machine or
+    /// much later, when the seed may give a different trial. It is null for commands that will be run here and now.</summary>
     public string? NamedRelease { get; init; } = Release.Current;
 
     /// <summary>The lower labs that the suite's models replaced.</summary>
@@ -30,17 +36,19 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
     // Whether the course would use a model unless the command says otherwise.
     private bool MustSwitchOffModels { get; init; }
 
+    // The first word of each command, such as ./lab, or .\lab in a Windows shell.
     private string Launcher { get; init; } = ShellWord.Launcher;
 
-    /// <summary>Returns a writer of commands that choose the same submission, models and references.</summary>
+    /// <summary>Creates the commands for a run with the given submission, models and references.</summary>
     public static SuggestedCommands Of(Lab lab, SubmissionChoice choice) =>
         new SuggestedCommands(lab.Name, choice.Given?.Shown, choice.WithReference).WithModels(lab, choice.ModelsOf(lab));
 
-    /// <summary>Returns a writer of commands for report files, which are the same on each system and for each folder.</summary>
+    /// <summary>Creates the commands for report files, whose text must depend neither on the operating system nor on the submission's
+    /// folder.</summary>
     public static SuggestedCommands InFiles(Lab lab, IReadOnlyList<string> models, IReadOnlyList<string> references) =>
         new SuggestedCommands(lab.Name, Submission: null, references) { Launcher = "./lab" }.WithModels(lab, models);
 
-    /// <summary>Returns a writer of commands that use these models of a lab.</summary>
+    /// <summary>Returns a copy whose commands replace the given lower labs with their models.</summary>
     public SuggestedCommands WithModels(Lab lab, IReadOnlyList<string> models) => this with
     {
         Models = models,
@@ -48,22 +56,24 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
         MustSwitchOffModels = models is [] && lab.WithModel.Except(WithReference).Any(),
     };
 
-    /// <summary>Returns a writer of commands for the user's terminal, whose paths begin at the working directory.</summary>
+    /// <summary>Returns a copy for the user's terminal, whose commands name no release, and whose paths work from the working
+    /// directory.</summary>
     public SuggestedCommands InTerminal(LabCatalog catalog)
     {
-        bool isElsewhere = catalog.Here != catalog.Root && File.Exists(Path.Combine(catalog.Root, "lab"));
-        if (!isElsewhere) return this with { NamedRelease = null };
+        bool needsPathToLauncher = catalog.Here != catalog.Root && File.Exists(Path.Combine(catalog.Root, "lab"));
+        if (!needsPathToLauncher) return this with { NamedRelease = null };
         string script = SourcePaths.FromHere(catalog, "lab");
         return this with
         {
             NamedRelease = null,
-            // The usual launcher has the separator of the user's shell.
+            // Keep the directory separator of the default launcher, which suits the user's shell.
             Launcher = ShellWord.Quote(Launcher.Contains('\\') ? script.Replace('/', '\\') : script),
             Plans = [.. Plans.Select(plan => plan with { Path = SourcePaths.FromHere(catalog, plan.Path) })],
         };
     }
 
-    /// <summary>Returns the advice to grade a scenario on the models that were not used; null if there are none.</summary>
+    /// <summary>Returns the advice to grade a scenario again on the models that this run didn't use, which shows whether the bug is in the
+    /// student's solution of a lower lab; null if there are no such models.</summary>
     public ModelAdvice? ModelAdvice(Scenario scenario)
     {
         if (UnusedModels is []) return null;
@@ -72,25 +82,26 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
         return new(UnusedModels, scenario.IsMine ? $"{command} --mine" : command);
     }
 
-    /// <summary>Writes the command that repeats a trial.</summary>
-    /// <param name="schedule">The file with the trial's schedule; null for all deviations.</param>
+    /// <summary>Returns the command that replays a trial.</summary>
+    /// <param name="schedule">A file that lists the only faults and delays to inject; null to inject all that the seed gives.</param>
     public string For(string scenario, ulong seed, string? schedule = null) =>
         WithOptions(ReplayArguments(scenario, seed)) + (schedule is null ? "" : $" --schedule {ShellWord.Quote(schedule)}");
 
-    /// <summary>Writes the command that runs a plan.</summary>
+    /// <summary>Returns the command that runs the plan in a file.</summary>
     public string Plan(string path) => WithOptions($"replay {Lab} --plan {ShellWord.Quote(path)}");
 
-    /// <summary>Writes the command that replays or shrinks the trial that was shown last.</summary>
+    /// <summary>Returns the command that replays or shrinks the trial that was shown last.</summary>
+    /// <param name="verb"><c>replay</c> or <c>shrink</c>.</param>
     public string ForLast(string verb) => WithOptions($"{verb} {Lab}");
 
     public string Grade(string scenario) => WithOptions(ReplayCommand.Arguments("grade", Lab, scenario, seed: null));
 
     public string Grade() => WithOptions($"grade {Lab}");
 
-    /// <summary>Writes the command that runs the submission whenever a file is saved.</summary>
+    /// <summary>Returns the command that tests the submission whenever a file is saved.</summary>
     public string Watch() => WithOptions(DueParts is null ? $"watch {Lab}" : $"watch {Lab} --part {DueParts}");
 
-    /// <summary>Writes the command that lists all errors and warnings.</summary>
+    /// <summary>Returns the command that lists all of the submission's errors and warnings.</summary>
     public string Check() => WithOptions($"check {Lab}");
 
     // ReplayCommand is the class of Labs.Reporting, not the grader's command.

@@ -5,25 +5,37 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>A file that stores each finished trial of a grading as a line, so that a grading can resume after it was killed.</summary>
-/// <remarks>The first line identifies the grading.</remarks>
+/// <summary>Appends each finished trial of a grading to a file, so that a grading that was killed can resume without repeating its
+/// trials.</summary>
+/// <remarks>
+/// <para>The first line is the grading's <i>identity</i>: the settings that determine a trial's result (<see cref="JournalIdentity"/>). It
+/// keeps a grading from using the results of another. Each further line is one <see cref="JournalEntry"/> in JSON.</para>
+/// <para>A line counts only if it ends with a line break, because the grader may be killed in the middle of a write. Journals of earlier
+/// releases of Labs must stay readable, so the names in the JSON can't change.</para>
+/// <para>Any thread may call <see cref="Find"/> and <see cref="Keep"/>.</para>
+/// </remarks>
 internal sealed class TrialJournal : IDisposable
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<(string Scenario, int Trial, bool IsAgain), TrialResult> _known = [];
+
+    // Filled only by the constructor, so reading it needs no lock.
+    private readonly Dictionary<(string Scenario, int Trial, bool IsAgain), TrialResult> _loaded = [];
+
     private readonly FileStream _file;
     private readonly string _path;
 
     /// <summary>Opens a journal, or starts a new one.</summary>
     /// <param name="identity">The grading's identity, as one line.</param>
-    /// <param name="resume">Whether to keep the trials in the file.</param>
-    /// <param name="isOwnFile">Whether Labs has chosen the path, so that the file can't be one that the user has named by mistake.</param>
-    /// <exception cref="InputException">The file belongs to another grading, or another process uses it.</exception>
+    /// <param name="resume">Whether to load the trials in the file. If false, they are erased.</param>
+    /// <param name="isOwnFile">Whether Labs has chosen the path. A user may name the wrong file by mistake, so a user's file is changed
+    /// only if it looks like a journal.</param>
+    /// <exception cref="InputException">The file is not a journal, is damaged, belongs to another grading, or is in use.</exception>
     /// <exception cref="GraderException">The file can't be written.</exception>
     public TrialJournal(UserPath path, string identity, bool resume, bool isOwnFile = false)
     {
         _path = path;
-        // Two gradings would overwrite each other's lines, and any other mode of sharing would let a second one in.
+        // Two gradings would overwrite each other's lines, and only FileShare.None keeps a second one out. Without a buffer, each line
+        // reaches the operating system at once, and so survives if this process is killed.
         _file = InputException.OnFileError(
             $"the journal {path} can't be opened",
             () => new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0));
@@ -47,15 +59,19 @@ internal sealed class TrialJournal : IDisposable
         }
     }
 
-    /// <summary>Whether the trials have shorter limits than in the grade, so that those killed at a limit are not stored.</summary>
+    /// <summary>Whether the trials belong to a <i>preview</i>, a quick grading with a shorter time limit. A trial that a limit has ended is
+    /// then not stored, because the full grading, which shares this journal, must run it with the full limit.</summary>
     public bool IsForPreview { get; set; }
 
-    /// <summary>A sentence for the user if the file was written by an earlier release; otherwise null.</summary>
+    /// <summary>If an earlier release began the file, a sentence that tells the user whether its trials were kept; otherwise
+    /// null.</summary>
     public string? Notice { get; private set; }
 
-    /// <summary>Finds the result of a finished trial; null if there is none.</summary>
+    /// <summary>Returns the result that the file held for a trial when it was opened; null if there was none with the trial's
+    /// seed.</summary>
+    /// <param name="isRepeat">Whether to look for the second run that some trials get, to check that they are deterministic.</param>
     public TrialResult? Find(TrialRequest trial, bool isRepeat) =>
-        _known.GetValueOrDefault((trial.Scenario, trial.Number, isRepeat)) is { } result && result.Seed == trial.Seed ? result : null;
+        _loaded.GetValueOrDefault((trial.Scenario, trial.Number, isRepeat)) is { } result && result.Seed == trial.Seed ? result : null;
 
     /// <summary>Stores a finished trial.</summary>
     /// <exception cref="GraderException">The file can't be written.</exception>
@@ -72,17 +88,17 @@ internal sealed class TrialJournal : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _file.Dispose();
 
-    // All journals begin with the same word, which may be incomplete if the grader was killed.
+    // All journals begin with the same word, the name of the format. If the grader was killed, the file may have only a prefix of it.
     private bool IsJournal(string identity)
     {
-        byte[] wanted = Encoding.UTF8.GetBytes(identity.Split(' ')[0]);
-        byte[] start = new byte[Math.Min(wanted.Length, _file.Length)];
+        byte[] formatName = Encoding.UTF8.GetBytes(identity.Split(' ')[0]);
+        byte[] start = new byte[Math.Min(formatName.Length, _file.Length)];
         _file.ReadExactly(start);
         _file.Position = 0;
-        return wanted.AsSpan().StartsWith(start);
+        return formatName.AsSpan().StartsWith(start);
     }
 
-    // Some file systems leave such a file after a power failure. It has no complete line, so it starts again.
+    // Some file systems leave a file full of zero bytes after a power failure. It has no complete line, so Load empties it.
     private bool HasOnlyZeros()
     {
         byte[]? content = InputFile.ReadAtMost(_file, InputFile.BytesMax);
@@ -90,30 +106,35 @@ internal sealed class TrialJournal : IDisposable
         return content?.All(value => value == 0) == true;
     }
 
-    // An incomplete last line comes from a grader that was killed, and is ignored.
+    // Loads the stored trials, and cuts off an incomplete last line, which a killed grader may have left. Returns false if nothing could be
+    // kept; the file is then empty, and still needs its first line.
     private bool Load(UserPath path, string identity)
     {
         byte[] content = new byte[_file.Length];
         _file.ReadExactly(content);
-        int complete = content.AsSpan().LastIndexOf((byte)'\n') + 1;
-        string[] lines = Encoding.UTF8.GetString(content, 0, complete).Split('\n');
-        bool isKept = complete > 0 && CanKeep(new JournalIdentity(lines[0]), new JournalIdentity(identity));
-        _file.SetLength(isKept ? complete : 0);
+        int completeLength = content.AsSpan().LastIndexOf((byte)'\n') + 1;
+        string[] lines = Encoding.UTF8.GetString(content, 0, completeLength).Split('\n');
+        bool isKept = completeLength > 0 && CanKeep(new JournalIdentity(lines[0]), new JournalIdentity(identity));
+        _file.SetLength(isKept ? completeLength : 0);
         _file.Position = _file.Length;
         if (!isKept) return false;
+        // Skip the identity, and the empty string after the last line break.
         foreach (string line in lines.Skip(1).SkipLast(1))
         {
             var entry = Read(path, line);
-            // Earlier releases stored some unchecked trials as passes, and stored neither their cause nor the dimensions of large ones.
+            // Earlier releases stored some unchecked trials (those without a verdict) as passes, and stored neither why a trial was
+            // unchecked nor in which way a trial was large. So if the journal is from another release, doubtful trials run again.
             bool isDoubtful = entry.Result.HasEndedEarly()
                 || entry.Result is { Verdict: Verdict.Inconclusive } or { Run.Search.IsLarge: true } or { Run.Advice: not null };
             if (lines[0] != identity && isDoubtful) continue;
-            _known[(entry.Scenario, entry.Trial, entry.IsAgain)] = entry.Result;
+            _loaded[(entry.Scenario, entry.Trial, entry.IsAgain)] = entry.Result;
         }
 
         return true;
     }
 
+    // Decides whether the stored trials are valid for the current grading. Returns false if an earlier release graded the same lab, seeds
+    // and submission, but its trials may differ. Any other mismatch throws, and leaves it to the user whether to discard the file.
     private bool CanKeep(JournalIdentity stored, JournalIdentity current)
     {
         if (stored == current) return true;
@@ -143,7 +164,7 @@ internal sealed class TrialJournal : IDisposable
         }
     }
 
-    // A full disk is not the student's fault.
+    // A failed write throws GraderException and not InputException, because a full disk is not the student's fault.
     private void Append(string line)
     {
         long end = _file.Position;
@@ -153,7 +174,7 @@ internal sealed class TrialJournal : IDisposable
         }
         catch (IOException error)
         {
-            // An incomplete line in the middle would make the rest of the file useless.
+            // Remove what was written, because an incomplete line in the middle would make the rest of the file useless.
             _file.SetLength(end);
             _file.Position = end;
             throw new GraderException($"the journal {_path} can't be written: {error.Message}; solve this, then continue with --resume");
@@ -170,8 +191,9 @@ internal sealed record JournalEntry(string Scenario, int Trial, bool IsAgain, Tr
 [JsonSerializable(typeof(JournalEntry))]
 internal sealed partial class JournalJson : JsonSerializerContext;
 
-/// <summary>The first line of a journal, as <see cref="GradeRequest.Identity"/> of any release wrote it.</summary>
-/// <param name="Line">The format, the lab, and then settings, each after a word that names it.</param>
+/// <summary>Parses the first line of a journal, which <see cref="GradeRequest.Identity"/> of this or another release has written.</summary>
+/// <param name="Line">Names and values, separated by spaces, as in <c>labs-journal/1 LAB suite HASH framework RELEASE seed SEED of HASH
+/// ...</c>. The hash after <c>of</c> is the submission's. With secret seeds, <c>secret seed set</c> replaces <c>seed</c>.</param>
 internal sealed record JournalIdentity(string Line)
 {
     /// <summary>The release that wrote the line; null if the line is damaged.</summary>
@@ -183,9 +205,9 @@ internal sealed record JournalIdentity(string Line)
     /// <summary>Whether both lines have the same lab, seeds and submission.</summary>
     public bool HasSameSubject(JournalIdentity other) => Subject == other.Subject;
 
-    /// <summary>Whether both lines have the same settings, including the suite.</summary>
+    /// <summary>Whether the two lines are equal apart from the release, so that even the suite and the limits are the same.</summary>
     public bool DiffersOnlyInRelease(JournalIdentity other) =>
         Line.Replace($" framework {Release} ", $" framework {other.Release} ", StringComparison.Ordinal) == other.Line;
 
-    private string? After(string word) => Line.Split(' ').SkipWhile(one => one != word).ElementAtOrDefault(1);
+    private string? After(string word) => Line.Split(' ').SkipWhile(token => token != word).ElementAtOrDefault(1);
 }

@@ -2,22 +2,25 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Runs a trial in two processes: as it was graded, and traced. The results must be the same.</summary>
+/// <summary>Replays a trial twice, in separate processes: untraced, as a grade runs it, and traced, to get its events.</summary>
+/// <remarks>Tracing must not change a run, but it can, for example if the student's logging has side effects. With both results, the caller
+/// can report the verdict of the untraced run, and check that the events belong to the same run.</remarks>
 internal static class TrialReplay
 {
     /// <summary>Runs both requests at the same time.</summary>
-    /// <param name="asTraced">The same trial, with all that a report needs.</param>
-    /// <returns>The two results. A trial that was killed at a limit has no events, so then both are that of the first request.</returns>
+    /// <param name="asTraced">The same trial, with the options that record everything a report needs.</param>
+    /// <returns>The two results. If the untraced run was killed at a limit or its process died, there are no events to show, and its result
+    /// is returned twice.</returns>
     public static (TrialResult Graded, TrialResult Traced) Run(
         WorkerJob job, TrialRequest asGraded, TrialRequest asTraced, CancellationToken cancel)
     {
         using var pool = new WorkerPool(size: 2, WorkerLimits.Default);
-        TrialResult[] first = [.. pool.RunInOrder(job, [asGraded, asTraced], cancel)];
+        TrialResult[] firstRuns = [.. pool.RunInOrder(job, [asGraded, asTraced], cancel)];
         cancel.ThrowIfCancellationRequested();
 
-        // A retry may use twice the memory, so these run one after the other.
-        var graded = pool.Retries.RetryIfKilled(first[0], job, asGraded, cancel);
-        var traced = KilledOrDied.Is(graded) ? graded : pool.Retries.RecordLessIfOverLimit(first[1], job, asTraced, cancel);
+        // A run that was killed gets a second chance. A retry may use twice the memory, so the second chances don't run in parallel.
+        var graded = pool.Retries.RetryIfKilled(firstRuns[0], job, asGraded, cancel);
+        var traced = KilledOrDied.Is(graded) ? graded : pool.Retries.RecordLessIfOverLimit(firstRuns[1], job, asTraced, cancel);
         return (graded, traced);
     }
 }

@@ -2,27 +2,31 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Passes on the results of trials in the order of their start, so that the faster of two workers doesn't come first.</summary>
-/// <param name="order">The trials' indexes, in the order of their start.</param>
-/// <param name="pass">Gets each trial's index and result.</param>
+/// <summary>A reorder buffer: takes the results of parallel trials as they finish, and passes them on in a fixed order.</summary>
+/// <remarks>A grade shows its first failure while it is still running, and which failure that is shouldn't depend on which worker process
+/// is faster. The order is not guaranteed, though. If too many results pile up behind a slow trial, they overtake it, and its result is
+/// passed on whenever it arrives.</remarks>
+/// <param name="order">The trials' indexes, in the order in which the trials start.</param>
+/// <param name="pass">Receives each trial's index and result. It is not called for a skipped trial.</param>
 internal sealed class TrialSequence(IEnumerable<int> order, Action<int, TrialResult> pass)
 {
-    // A trial that hangs has no result until the end of the grade, and must not hold up the others for so long.
+    // The number of results that may wait for an earlier trial. A trial that hangs has no result until the end of the grade, and must not
+    // hold up the others for so long.
     private const int WaitingMax = 200;
 
-    private readonly Queue<int> _due = new(order);
+    private readonly Queue<int> _expectedOrder = new(order);
     private readonly Dictionary<int, TrialResult?> _waiting = [];
     private readonly HashSet<int> _overtaken = [];
 
-    /// <summary>Records a trial that has ended, or null for a skipped one. Only one thread at a time may call this.</summary>
+    /// <summary>Records the result of a trial, or null if the trial was skipped. Only one thread at a time may call this.</summary>
     public void Add(int index, TrialResult? result)
     {
         if (_overtaken.Contains(index)) Pass(index, result);
         else _waiting[index] = result;
 
-        while (_due.Count > 0 && (_waiting.ContainsKey(_due.Peek()) || _waiting.Count > WaitingMax))
+        while (_expectedOrder.Count > 0 && (_waiting.ContainsKey(_expectedOrder.Peek()) || _waiting.Count > WaitingMax))
         {
-            int next = _due.Dequeue();
+            int next = _expectedOrder.Dequeue();
             bool hasEnded = _waiting.Remove(next, out var ended);
             if (hasEnded) Pass(next, ended);
             else _overtaken.Add(next);

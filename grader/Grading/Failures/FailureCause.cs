@@ -4,16 +4,18 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Finds what a result's failures have in common, so that they can be grouped by their bug or their rule.</summary>
+/// <summary>Derives comparable keys from the failures that a result stores, so that they can be grouped by bug or by broken rule.</summary>
+/// <remarks>The comparisons are defined by <see cref="BugKey"/> and <see cref="FailureMark"/>. This class converts a stored
+/// <see cref="TrialFailure"/> back into the types that those take.</remarks>
 internal static class FailureCause
 {
-    // These failures judge a whole run. All others come from a place in the student's code.
-    private static readonly string[] Judgements = ["safety", "liveness", "budget", "inconclusive"];
+    // The kinds of failure that are a verdict on a whole run. All others, such as an exception, come from a place in the student's code.
+    private static readonly string[] JudgementKinds = ["safety", "liveness", "budget", "inconclusive"];
 
-    /// <summary>Returns what is equal for the failures of one bug.</summary>
+    /// <summary>Returns a key that is equal for failures that probably come from the same bug.</summary>
     public static object Of(TrialFailure failure) => BugKey.Of(failure.Kind, ViolationOf(failure), PlacesOf(failure));
 
-    /// <summary>Returns the line that failed, and its callers.</summary>
+    /// <summary>Returns the student's source line that failed, followed by its callers; empty if no line is known.</summary>
     public static IReadOnlyList<CodePlace> PlacesOf(TrialFailure failure)
     {
         List<CodePlace> places = [];
@@ -22,10 +24,12 @@ internal static class FailureCause
         return places;
     }
 
-    /// <summary>Returns the kind and the rule of a failure, by which the failures of different submissions are compared.</summary>
+    /// <summary>Returns a coarser key than <see cref="Of"/>, made of the kind of failure and the broken rule. It ignores source lines, so
+    /// it can compare the failures of different submissions.</summary>
     public static FailureMark MarkOf(TrialFailure failure) => FailureMark.Of(failure.Kind, ViolationOf(failure));
 
-    /// <summary>Returns the parts of a failure's reason. A result of an earlier release has only the sentence.</summary>
+    /// <summary>Rebuilds the structured reason of a failure. A result of an earlier release has only the finished sentence, which is then
+    /// parsed.</summary>
     public static Violation ViolationOf(TrialFailure failure) => failure.Text is null
         ? Violation.Read(failure.Reason)
         : new Violation(failure.Text, failure.See, failure.Rule)
@@ -34,6 +38,7 @@ internal static class FailureCause
             Topic = Enum.TryParse(failure.Topic, out ViolationTopic topic) ? topic : ViolationTopic.Other,
         };
 
-    /// <summary>Whether a check of the suite found the failure, not the student's code itself.</summary>
-    public static bool IsJudgement(TrialFailure failure) => Judgements.Contains(failure.Kind);
+    /// <summary>Whether the failure is the suite's verdict on a run, as opposed to something like an exception or a hang in the student's
+    /// code.</summary>
+    public static bool IsJudgement(TrialFailure failure) => JudgementKinds.Contains(failure.Kind);
 }

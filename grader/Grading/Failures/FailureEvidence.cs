@@ -4,32 +4,41 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Adds the timelines of the first bugs to a result, from which all report files take it.</summary>
+/// <summary>Stores <i>evidence</i> for the first few bugs in a result: a timeline of the events that led to the failure, and the source
+/// line to look at first.</summary>
+/// <remarks>Making a timeline takes a traced replay of the trial. Once it is in the result, all report files can be written from the result
+/// alone. <see cref="BugOrder.ToShow"/> chooses the failures, but hidden scenarios and those that passed never get evidence.</remarks>
 internal static class FailureEvidence
 {
-    /// <summary>The columns of a report in a file, because web pages don't wrap a block of code.</summary>
+    /// <summary>The column at which the text in a report file is wrapped, because web pages don't wrap a block of code.</summary>
     public const int Width = 100;
 
+    /// <summary>Replays the chosen failures, and returns a copy of the result with their evidence.</summary>
     public static LabResult Add(LabResult result, StoredFailures failures) =>
-        WithChosen(result, (test, failure) => failure with { Evidence = EvidenceOf(failures.Show(test, failure)) });
+        WithEvidenceOnlyForChosen(result, (test, failure) => failure with { Evidence = EvidenceOf(failures.Show(test, failure)) });
 
-    /// <summary>Removes the evidence that a grade without shards would not have, because another shard has shown that bug.</summary>
-    public static LabResult AfterMerge(LabResult result) => WithChosen(result, (_, failure) => failure);
+    /// <summary>Removes the surplus evidence from a result that was merged from <i>shards</i>, the shares of a grade that ran on different
+    /// machines. Each shard stores evidence for all its scenarios, but only the first bugs of the whole grade keep it.</summary>
+    public static LabResult AfterMerge(LabResult result) => WithEvidenceOnlyForChosen(result, (_, failure) => failure);
 
-    private static LabResult WithChosen(LabResult result, Func<TestResult, TrialFailure, TrialFailure> explain)
+    // Passes each chosen failure through "explain", and clears the evidence of all other failures.
+    private static LabResult WithEvidenceOnlyForChosen(LabResult result, Func<TestResult, TrialFailure, TrialFailure> explain)
     {
         var chosen = BugOrder.ToShow(result);
         List<TestResult> tests = [];
         foreach (var (index, test) in result.Tests.Index())
         {
-            var explained = test.IsHidden || test.Verdict == TestVerdict.Passed ? null : chosen.GetValueOrDefault(index);
-            var failures = test.Failures.Select(one => one == explained ? explain(test, one) : one with { Evidence = null });
+            var toExplain = test.IsHidden || test.Verdict == TestVerdict.Passed ? null : chosen.GetValueOrDefault(index);
+            var failures =
+                test.Failures.Select(failure => failure == toExplain ? explain(test, failure) : failure with { Evidence = null });
             tests.Add(test with { Failures = [.. failures] });
         }
 
         return result with { Tests = tests };
     }
 
+    // Returns null if there is neither a timeline nor a description of what the scenario was doing (During). OwnTimeline omits anything
+    // that would reveal a reference solution.
     private static StoredEvidence? EvidenceOf(ShownFailure shown)
     {
         var (lines, place) = shown.OwnTimeline();

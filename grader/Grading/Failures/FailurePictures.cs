@@ -2,34 +2,39 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Draws each of the first bugs as a web page.</summary>
+/// <summary>Draws a <i>picture</i>, an HTML diagram of the failed run, for each of a result's first bugs, and later finds these files
+/// again.</summary>
+/// <remarks>A bug has one picture, however many scenarios it fails. The file's name is the only link to the result: it has the position of
+/// the scenario that was drawn. So a result's scenarios must keep their order between <see cref="Make"/> and <see cref="Find"/>.</remarks>
 internal static class FailurePictures
 {
     /// <summary>Returns the name of a picture's file.</summary>
     /// <param name="scenario">The scenario's index in the result.</param>
     public static string NameOf(int scenario) => $"picture-{scenario + 1}.html";
 
-    /// <summary>Finds the pictures of a result in a folder, by scenario.</summary>
+    /// <summary>Maps the name of each scenario with failures to the path of its bug's picture, if the folder has one.</summary>
+    /// <remarks>The picture may show another scenario that fails because of the same bug.</remarks>
     public static IReadOnlyDictionary<string, string> Find(LabResult result, string folder)
     {
-        Dictionary<(bool IsHidden, object Cause), string> files = [];
+        Dictionary<(bool IsHidden, object Cause), string> fileOfBug = [];
         foreach (var (index, drawn) in result.Tests.Index())
         {
             string file = Path.Combine(folder, NameOf(index));
-            if (BugOrder.ToReplay(drawn) is { } first && File.Exists(file)) files.TryAdd(BugOrder.BugKeyOf(drawn, first), file);
+            if (BugOrder.ToReplay(drawn) is { } failure && File.Exists(file))
+                fileOfBug.TryAdd(BugOrder.BugKeyOf(drawn, failure), file);
         }
 
-        Dictionary<string, string> found = [];
+        Dictionary<string, string> fileOfScenario = [];
         foreach (var test in result.Tests.Where(test => test.Failures.Count > 0))
         {
             var bug = BugOrder.BugKeyOf(test, BugOrder.FailureOf(test));
-            if (files.TryGetValue(bug, out string? file)) found[test.Name] = file;
+            if (fileOfBug.TryGetValue(bug, out string? file)) fileOfScenario[test.Name] = file;
         }
 
-        return found;
+        return fileOfScenario;
     }
 
-    /// <summary>Draws the pictures, and returns them by file name.</summary>
+    /// <summary>Replays the failures of the first bugs, and returns the contents of their pictures by file name.</summary>
     public static IReadOnlyDictionary<string, byte[]> Make(LabResult result, StoredFailures failures)
     {
         var pages = new Dictionary<string, byte[]>();

@@ -3,14 +3,16 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Turns a result into the report from which a student's files are written.</summary>
+/// <summary>Builds the <see cref="StudentReport"/> from which a student's report files are written, by adding to a result what it doesn't
+/// store: the order of its bugs, the titles of the lab's parts, and the wording of its failures.</summary>
 internal static class StudentReports
 {
-    /// <summary>Makes the report that a student gets, in the words that a terminal has.</summary>
+    /// <summary>Builds a report that describes failures in the same words as the terminal.</summary>
+    /// <param name="references">The earlier labs for which the reference solution replaced the student's code.</param>
     public static StudentReport Of(LabResult result, GradeSettings settings, IReadOnlyList<string> references) =>
         Of(result, settings.Suite.Suite.Lab) with { Words = new StoredWords(settings, result, references) };
 
-    /// <summary>Makes the report of a result that needs no words, such as that of a submission that was not run.</summary>
+    /// <summary>Builds a report without the terminal's wording, which is enough if no trial has run, as after a compile error.</summary>
     public static StudentReport Of(LabResult result, Lab lab) => new(result)
     {
         Bugs = BugOrder.Of(result),

@@ -3,10 +3,12 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Formats the events of a run as lines, and combines repeated calls into one line.</summary>
-/// <param name="servers">The servers whose events to write, such as <c>0,2</c> or <c>view/0</c>; null for all. Faults are always
-/// written.</param>
-/// <param name="last">The number of lines at the end to write; null for all.</param>
+/// <summary>Turns the trace of a run into the list of events that <c>replay</c> prints.</summary>
+/// <remarks>A whole trace is too long to read. So the events are filtered, and the remote calls that merely repeat the previous call, such
+/// as idle heartbeats, are <i>folded</i>: each unbroken sequence of their events becomes one line.</remarks>
+/// <param name="servers">The servers whose events to list, such as <c>0,2</c> or <c>view/0</c>; null for all. Faults are always
+/// listed.</param>
+/// <param name="last">The number of lines to keep, counted from the end after folding; null for all.</param>
 internal sealed class EventLines(string? servers, int? last)
 {
     // The simulation records its own events and the scenario's under these names, in the place of a node's address such as 'view/0'.
@@ -16,11 +18,11 @@ internal sealed class EventLines(string? servers, int? last)
     public bool HasFilter => servers is not null || last is not null;
 
     /// <summary>Formats the events.</summary>
-    /// <param name="diagnosis">The explanation of the run's failure, whose events are never combined; null if there is none.</param>
+    /// <param name="diagnosis">The explanation of the run's failure, or null. The calls that it cites are never folded.</param>
     /// <exception cref="InputException">A server does not exist.</exception>
     public IEnumerable<string> Of(IReadOnlyList<TraceEvent> trace, Diagnosis? diagnosis = null)
     {
-        // This leaves out the pseudo nodes.
+        // Only the address of a real node has a slash, so this leaves out the pseudo nodes.
         var nodes = trace.Select(happened => happened.Node).Distinct().Where(node => node.Contains('/', StringComparison.Ordinal));
         var chosen = ChosenNodes([.. nodes]);
         var shown = (chosen is null ? WithoutInnerCalls(trace) : trace)
@@ -30,15 +32,16 @@ internal sealed class EventLines(string? servers, int? last)
         return Fold(shown, FoldableIds(trace, diagnosis)).TakeLast(last ?? int.MaxValue);
     }
 
-    // Other deviations, such as lost and late messages, have separate events.
+    // A deviation is anything that shrinking can remove from a run: a fault, a delay, or a generated client operation. Only operations are
+    // listed, because the others, such as lost and late messages, also have events of their own.
     private static bool IsOperation(TraceEvent deviation) => deviation.Type == "operation";
 
     // An operation counts as a deviation only so that a run can shrink without it. For a reader, it is an ordinary step.
     private static TraceEvent AsStep(TraceEvent operation) =>
         new(operation.At, operation.Node, "step", operation.Text) { Id = operation.Id };
 
-    // Returns the ids of the events that may be combined: those of repeated calls, unless the diagnosis has evidence in that call. A call
-    // can look like the previous one, and still change the student's fields.
+    // Returns the ids of the events of repeated calls, except for the calls that the diagnosis cites as evidence. A call can look like the
+    // previous one, and still change the student's fields.
     private static HashSet<int> FoldableIds(IReadOnlyList<TraceEvent> trace, Diagnosis? diagnosis)
     {
         var callsWithEvidence =
@@ -46,13 +49,15 @@ internal sealed class EventLines(string? servers, int? last)
         return [.. RepeatedCalls.In(trace).Except(callsWithEvidence.SelectMany(call => call.Events, (_, happened) => happened.Id))];
     }
 
-    // The calls between the layers of one node, and the results that a client's operation repeats, are printed only for chosen servers.
-    // Enter is the call of a method of a node's code, Exit is a method's result, and an event's Type names the method.
+    // Removes the noise from a listing of all nodes: calls between the solutions of two labs on one node, and the results of a client's
+    // methods, which the end of its operation shows again. An Enter event is a call of a method of a node's code, an Exit event is a
+    // method's result, and the Type of both is the method's name.
     private static IEnumerable<TraceEvent> WithoutInnerCalls(IReadOnlyList<TraceEvent> trace)
     {
         // Return is the end of a client's operation.
         var clients = trace.Where(happened => happened.Event == EventKind.Return).Select(happened => happened.Node).ToHashSet();
         var entries = trace.Where(happened => happened.Event == EventKind.Enter).ToLookup(entry => entry.Variant, entry => entry.Type);
+        // An Exit doesn't say who called a method of the submission. So keep the results of the methods that no other lab ever calls.
         var calledOnlyBySuite = entries[EventVariant.None].Except(entries[EventVariant.FromOtherLab]).ToHashSet();
         return trace.Where(happened => happened.Event switch
         {
@@ -65,7 +70,7 @@ internal sealed class EventLines(string? servers, int? last)
         });
     }
 
-    // Returns null to show all nodes.
+    // Resolves the user's list of servers to node addresses. Returns null to show all nodes.
     private HashSet<string>? ChosenNodes(string[] nodes)
     {
         // If the trial was killed at a limit, there are no events.
@@ -97,15 +102,15 @@ internal sealed class EventLines(string? servers, int? last)
                 continue;
             }
 
-            if (sequence.Count > 0) yield return Folded(sequence);
+            if (sequence.Count > 0) yield return SummaryLine(sequence);
             sequence.Clear();
             yield return TraceText.Line(happened);
         }
 
-        if (sequence.Count > 0) yield return Folded(sequence);
+        if (sequence.Count > 0) yield return SummaryLine(sequence);
     }
 
-    private static string Folded(List<TraceEvent> sequence)
+    private static string SummaryLine(List<TraceEvent> sequence)
     {
         if (sequence is [var only]) return TraceText.Line(only);
         string types = string.Join(", ", sequence.Select(happened => happened.Type).Distinct());

@@ -7,27 +7,31 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Says what is graded, and shows the progress: as a bar on a terminal, and otherwise as a line now and then.</summary>
+/// <summary>Tells the user what is being graded and how far the grade has come: with a progress bar on a terminal, and with an occasional
+/// line if the output goes to a log.</summary>
 internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, GradeDetail detail)
 {
     private const int Percent = 100;
 
-    private static readonly TimeSpan FirstLine = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan FirstLineDelay = TimeSpan.FromSeconds(30);
 
     // Some job runners end a command that is silent for ten minutes.
     private static readonly TimeSpan SilenceMax = TimeSpan.FromMinutes(5);
 
-    private readonly Stopwatch _watch = new();
+    private readonly Stopwatch _stopwatch = new();
     private readonly WorkEstimate _work = new(request);
-    private TimeSpan _nextLine = FirstLine;
+    private TimeSpan _nextLineAt = FirstLineDelay;
+
+    // Null if the output is not a terminal, or if the grade is quiet.
     private ProgressTask? _bar;
+
     private int _failures;
 
     /// <summary>Runs a grading, and shows its progress.</summary>
     public void Watch(Action run)
     {
-        if (detail != GradeDetail.Quiet) PrintHead();
-        _watch.Start();
+        if (detail != GradeDetail.Quiet) PrintHeader();
+        _stopwatch.Start();
         console.Watch(detail == GradeDetail.Quiet, "Starting workers", Percent, bar =>
         {
             _bar = bar;
@@ -35,25 +39,28 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
         });
     }
 
-    /// <summary>Updates the progress when a trial ends; the result is null for a repetition or a skipped trial.</summary>
+    /// <summary>Updates the progress when a trial ends. Only one thread at a time may call this.</summary>
+    /// <param name="result">Null for a skipped trial, and for the second run that some trials get to check determinism.</param>
     public void Finished(Scenario scenario, TrialResult? result)
     {
         _work.Add(scenario, result);
         _bar?.Increment((Percent * _work.FractionDone) - _bar.Value);
+        // An optional part of the lab that the student hasn't written doesn't count as a failure.
         if (result is null || FailureReport.IsLeftOut(scenario, result) || OptionalPart.IsMissing(result)) return;
         if (result.Verdict == Verdict.Failed) _failures++;
         if (_bar is not null)
         {
             _bar.Description = Count(_failures, "failure");
         }
-        else if (detail != GradeDetail.Quiet && _watch.Elapsed is var now && now >= _nextLine)
+        else if (detail != GradeDetail.Quiet && _stopwatch.Elapsed is var now && now >= _nextLineAt)
         {
-            _nextLine = now + (now < SilenceMax ? now : SilenceMax);
+            // The interval doubles up to SilenceMax, so that a long grade doesn't flood the log.
+            _nextLineAt = now + (now < SilenceMax ? now : SilenceMax);
             console.Print($"... {(int)(Percent * _work.FractionDone)} % done, {Count(_failures, "failure")}");
         }
     }
 
-    private void PrintHead()
+    private void PrintHeader()
     {
         string lab = request.Suite.Suite.Lab.Name;
         bool isVerbose = detail == GradeDetail.Verbose;

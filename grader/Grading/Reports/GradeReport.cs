@@ -7,60 +7,66 @@ using Spectre.Console;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Prints the result of a grading: the points, the failures and a summary.</summary>
+/// <summary>Prints the result of <c>grade</c> for a student: the points, one failure to fix first, an overview of the others, and a
+/// summary.</summary>
 /// <remarks>
-/// <para>A grade may call <see cref="PrintEarly"/> on a worker's thread. After all trials have stopped, it calls either
-/// <see cref="Print"/> or <see cref="PrintInterrupted"/>.</para>
-/// <para>The first failure's whole report is printed once. A terminal gets it early, and at the end only a <i>reminder</i>, which is its
-/// title and reason. A log gets these two lines early, and the whole report at the end. Without an early failure, both get it at the end.
-/// If later rows push the reason off a terminal's screen, the reminder is printed before the summary.</para>
+/// <para>A grade can take minutes, so it may call <see cref="PrintEarly"/>, on a worker's thread, as soon as it has found a failure. After
+/// all trials have stopped, it calls either <see cref="Print"/> or <see cref="PrintInterrupted"/>.</para>
+/// <para>The early failure's full report is printed only once. A terminal gets it early, so that the student can stop the grade and start
+/// debugging, and at the end gets only its title and reason. A log gets the title and reason early, and the full report at the end. Without
+/// an early failure, both get the full report at the end.</para>
+/// <para>If later output pushes the reason off a terminal's screen, the title and reason are repeated before the summary. To detect that,
+/// the printed rows are counted, so everything after the failure must go through <see cref="PrintRows"/>.</para>
 /// </remarks>
-/// <param name="catalog">The repository in which to write the picture of a failure.</param>
+/// <param name="catalog">The repository in which to write the <i>picture</i> of a failure, an HTML diagram of its run.</param>
 internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, GradeRequest request, GradeDetail detail)
 {
     private const int WarningsMax = 2;
     private const int VerboseWarningsMax = 5;
 
-    // The summary, and the shell's prompt.
+    // The rows to reserve at the bottom of the screen for the summary and the shell's prompt.
     private const int RowsAtEnd = 6;
 
-    // A student's own tests give no points, and are not optional parts.
+    // Whether the grade runs tests that the student has written. Like the lab's optional parts, they give no points, but they must not be
+    // omitted if their code is not written yet.
     private readonly bool _areOwnTests = request.Scenarios is [{ IsMine: true }, ..];
 
     private readonly Dictionary<string, int> _plannedTrials =
         request.Scenarios.ToDictionary(scenario => scenario.Name, request.TrialsOf);
 
-    // A secret seed must not get into a picture or another file.
+    // Says how reports write paths and commands. Without a Root, nothing is saved, so that a secret seed can't get into any file.
     private readonly ReportPlace _place =
         request.Submission.InTerminal(catalog) with { Root = request.Secret is null ? catalog.Root : null };
 
-    // The failure that was shown while the grade went on. The grade ends with the same one.
+    // The failure that PrintEarly has shown, or null. The final report starts with the same failure, so that the two agree.
     private ShownFailure? _earlyFailure;
 
-    // The title and the reason of the failure to start with.
+    // The title and reason of the failure to fix first, with a count of the rows that were printed since.
     private Reminder _reminder = new([]);
 
-    /// <summary>The lines that say in what the repository differs from the course's handout, or what the course lacks.</summary>
+    /// <summary>Warnings that say how the repository differs from the course's handout, or what the course lacks.</summary>
     public IReadOnlyList<string> Edits { get; init; } = [];
 
     private bool IsVerbose => detail == GradeDetail.Verbose;
 
     private bool IsTerminal => console.Profile.Out.IsTerminal;
 
-    /// <summary>Prints a failure while the grade goes on.</summary>
+    /// <summary>Prints a failure while the other trials are still running.</summary>
     /// <param name="replay">Runs a trial again, traced.</param>
     public void PrintEarly(FailedTrial failed, Func<TrialRequest, TrialResult> replay)
     {
         // The scenario is still running, so the report is made from this one trial, and has no count of failed trials.
         var test = Scoring.Combine(failed.Scenario, [(0, failed.Result)], request.Submission.Replay);
         _earlyFailure = Explain(ReportOf(test) with { Count = "" }, replay);
+        // This saves the picture and the trial, and adds to the report, so it must come before Lines.
         _earlyFailure.StartHere();
         var lines = _earlyFailure.Lines("First failure: ", IsVerbose);
         string goesOn = IsTerminal ? "The grade goes on. Press Ctrl-C to stop here." : "The grade goes on, and ends with the whole report.";
         console.PrintAboveBar(["", .. console.Rows(IsTerminal ? lines : Reminder.TitleAndReason(lines)), "", goesOn]);
     }
 
-    /// <summary>Prints what is known after an interruption. That includes no points, because no scenario is sure to have them.</summary>
+    /// <summary>Prints the failures that were found before an interruption. It prints no points, because the trials that haven't run could
+    /// still change them.</summary>
     public void PrintInterrupted(LabResult result)
     {
         result = WithoutUnwrittenParts(result);
@@ -90,7 +96,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             PrintAdvice(result);
             foreach (string note in result.Notes) PrintText($"Note: {request.Submission.FromHere(PlainText.Line(note))}");
             PrintMissingSandbox(ProcessSandbox.Expected & ~result.Sandbox);
-            PrintEarlyEnds(result);
+            PrintScenariosEndedEarly(result);
             RemindIfScrolledOff();
         }
 
@@ -121,6 +127,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         PrintBlock(Edits);
     }
 
+    // Advice is the findings that cost no points.
     private void PrintAdvice(LabResult result)
     {
         var suite = request.Suite.Suite with { Scenarios = request.Scenarios };
@@ -129,7 +136,8 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             PrintLines(block.With((scenario, seed) => replay.For(scenario.Name, seed)));
     }
 
-    private void PrintEarlyEnds(LabResult result)
+    // To save time, a grade may stop running a scenario that has already lost its points. This says so, and how to run all trials.
+    private void PrintScenariosEndedEarly(LabResult result)
     {
         int ended = result.Tests.Count(test => PlannedTrials.HasEndedAsLost(test, _plannedTrials[test.Name]));
         if (!request.EndsLostScenarios || ended == 0) return;
@@ -151,7 +159,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         foreach (string line in ReportLine.Prose(text)) PrintText(line);
     }
 
-    // Returns null if no scenario that has run is lost.
+    // Groups the scenarios that have run and didn't pass by their bug, and picks the failure to fix first. Returns null if there are none.
     private FailureOverview? OverviewOf(LabResult result)
     {
         var tests = result.Tests.Where(test => test.Verdict != TestVerdict.Passed && test.Trials > 0);
@@ -165,27 +173,29 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             return new FailureOverview(lost) { First = lost.First(report => report.Scenario == first) };
         }
 
+        // Keep the trial that was already shown, but with the scenario's final count of failed trials.
         lost[earlyIndex] = _earlyFailure.Report with { Count = lost[earlyIndex].Count };
         return new FailureOverview(lost) { First = lost[earlyIndex] };
     }
 
-    // Without 'replay', no trial is run again, so the reports made here have no events.
+    // If 'replay' is null, no trial is run again, so the reports made here have no timeline of events.
     private void PrintFailures(LabResult result, Func<TrialRequest, TrialResult>? replay)
     {
-        // Scenarios without lost points come first, so that the report ends with the failure to fix next.
+        // Scenarios that passed in spite of a few failures come first, so that the failure to fix is nearer to the end of the output.
         foreach (var test in result.Tests.Where(test => test.Verdict == TestVerdict.Passed && test.Failures.Count > 0))
             PrintText($"{test.Name.Replace('_', ' ')} ({test.Part}): {DescribeRate(test)}: {ReportOf(test).Headline}");
         if (OverviewOf(result) is not { } overview) return;
-        var first = LinesOfFirst(TestOf(overview.First, result), replay);
+        var first = LinesOfFirstFailure(TestOf(overview.First, result), replay);
         _reminder = new Reminder(Shortened(first));
         PrintLines(first);
-        if (IsVerbose) PrintAlike(overview.Bugs()[0].Length - 1);
+        if (IsVerbose) PrintCountOfAlike(overview.Bugs()[0].Length - 1);
         PrintText("");
         if (IsVerbose) PrintOtherBugs(overview, result, replay);
         else if (overview.Others() is [_, ..] others) PrintBlock(others.Prepend("Then:").Select(console.Fit));
     }
 
-    private List<ReportLine> LinesOfFirst(TestResult test, Func<TrialRequest, TrialResult>? replay)
+    // Returns the full report of the failure to fix first, or only its short form if a terminal has already shown it early.
+    private List<ReportLine> LinesOfFirstFailure(TestResult test, Func<TrialRequest, TrialResult>? replay)
     {
         if (_earlyFailure is null || _earlyFailure.Report.Scenario != test.Name)
         {
@@ -201,7 +211,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private static List<ReportLine> Shortened(List<ReportLine> report, string rate = "") =>
         [.. Reminder.TitleAndReason(report), new("  ", $"{rate}Its whole report is above.")];
 
-    // The reason must be on the last screen.
+    // The reason of the first failure must still be visible when the command ends.
     private void RemindIfScrolledOff()
     {
         if (IsTerminal && _reminder.ScrollsOff(console, RowsAtEnd)) PrintLines(_reminder.Lines);
@@ -211,15 +221,16 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     {
         foreach (var (index, alike) in overview.OtherBugs().Index())
         {
-            bool hasEvidence = index + 1 < FailureGroup.ExplainedMax;
-            var shown = Explain(ReportOf(TestOf(alike.First(), result)), hasEvidence ? replay : null);
+            // Only the first few bugs are replayed for a timeline. The "+ 1" counts the first bug, which has already been printed.
+            bool getsTimeline = index + 1 < FailureGroup.ExplainedMax;
+            var shown = Explain(ReportOf(TestOf(alike.First(), result)), getsTimeline ? replay : null);
             PrintLines(shown.Lines("Then: ", IsVerbose));
-            PrintAlike(alike.Count() - 1);
+            PrintCountOfAlike(alike.Count() - 1);
             PrintText("");
         }
     }
 
-    private void PrintAlike(int others)
+    private void PrintCountOfAlike(int others)
     {
         if (others > 0) PrintText($"  the same in {Quantity.Count(others, "other scenario")}");
     }
@@ -246,6 +257,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         foreach (string row in rows)
         {
             console.PrintFitted(row);
+            // The terminal wraps a row that is wider than its window.
             _reminder.AddRows(1 + ((row.Length - 1) / Math.Max(1, console.Profile.Width)));
         }
     }

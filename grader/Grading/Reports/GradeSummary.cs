@@ -4,22 +4,26 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The end of a grade. Scripts read the points from its last line.</summary>
+/// <summary>Formats the last lines of a grade: the points, the number of failed trials, and how much a grade without failures
+/// proves.</summary>
+/// <remarks>Scripts read the points from the last line, so both formats must keep them there.</remarks>
 /// <param name="areOwnTests">Whether the scenarios are the student's own, which give no points.</param>
 internal sealed class GradeSummary(LabResult result, bool areOwnTests)
 {
-    // With so few trials, the bound is above 25 %, which would sound like bad news. A lab may give only some scenarios so few.
+    // With this many trials or fewer, the upper bound on the failure rate is above 25 %, which would sound like bad news. The bound is then
+    // omitted, even if only one of the scenarios has so few trials.
     private const int FewTrials = 10;
 
     private readonly int _trials = result.Tests.Sum(test => test.Trials);
     private readonly int _failed = result.Tests.Sum(test => test.Failed);
     private readonly int _notChecked = result.NotChecked;
 
-    /// <summary>Whether the points are followed by the parts that they are for, if these are not the whole lab.</summary>
+    /// <summary>Whether to add a remark such as <c>(only part A)</c> to the points, if less than the whole lab was graded.</summary>
     public bool NamesParts { get; init; }
 
     private string Parts => NamesParts ? Coverage.RemarkOn(result) : "";
 
+    // A model is the suite's stand-in for the student's solution of an earlier lab.
     private string Models => string.Concat(result.Models.Select(lab => $", on the model of {lab}"));
 
     private string Points => $"{result.Lab}, {result.Submission}{Models}: " + (areOwnTests
@@ -34,16 +38,19 @@ internal sealed class GradeSummary(LabResult result, bool areOwnTests)
 
     private bool HasFewTrials => IsClean && result.Tests.All(test => test.Trials <= FewTrials);
 
-    private string? Bound => IsClean && result.Tests.Min(test => test.Trials - test.NotChecked) is > FewTrials and var least
-        ? $"{FailureRate.Describe(0, least)}, with 95 % confidence"
+    // Passing every trial doesn't rule out a rare bug, so say how rare it would have to be, as in "fails in fewer than 3 % of runs". The
+    // bound must hold for every scenario, so it comes from the one with the fewest checked trials. It is null if there is none to state.
+    private string? FailureRateBound => IsClean && result.Tests.Min(test => test.Trials - test.NotChecked) is > FewTrials and var fewest
+        ? $"{FailureRate.Describe(0, fewest)}, with 95 % confidence"
         : null;
 
     private bool FailsOnlyInOptionalParts =>
         !areOwnTests && _failed > 0 && result.Tests.All(test => test.Points == 0 || (test.Failed == 0 && !IsUndecided(test)));
 
+    /// <summary>Returns the whole summary as one long line, including the virtual and the real time.</summary>
     public string Line()
     {
-        string remark = Bound is { } bound ? $" (every scenario {bound})"
+        string remark = FailureRateBound is { } bound ? $" (every scenario {bound})"
             : HasFewTrials ? " (too few trials to find rare failures)"
             : FailsOnlyInOptionalParts ? " (only in optional parts, which cost no points)"
             : "";
@@ -54,10 +61,11 @@ internal sealed class GradeSummary(LabResult result, bool areOwnTests)
     /// <summary>Returns the summary as lines that fit a terminal.</summary>
     public IEnumerable<string> ShortLines()
     {
-        if (Bound is { } bound) yield return $"Every scenario {bound}.";
+        if (FailureRateBound is { } bound) yield return $"Every scenario {bound}.";
         if (HasFewTrials) yield return "These are too few trials to find rare failures.";
         if (FailsOnlyInOptionalParts) yield return "Only optional parts have failures, which cost no points.";
         string last = $"{Points}; {Failures}.";
+        // If the line is too wide, move the counts of trials to a line of their own above it.
         if (last.Length > Screen.Width)
         {
             yield return $"{char.ToUpperInvariant(Failures[0])}{Failures[1..]}.";
@@ -67,5 +75,6 @@ internal sealed class GradeSummary(LabResult result, bool areOwnTests)
         yield return last;
     }
 
+    // Whether the scenario has run, but too many of its trials were not checked, which means that they neither passed nor failed.
     private static bool IsUndecided(TestResult test) => test is { Verdict: TestVerdict.Inconclusive, Trials: > 0 };
 }

@@ -5,12 +5,14 @@ using Spectre.Console;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The points of a grade, with a line for each part or a row for each scenario.</summary>
+/// <summary>Formats the points of a grade for the console: briefly, with a line for each part of the lab, or as a table with a row for each
+/// scenario.</summary>
 /// <param name="areOwnTests">Whether the scenarios are the student's own, which have neither parts nor points.</param>
 internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
 {
-    private const int TitleMax = 37;
+    private const int TitleLengthMax = 37;
 
+    // The parts of which at least one scenario was graded, in the lab's order.
     private (LabPart Part, TestResult[] Tests)[] Parts => areOwnTests ? [] :
     [
         .. lab.Parts.Select(part => (Part: part, Tests: result.Tests.Where(test => test.Part == part.Name).ToArray()))
@@ -20,7 +22,7 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
     /// <summary>Returns a line for each part, with its points and its outcome.</summary>
     public IReadOnlyList<Markup> PartLines()
     {
-        var rows = Parts.Select(part => new PartResult(part.Part.Name, part.Tests) { Title = Short(part.Part.Title) }).ToList();
+        var rows = Parts.Select(part => new PartResult(part.Part.Name, part.Tests) { Title = Truncate(part.Part.Title) }).ToList();
         return
         [
             .. from row in rows
@@ -29,29 +31,35 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
                select new Markup($"{Markup.Escape(head)}  {points}  [{Color(row.Tests)}]{row.Outcome}[/]\n"),
         ];
 
-        static string Short(string title) => title.Length <= TitleMax ? title : $"{title[..(TitleMax - 3)]}...";
+        static string Truncate(string title) => title.Length <= TitleLengthMax ? title : $"{title[..(TitleLengthMax - 3)]}...";
     }
 
+    /// <summary>Returns a table with a bold row for each part, the part's scenarios below it, and a last row with the totals.</summary>
     public Table Scenarios()
     {
-        bool hasUndecided = result.Tests.Any(test => test.Inconclusive > 0);
+        bool hasUncheckedTrials = result.Tests.Any(test => test.Inconclusive > 0);
         var table = new Table().Border(TableBorder.Simple).AddColumn("Scenario");
-        string[] titles = ["Points", "Trials", "Failed", .. hasUndecided ? ["Not checked"] : Array.Empty<string>(), "Virtual s", "RPCs"];
+        string[] titles =
+            ["Points", "Trials", "Failed", .. hasUncheckedTrials ? ["Not checked"] : Array.Empty<string>(), "Virtual s", "RPCs"];
+        // A student's own tests have no column for points. The cells in AddRow must match these columns.
         foreach (string title in titles.Skip(areOwnTests ? 1 : 0))
             table.AddColumn(new TableColumn(title).RightAligned().NoWrap());
         foreach (var test in areOwnTests ? result.Tests : [])
             AddRow(Color([test]), test.Name.Replace('_', ' '), [test]);
         foreach (var (part, tests) in Parts)
         {
-            string remark = tests.All(IsMissing) ? " (not written yet)" : tests.All(test => test.Points == 0) ? " (optional)" : "";
+            string remark = tests.All(IsOfMissingPart) ? " (not written yet)"
+                : tests.All(test => test.Points == 0) ? " (optional)"
+                : "";
             AddRow("bold", $"{part.Name}: {part.Title}{remark}", tests);
-            foreach (var test in tests.Where(test => !IsMissing(test)))
+            foreach (var test in tests.Where(test => !IsOfMissingPart(test)))
                 AddRow(Color([test]), test.Name.Replace('_', ' ') + (test.IsHidden ? " (hidden)" : ""), [test]);
         }
 
         AddRow("bold", "All", result.Tests);
         return table;
 
+        // Adds one row with the sums over some scenarios.
         void AddRow(string style, string name, IReadOnlyList<TestResult> tests)
         {
             string[] cells =
@@ -60,7 +68,7 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
                 .. areOwnTests ? Array.Empty<string>() : [$"{tests.Sum(test => test.Score)}/{tests.Sum(test => test.Points)}"],
                 $"{tests.Sum(test => test.Trials):N0}",
                 $"{tests.Sum(test => test.Failed):N0}",
-                .. hasUndecided ? [$"{tests.Sum(test => test.Inconclusive):N0}"] : Array.Empty<string>(),
+                .. hasUncheckedTrials ? [$"{tests.Sum(test => test.Inconclusive):N0}"] : Array.Empty<string>(),
                 $"{tests.Sum(test => test.VirtualTime.Ticks) / TimeSpan.TicksPerSecond:N0}",
                 $"{tests.Sum(test => test.Rpcs):N0}",
             ];
@@ -68,8 +76,10 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
         }
     }
 
-    private static bool IsMissing(TestResult test) => test.Failures is [{ Topic: nameof(ViolationTopic.MissingPart) }, ..];
+    // Whether the scenario couldn't run, because no class of the submission implements the interface of its optional part.
+    private static bool IsOfMissingPart(TestResult test) => test.Failures is [{ Topic: nameof(ViolationTopic.MissingPart) }, ..];
 
+    // Yellow is for scenarios that are inconclusive, or that passed in spite of a few failed trials.
     private static string Color(IReadOnlyList<TestResult> tests) => tests.Any(test => test.Verdict == TestVerdict.Failed) ? "red"
         : tests.All(test => test is { Verdict: TestVerdict.Passed, Failed: 0 }) ? "green"
         : "yellow";

@@ -6,55 +6,69 @@ using Spectre.Console;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Prints one trial: its events in order, the submission's output, and the result.</summary>
+/// <summary>Prints the output of <c>replay</c> for one trial: its events in order, its result, and the explanation of its
+/// failure.</summary>
+/// <remarks>
+/// <para>A replay runs the trial twice (<see cref="TrialReplay"/>). The <i>graded</i> run is untraced, as in a grade, and gives the result.
+/// The <i>traced</i> run gives the events. The two should be the same run, and the report warns if they are not.</para>
+/// <para>All output must go through the two private <c>Print</c> methods. They count the rows, so that <see cref="PrintReminder"/> knows
+/// whether the result has scrolled off the screen.</para>
+/// </remarks>
+/// <param name="events">Filters the events and formats them as lines.</param>
+/// <param name="place">Converts the paths in a text into ones that the reader can open.</param>
 internal sealed class ReplayReport(IAnsiConsole console, EventLines events, ReportPlace place)
 {
-    private const int LineMax = 2000;
-    private const int LastEvents = 30;
+    private const int LineLengthMax = 2000;
+    private const int EventLinesOnScreenMax = 30;
 
-    // The empty line above the result, and the next prompt.
+    // The rows that the result needs besides its own: the empty line above it, and the shell's next prompt.
     private const int RowsAround = 2;
 
-    private Reminder _result = new([]);
+    private Reminder _resultReminder = new([]);
 
     /// <summary>Whether to print all evidence of a failure.</summary>
     public bool IsVerbose { get; init; }
 
+    /// <summary>The lab's rules, which are quoted in advice (findings that cost no points).</summary>
     public required IReadOnlyList<Testing.Rule> Rules { get; init; }
 
-    /// <summary>Whether a person reads the output as it scrolls by.</summary>
+    /// <summary>Whether the output goes to a terminal. If so, a long list of events is cut short, and the result may be repeated at the
+    /// end.</summary>
     public required bool IsOnScreen { get; init; }
 
     /// <summary>Prints the trial.</summary>
     /// <param name="graded">The trial as it is graded, untraced.</param>
     /// <param name="traced">The same trial, traced.</param>
-    /// <param name="shown">The explanation of that run.</param>
-    /// <param name="field">The field whose changes replace the events; null for none.</param>
+    /// <param name="shown">The explanation of the traced run.</param>
+    /// <param name="field">A field of the student's code whose changes are listed instead of the events; null to list the events.</param>
     /// <exception cref="InputException">The run has no such field.</exception>
     public void Print(Scenario scenario, TrialResult graded, TrialResult traced, ShownFailure shown, string? field)
     {
         var listed = field is null ? traced.Run.Trace : ChangesAndFaults(traced.Run, field);
         Print($"{scenario.Name}, seed {Seeds.Format(graded.Seed)}");
         Print("");
-        string? cut = PrintEvents(listed, shown.Report.Diagnosis, mayCut: IsOnScreen && field is null && !events.HasFilter);
+        string? omissionNote =
+            PrintEvents(listed, shown.Report.Diagnosis, mayCut: IsOnScreen && field is null && !events.HasFilter);
         if (traced.Run.Trace.Count == 0) Print("No events were recorded.");
 
-        // Printed lines are among the events, if there are any.
+        // A trace includes what the submission has printed, so that output needs a block of its own only if there is no trace.
         if (traced.Run.Trace.Count == 0) PrintBlock("The submission printed:", traced.Console);
+        // The graded run uses optimized code, whose stack traces are inexact, so take them from the traced run.
         PrintBlock("Details:", ExactLines.Merge(graded, traced).Run.Failure?.Details ?? "");
         Print("");
-        _result = new Reminder(ResultOf(scenario, graded));
-        Print(_result.Lines);
+        _resultReminder = new Reminder(ResultOf(scenario, graded));
+        Print(_resultReminder.Lines);
         if (traced.Run.Failure is not null) Print(shown.Body(IsVerbose));
         var advice = new AdviceLayout(Rules) { PathFor = place.PathFor }.Blocks([.. Advice.In(scenario, [traced])], failures: []);
         Print([.. advice.SelectMany(block => block.Lines)]);
-        if (cut is not null) Print(cut);
+        if (omissionNote is not null) Print(omissionNote);
+        // If the trial's process was killed or died, there are neither figures to print nor a run to compare.
         if (KilledOrDied.Is(graded)) return;
         Print($"Trace hash {Seeds.Format(graded.Run.TraceHash)}, {graded.Run.Events:N0} events, {graded.Run.Calls:N0} calls.");
-        PrintOtherCourse(scenario, graded, traced);
+        WarnIfRunsDiffer(scenario, graded, traced);
     }
 
-    /// <summary>Prints a sentence about the release that has recorded the trial.</summary>
+    /// <summary>Prints a warning about the release with which the trial was first recorded.</summary>
     public void PrintCaveat(string caveat)
     {
         Print("");
@@ -64,17 +78,20 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
     /// <summary>Repeats the result if it has scrolled off the screen.</summary>
     public void PrintReminder()
     {
-        if (!IsOnScreen || !_result.ScrollsOff(console, RowsAround)) return;
+        if (!IsOnScreen || !_resultReminder.ScrollsOff(console, RowsAround)) return;
         Print("");
-        Print(_result.Lines);
+        Print(_resultReminder.Lines);
     }
 
-    /// <summary>Compares the trial with the file that its schedule came from.</summary>
+    /// <summary>Says whether the replay of a <i>schedule</i>, the saved list of faults and delays of a shrunk trial, has reproduced the
+    /// failure that the schedule's file records.</summary>
+    /// <param name="isOtherRelease">Whether another release may explain a difference, so that it isn't blamed on a changed
+    /// submission.</param>
     public void PrintComparison(ScheduleFile file, TrialResult graded, bool isOtherRelease)
     {
         Print("");
         var (run, failure) = (graded.Run, graded.Run.Failure);
-        // A later release may word the reason differently.
+        // If the trace hashes match, don't compare the reasons, because a later release may word them differently.
         if (failure is not null && run.TraceHash == file.TraceHash && FailureReport.Word(failure.Kind) == file.Kind)
             Print("The run is the same as that of the file, event by event.");
         else if (failure is not null && FailureReport.Word(failure.Kind) == file.Kind && failure.Reason == file.Reason)
@@ -86,10 +103,11 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         foreach (string key in run.UnusedKeys) Print($"  {PlainText.Line(key)}");
     }
 
-    /// <summary>Prints the steps of a plan that didn't happen, because the run never reached them.</summary>
+    /// <summary>Prints the steps of a <i>plan</i>, a saved list of a search's steps, that the run never reached.</summary>
     public void PrintUnreached(TrialResult result)
     {
-        // A step of a hidden plan may have run with another name for its message.
+        // Compare the steps by number, and not by text. A hidden plan must run on every student's code, so its step may have run with
+        // another name for the message type.
         var reached = PlanStep.In(result.Run.Deviations.Select(deviation => deviation.Key)).Select(step => step.Number);
         foreach (var step in PlanStep.In(result.Run.UnusedKeys).ExceptBy(reached, step => step.Number))
             Print($"The run never reached step {step.Number}: {PlainText.Line(step.Text)}");
@@ -97,6 +115,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
 
     public void PrintPicture(string path) => Print($"To see it as a picture, open {path} in a browser.");
 
+    // Lists the changes of a field as events, merged with the faults of the nodes on which the field has changed.
     private static IReadOnlyList<TraceEvent> ChangesAndFaults(RunResult run, string field)
     {
         if (run.Trace.Count == 0) return [];
@@ -127,15 +146,16 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
     private string? PrintEvents(IReadOnlyList<TraceEvent> listed, Diagnosis? diagnosis, bool mayCut)
     {
         string[] all = [.. events.Of(listed, diagnosis)];
-        if (!mayCut || all.Length <= LastEvents)
+        if (!mayCut || all.Length <= EventLinesOnScreenMax)
         {
             PrintLines(all);
             return null;
         }
 
-        // A check may notice a wrong state or a wrong answer only much later.
+        // A check may notice a wrong state or a wrong answer only much later. So end the excerpt at the first symptom, if one is known.
         var last = diagnosis?.Scene.FirstSymptom ?? listed[^1];
-        string[] shown = [.. events.Of([.. listed.Where(happened => happened.Id <= last.Id)], diagnosis).TakeLast(LastEvents)];
+        string[] shown =
+            [.. events.Of([.. listed.Where(happened => happened.Id <= last.Id)], diagnosis).TakeLast(EventLinesOnScreenMax)];
         PrintLines(shown);
         return $"Only the last {shown.Length} events up to {Wording.When(last)} are listed above. "
             + $"To see all, add --last {all.Length}, or redirect the output to a file.";
@@ -143,11 +163,12 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
 
     private void PrintLines(string[] lines)
     {
-        foreach (string line in lines) Print(place.PathFor(PlainText.Line(line, LineMax)));
+        foreach (string line in lines) Print(place.PathFor(PlainText.Line(line, LineLengthMax)));
     }
 
-    private void PrintOtherCourse(Scenario scenario, TrialResult graded, TrialResult traced)
+    private void WarnIfRunsDiffer(Scenario scenario, TrialResult graded, TrialResult traced)
     {
+        // HostMeter stops a trial according to real processor time and memory, so the two runs can't be expected to match.
         if (HostMeter.HasEnded(graded) || HostMeter.HasEnded(traced))
         {
             Print("The events above are from a second run. A large trial that is near its limit of time or memory ends at a different event in each run.");
@@ -168,24 +189,24 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
 
     private List<ReportLine> ResultOf(Scenario scenario, TrialResult result)
     {
-        string whole = $"after {TraceText.Time(result.Run.VirtualTime)} of virtual time";
-        if (result.Verdict == Verdict.Passed) return [new("", $"Passed {whole}.")];
+        string duration = $"after {TraceText.Time(result.Run.VirtualTime)} of virtual time";
+        if (result.Verdict == Verdict.Passed) return [new("", $"Passed {duration}.")];
         var report = FailureReport.WithoutEvents(scenario, result);
         var reason = new ReportLayout(report with { Violation = report.Violation.WithTexts(place.PathFor) }).Reason();
-        if (result.Run.Failure is not { } failure) return [new("", $"Inconclusive {whole}:", LineStyle.Title), .. reason];
+        if (result.Run.Failure is not { } failure) return [new("", $"Inconclusive {duration}:", LineStyle.Title), .. reason];
         string when = KilledOrDied.Is(result) ? "" : $" at {TraceText.Time(failure.At)} of virtual time";
         return [new("", $"Failed{when}:", LineStyle.Title), .. reason];
     }
 
     private void Print(string line)
     {
-        _result.AddRows(ReportLine.RowsOf([new("", line)]));
+        _resultReminder.AddRows(ReportLine.RowsOf([new("", line)]));
         console.Print(line);
     }
 
     private void Print(List<ReportLine> lines)
     {
-        _result.AddRows(ReportLine.RowsOf(lines));
+        _resultReminder.AddRows(ReportLine.RowsOf(lines));
         console.Print(lines);
     }
 }

@@ -3,16 +3,19 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The places where the failures of a submission are read.</summary>
+/// <summary>Creates the <see cref="ReportPlace"/> for a submission's failures, which adapts a report's paths and commands to where it will
+/// be read: in the user's terminal, or in a file.</summary>
 internal static class ReportPlaces
 {
-    /// <summary>Returns the terminal of the user who runs the command.</summary>
+    /// <summary>Returns the settings for the user's terminal: paths open from the working directory, reports suggest commands, and failures
+    /// may be saved in the repository.</summary>
     public static ReportPlace InTerminal(this LoadedSubmission submission, LabCatalog catalog)
     {
         var replay = submission.Replay.InTerminal(catalog);
         return submission.InFiles() with
         {
             PathFor = text => submission.FromHere(SectionLinks.WithLines(text, catalog.Course)),
+            // There is no point in replaying code that is not written yet, so suggest "watch" instead.
             CommandsFor = (scenario, report) => [report.IsUnwritten ? replay.Watch() : replay.For(scenario.Name, report.Seed)],
             ModelAdviceFor = replay.ModelAdvice,
             ShrinkCommand = replay.ForLast("shrink"),
@@ -20,12 +23,13 @@ internal static class ReportPlaces
             Root = catalog.Root,
             FileFor = path => SourcePaths.FromHere(catalog, path),
             Models = submission.Job.Models,
-            Submission = replay.Submission is { } given ? PathToKeep(given, catalog) : null,
+            Submission = replay.Submission is { } given ? SubmissionPathToSave(given, catalog) : null,
             References = replay.WithReference,
         };
     }
 
-    /// <summary>Returns the place of results and their pictures, which are read on other machines.</summary>
+    /// <summary>Returns the settings for result files and pictures, which are read on other machines: paths are relative to the repository,
+    /// no command is suggested, and nothing is saved.</summary>
     public static ReportPlace InFiles(this LoadedSubmission submission) => new(submission.Replay.Lab)
     {
         PathFor = SourcePaths.InRepository,
@@ -33,8 +37,9 @@ internal static class ReportPlaces
         IsOwn = submission.Sources.Has,
     };
 
-    // The next command may run in another folder, and the repository may move.
-    private static string? PathToKeep(string submission, LabCatalog catalog)
+    // The submission's path is saved with a failure for later commands. These may run in another folder, and the repository may move. So
+    // the path is relative to the repository's root, or absolute if it lies outside. Null stands for the default submission.
+    private static string? SubmissionPathToSave(string submission, LabCatalog catalog)
     {
         string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(submission, catalog.Here));
         if (full == catalog.DefaultSubmission) return null;

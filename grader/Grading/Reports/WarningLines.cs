@@ -3,24 +3,24 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Formats the warnings of a submission, the most likely causes of a failure first.</summary>
+/// <summary>Formats the warnings from compiling a submission, starting with those that are most likely to explain a failure.</summary>
 internal static class WarningLines
 {
-    private const int AllMax = 50;
+    private const int WithCodeMax = 50;
 
-    /// <summary>Returns the lines that show each warning with its code.</summary>
+    /// <summary>Returns the long form, which quotes the source code of each warning.</summary>
     public static IEnumerable<string> WithCode(LoadedSubmission submission)
     {
         var all = Sorted(submission);
-        var lines = ProblemText.Lines(all.Take(AllMax), ProblemText.Warning).Select(submission.FromHere);
-        return all.Length <= AllMax ? lines : lines.Append($"... and {Count(all.Length - AllMax, "more warning")}");
+        var lines = ProblemText.Lines(all.Take(WithCodeMax), ProblemText.Warning).Select(submission.FromHere);
+        return all.Length <= WithCodeMax ? lines : lines.Append($"... and {Count(all.Length - WithCodeMax, "more warning")}");
     }
 
-    /// <summary>Returns a line for each warning up to a limit, and then one that counts the others.</summary>
+    /// <summary>Returns the short form: one line for each warning up to a limit, and then a line that counts the others.</summary>
     public static IEnumerable<string> Of(LoadedSubmission submission, int most)
     {
         var all = Sorted(submission);
-        var lines = all.Take(most).Select(one => submission.FromHere(ProblemText.Line(one, ProblemText.Warning)));
+        var lines = all.Take(most).Select(warning => submission.FromHere(ProblemText.Line(warning, ProblemText.Warning)));
         return all.Length <= most
             ? lines
             : lines.Append($"... and {Count(all.Length - most, "more warning")}; see {submission.Replay.Check()}");
@@ -32,7 +32,8 @@ internal static class WarningLines
             .DistinctBy(warning => (warning.Location.Path, warning.Location.Line, warning.Message)),
     ];
 
-    // The analyzers warn of code that will fail, and the compiler's warnings from CS8600 to CS8799 are about null.
+    // First come the analyzers of Labs, whose ids begin with L, and which warn of code that will fail. Then come the compiler's warnings
+    // about null, CS8600 to CS8799.
     private static int Rank(SourceProblem warning) => warning.Rule switch
     {
         ['L', ..] => 0,

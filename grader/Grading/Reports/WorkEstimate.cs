@@ -2,26 +2,33 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Estimates the fraction of a grade's work that is done, in events.</summary>
-/// <remarks>A count of trials would mislead: a trial that floods the network with messages costs as much as a hundred others, and then ends
-/// its scenario.</remarks>
+/// <summary>Estimates how much of a grade is done, for the progress bar.</summary>
+/// <remarks>
+/// <para>Counting trials would mislead: a trial that floods the network with messages costs as much as a hundred others, and a scenario
+/// that has lost its points may skip its remaining trials. So work is measured in simulated events.</para>
+/// <para>A scenario that has begun is extrapolated from its own trials. The others are extrapolated from the scenarios that began most
+/// recently. Nothing but the display depends on the estimate.</para>
+/// </remarks>
 internal sealed class WorkEstimate(GradeRequest request)
 {
     // Starting a trial costs about as much as this many events.
     private const int EventsOfStart = 200;
 
-    // Neighbours in a suite need the same code. So a scenario that has not begun probably fares like this many before it.
+    // Neighbouring scenarios of a suite test the same code. So those that have not begun probably behave like the last few that have.
     private const int Neighbours = 5;
 
     private readonly Dictionary<string, ScenarioWork> _scenarios =
         request.Scenarios.ToDictionary(scenario => scenario.Name, scenario => new ScenarioWork(request, scenario));
 
+    // The scenarios that have a result, in the order of their first results.
     private readonly List<ScenarioWork> _begun = [];
 
     /// <summary>The fraction of the work that is done, from 0 to 1. It never falls.</summary>
     public double FractionDone { get; private set; }
 
-    /// <summary>Records a trial that has ended; the result is null for a repetition or a skipped trial.</summary>
+    /// <summary>Records a trial that has ended.</summary>
+    /// <param name="result">Null for a skipped trial, and for a <i>repetition</i>, the second run that some trials get to check
+    /// determinism.</param>
     public void Add(Scenario scenario, TrialResult? result)
     {
         var work = _scenarios[scenario.Name];
@@ -34,20 +41,24 @@ internal sealed class WorkEstimate(GradeRequest request)
         FractionDone = Math.Max(FractionDone, done / total);
     }
 
-    // Averages one guess for each neighbour. If the neighbour will end early, each waiting scenario costs as much as that whole scenario.
-    // Otherwise, each waiting run costs as much as the neighbour's mean trial.
+    // Estimates the events of the scenarios that have not begun, as the average of one guess for each neighbour. If the neighbour will end
+    // early, each waiting scenario costs as much as that whole scenario. Otherwise, each waiting run costs as much as its mean trial.
     private double EventsNotBegun()
     {
         if (_begun.Count == _scenarios.Count) return 0;
         var waiting = _scenarios.Values.Where(work => work.Trials == 0).ToList();
         int runs = waiting.Sum(work => work.RunsLeft);
         return _begun.TakeLast(Neighbours)
-            .Average(like => like.WillEndEarly ? waiting.Count * (like.EventsDone + like.EventsLeft) : runs * like.EventsPerTrial);
+            .Average(neighbour => neighbour.WillEndEarly
+                ? waiting.Count * (neighbour.EventsDone + neighbour.EventsLeft)
+                : runs * neighbour.EventsPerTrial);
     }
 
     private sealed class ScenarioWork(GradeRequest request, Scenario scenario)
     {
+        // The first failed trials, up to as many as LostScenario needs to end the scenario. It is not empty if WillEndEarly is true.
         private readonly List<TrialResult> _failures = [];
+
         private TrialTally _tally = TrialTally.Empty;
 
         // The trials and repetitions that have neither run nor been skipped.
@@ -60,7 +71,8 @@ internal sealed class WorkEstimate(GradeRequest request)
 
         public double EventsPerTrial => EventsDone / Trials;
 
-        // Whether the scenario will probably stop before its last trial, because it has lost its points or has only long failures.
+        // Whether the scenario will probably stop before its last trial: either it has lost its points, or all its trials so far have
+        // failed, the latest after so much work that a few like it end a scenario.
         public bool WillEndEarly { get; private set; }
 
         public double EventsLeft

@@ -2,22 +2,28 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Tries every run with up to some number of faults, fewest faults first.</summary>
+/// <summary>Looks for a bug by trying every placement of a few faults in a short run, instead of choosing faults at random (bounded model
+/// checking).</summary>
 /// <remarks>
-/// <para>A <i>start</i> is a situation that a scenario can play. A <i>point</i> is a moment of its run, such as the arrival of a message,
-/// and a <i>choice</i> is a fault at a point. No state is copied: a run lists the choices after its last fault, and each of these gives a
-/// longer plan, which runs from the beginning. For example, if a start's run lists 40 choices, the next <i>level</i> has 40 plans with that
-/// start and one fault. The properties show the progress in the current level.</para>
-/// <para>This search gives no points, because that would be unfair: a solution that sends more messages has more places for faults, and
-/// would have to pass more runs.</para>
+/// <para>A <i>start</i> is a short, fixed situation that a scenario offers, such as "two clients put one key". A <i>point</i> is a moment
+/// of its run at which a fault can be injected, such as the arrival of a message. A <i>choice</i> is a particular fault at a point, written
+/// as text. A <i>plan</i> is a start followed by some choices.</para>
+/// <para>The search is breadth-first, so a failure that it finds has the fewest faults. Each <i>level</i> has the plans with the same
+/// number of faults. No state is copied: a run lists the choices after its last fault, and each of these gives a longer plan, which runs
+/// from the beginning. For example, if a start's run lists 40 choices, the next level has 40 plans with that start and one fault.</para>
+/// <para>This search never counts toward a grade, because that would be unfair: a solution that sends more messages has more places for
+/// faults, and would have to pass more runs.</para>
 /// </remarks>
+/// <param name="seed">The seed of all runs, which decides the solution's own random numbers, such as its timeouts.</param>
 internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int faultsMax, ulong seed)
 {
-    /// <summary>The largest number of runs with the same number of faults. They would take hours.</summary>
+    /// <summary>The maximum number of runs in one level, which already takes hours. The search stops before a larger level.</summary>
     public const int RunsMax = 20_000_000;
 
     private readonly List<ExhaustiveStart> _starts = [];
     private readonly HashSet<string> _choices = [];
+
+    // For each scenario that has reached code that the student hasn't written yet, the first run that did so.
     private readonly Dictionary<Scenario, FoundFailure> _unwritten = [];
 
     /// <summary>The starts, without those that need code that is not written yet.</summary>
@@ -26,24 +32,25 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
     /// <summary>The scenarios that were left out, because they need code that is not written yet.</summary>
     public IReadOnlyList<Scenario> Unwritten => [.. scenarios.Where(_unwritten.ContainsKey)];
 
-    /// <summary>All steps at points that were listed.</summary>
+    /// <summary>The distinct choices that the runs have listed so far.</summary>
     public IReadOnlyCollection<string> Choices => _choices;
 
-    /// <summary>The number of faults of the current runs. All runs with fewer have passed.</summary>
+    /// <summary>The number of faults in each run of the current level. All runs with fewer have passed.</summary>
     public int Faults { get; private set; }
 
-    /// <summary>The number of runs with that many faults.</summary>
+    /// <summary>The number of runs in the current level.</summary>
     public long Runs { get; private set; }
 
-    /// <summary>The number of these runs that have passed.</summary>
+    /// <summary>The number of runs in the current level that have passed, or have only reached unwritten code.</summary>
     public long Passed { get; private set; }
 
-    /// <summary>Whether all runs have passed.</summary>
+    /// <summary>Whether all levels have been finished without a failure.</summary>
     public bool IsComplete => Faults > faultsMax;
 
-    /// <summary>Searches.</summary>
-    /// <param name="progressed">Called after each run.</param>
-    /// <returns>A failure with the fewest faults; null if there was none.</returns>
+    /// <summary>Runs level after level, until a run doesn't pass, all levels are done, a level is too large, or the workers are
+    /// stopped.</summary>
+    /// <param name="progressed">Called after each run that lets the search go on.</param>
+    /// <returns>A failed or inconclusive run with the fewest faults; null if there was none.</returns>
     public FoundFailure? Run(SearchWorkers workers, Action progressed)
     {
         if (FindStarts(workers) is { } early) return early;
@@ -76,7 +83,7 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
             ? new FoundFailure(failedPlan.Start.Scenario, failedPlan.ToAttempt(listsChoices: false), failed)
             : null;
 
-        // Returns whether the search goes on.
+        // Returns whether the search goes on. The workers call this one at a time, so it needs no lock.
         bool Record(int index, FaultPlan plan, TrialResult result)
         {
             RecordIfUnwritten(plan.Start.Scenario, plan.ToAttempt(listsChoices: false), result);
@@ -85,7 +92,9 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
             plan.Start.Passed[^1]++;
             progressed();
             var choices = result.Run.Search?.Choices ?? [];
+            // Several choices can share a point. PlanStep only parses the text here, so its step number is a dummy.
             if (Faults == 0) plan.Start.Points = choices.Select(choice => new PlanStep(0, choice).Point).Distinct().Count();
+            // The run has reached unwritten code. That doesn't end the search, but the plan is not extended.
             if (result.Verdict != Verdict.Passed) return true;
             next.Runs += choices.Count;
             if (next.Runs <= RunsMax) next.Branches.Add(index, (plan, [.. choices.Select(Intern)]));
@@ -93,7 +102,8 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
         }
     }
 
-    // The choices of a scenario's empty plan are its starts.
+    // Fills _starts by running each scenario with an empty plan, which lists the scenario's starts as its choices. Returns the first such
+    // run that ends the search, or null.
     private FoundFailure? FindStarts(SearchWorkers workers)
     {
         foreach (var scenario in scenarios)
@@ -137,7 +147,7 @@ internal sealed class ExhaustiveSearch(IReadOnlyList<Scenario> scenarios, int fa
         // The plans that have passed, each with the choices that continue it. The key is the plan's index, because runs end in any order.
         public SortedList<int, (FaultPlan Plan, string[] Choices)> Branches { get; } = [];
 
-        // It also counts the runs above RunsMax, which are not stored.
+        // The size of the level. It also counts the runs above RunsMax, which are not stored, so that the user can be told the number.
         public long Runs { get; set; }
 
         public IEnumerable<FaultPlan> Plans() => Branches.Values.SelectMany(
