@@ -15,7 +15,8 @@ namespace Labs.Testing;
 /// processes (see <see cref="RealRun"/>).</para>
 /// <para>A lab's test assembly, its <i>suite</i>, has at most one concrete subclass, with a public parameterless constructor. A lab that
 /// declares a <see cref="Service{TClerk, TState}"/> or a <see cref="Protocol{TServer}"/> needs no subclass, because
-/// <see cref="Find(Assembly)"/> derives a deployment from the declaration. A lab with neither can't be run as a service.</para>
+/// <see cref="Find(Assembly)"/> derives a deployment from the declaration. A lab with neither a subclass nor a declaration can't be run as
+/// a service.</para>
 /// <para>Each process creates its own instance, so fields are not shared between servers. The <c>Start...</c> methods run in the process of
 /// the node that they start, and get the loaded submission as a <see cref="Subject"/>.</para>
 /// </remarks>

@@ -16,7 +16,7 @@ namespace Labs.Testing;
 /// <param name="type">The lab's subclass of <see cref="Protocol{TServer}"/>.</param>
 internal sealed class ProtocolDeployment(Type type) : Deployment
 {
-    // The simulated faults to which each real fault corresponds. A Crash is followed by a restart, whereas a Stop is permanent.
+    // Kill matches two simulated faults: a Crash, which is followed by a restart, and a Stop, which is permanent.
     private static readonly (FaultKind Kind, Harm Harm)[] SimulatedEquivalents =
         [(FaultKind.Kill, Harm.Crash), (FaultKind.Kill, Harm.Stop), (FaultKind.Pause, Harm.Pause), (FaultKind.Cut, Harm.Cut)];
 
@@ -60,7 +60,7 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
         protocol.Recorder.Print = Console.WriteLine;
         object server = protocol.Servers.Start(node);
         node.Handle((TypedRequest typed) => PerformAsync(protocol, server, node.Id, typed));
-        // A view is a value that the declaration reads from the student's server. The status lists the current values of all views.
+        // A view is a value that the declaration reads from the student's server.
         return () => new ServerStatus(string.Join(", ", protocol.Recorder.ViewTexts.Select(text => text(server)).DefaultIfEmpty("is up")));
     }
 

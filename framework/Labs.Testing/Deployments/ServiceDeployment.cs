@@ -25,7 +25,6 @@ public sealed class ServiceDeployment : Deployment
         Converters = { new JsonStringEnumConverter() },
     };
 
-    // The simulated fault to which each real fault corresponds.
     private static readonly (FaultKind Kind, Harm Harm)[] SimulatedEquivalents =
         [(FaultKind.Kill, Harm.Crash), (FaultKind.Pause, Harm.Pause), (FaultKind.Cut, Harm.Cut)];
 

@@ -58,7 +58,7 @@ internal sealed class ServiceLoad
     public async Task RunAsync(INode node, Func<ServiceOperation, object?[], Task<string?>> call, Func<bool> isOver)
     {
         var dice = new Dice(node.Random);
-        // The lambda generates strings. One that is not a key (keyIndex is null) is the call's number, so each call writes a new value.
+        // A string that is not a key (keyIndex is null) is the call's number, so each call writes a new value.
         var argumentDice = new WordDice(dice, _service.Timeout, keyIndex => keyIndex is null ? $"{_callsBegun}" : NextKey(dice));
         _runningClients++;
         while (!isOver())

@@ -65,7 +65,8 @@ public sealed record Suite(Lab Lab, IReadOnlyList<Scenario> Scenarios)
         ArgumentNullException.ThrowIfNull(lab);
         ArgumentNullException.ThrowIfNull(part);
 
-        // WithModel names the labs that the other lab's tests replace with a fake. If this lab is among them, none of its parts is needed.
+        // WithModel names the labs that the given lab's tests replace with a fake. If this suite's lab is among them, none of its parts is
+        // needed.
         if (lab.WithModel.Contains(Lab.Name))
             return [];
         return DroppedParts.Where(dropped => IsNeededBy(lab, part, dropped));

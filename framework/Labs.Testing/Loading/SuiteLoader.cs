@@ -87,8 +87,8 @@ internal sealed class SuiteLoader
         {
             scenario.AdviceRules = adviceRules;
 
-            // A plan has no attribute, so its changedIn is null. DrawnSince holds the release of the last change, despite its name, which
-            // is public and must stay.
+            // A plan has no attribute, so its changedIn is null. Despite its name, DrawnSince holds the release of the last change. The
+            // name is public, so it must stay.
             string? changedIn = _catalog.Kept.GetValueOrDefault(scenario.Name)?.Attribute.ChangedIn;
             scenario.DrawnSince = LastChange.Of(_lab, scenario, changedIn, _catalog.IsDeclaredLab);
         }
