@@ -118,7 +118,7 @@ public sealed class DeterministicRandom : Random
         return high;
     }
 
-    // One step of xoshiro256**. The shifts and factors are those of the published algorithm.
+    // One step of xoshiro256**.
     private ulong NextUInt64()
     {
         ulong result = BitOperations.RotateLeft(_s1 * 5, 7) * 9;

@@ -16,7 +16,8 @@ internal interface IInterceptor
     /// it.</returns>
     bool Admits(Transit message);
 
-    /// <summary>Called just after an effect, in the middle of the node's running code.</summary>
+    /// <summary>Called just after an effect, in the middle of the node's running code. It isn't called for the start of a task, or for the
+    /// scenario's own effects.</summary>
     /// <param name="effect">The kind of effect; null if the node has read or listed shared files, which is not an effect.</param>
     void AfterEffect(SimulatedNode node, EffectKind? effect);
 }

@@ -6,7 +6,7 @@ namespace Labs.Simulation;
 /// make the trial <i>large</i>: a stress test, for example with very long values. The searches in Labs.Testing write these notes to
 /// <c>World.Search</c> during the run, and the grader reads them from <see cref="RunResult.Search"/>.</para>
 /// <para>Most notes on coverage are collected only in a <i>probed</i> run, which reads the servers' state through their optional inspection
-/// methods, the probes. In other runs, those notes are empty.</para>
+/// methods, the probes.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SearchNotes

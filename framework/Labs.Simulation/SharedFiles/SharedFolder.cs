@@ -22,8 +22,8 @@ public sealed class SharedFolder(World world)
     private readonly Dictionary<string, int> _lastChangeEvents = new(StringComparer.Ordinal);
 
     /// <summary>The callback that runs after a node has changed a file, with the node and the file's name.</summary>
-    /// <remarks>It runs after both stages of a write. A rename calls it twice: for the old name, once that file is gone, and then for the
-    /// new name. It can fail the run with <c>Expect</c>.</remarks>
+    /// <remarks>It runs after each of the two stages of a write. A rename calls it twice: for the old name, once that file is gone, and
+    /// then for the new name. It can fail the run with <c>Expect</c>.</remarks>
     public Action<SimulatedNode, string>? Changed { get; set; }
 
     /// <summary>The time that each operation takes.</summary>

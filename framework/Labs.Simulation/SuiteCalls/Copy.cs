@@ -23,7 +23,6 @@ internal static class Copy
     private static T ByCodec<T>(T value)
         where T : class => value is null ? null! : MessageCodec.Decode<T>(MessageCodec.Encode(value));
 
-    // Caches the copy function of each type.
     private static class ForType<T>
     {
         public static readonly Func<T, T> Instance = Make();

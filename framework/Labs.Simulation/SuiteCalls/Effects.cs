@@ -20,7 +20,6 @@ internal class Effects<TContract> : DispatchProxy
     private static readonly MethodInfo[] Methods =
         [.. typeof(TContract).GetInterfaces().Prepend(typeof(TContract)).SelectMany(contract => contract.GetMethods())];
 
-    // For each method, one copy function per parameter.
     private static readonly Dictionary<MethodInfo, Func<object?, object?>[]> Copiers = Methods
         .ToDictionary(m => m, m => m.GetParameters().Select(p => Copy.For(p.ParameterType)).ToArray());
 

@@ -79,8 +79,8 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         if (!target.IsAlive)
             return;
         target.EndInvocation(this);
-        // Completions count as progress for the detection of endless loops. A call that returns at once doesn't count, because the scenario
-        // may only be polling.
+        // Completions count as progress, for example in the detection of endless loops. A call that returns at once doesn't count, because
+        // the scenario may only be polling.
         if (_hasWaited)
             target.Kernel.Progress.Completions++;
         RecordReturn();
