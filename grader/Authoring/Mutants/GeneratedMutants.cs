@@ -7,7 +7,7 @@ namespace Labs.Grader.Authoring;
 /// <summary>Generates mutants (copies of a solution with one small change), to find bugs that a lab's tests miss and for which nobody has
 /// written a mutant by hand.</summary>
 /// <remarks><see cref="MutationWalker"/> proposes the changes. A mutant is named after its changed line, as in <c>raft/src/Log.cs: i++;
-/// =&gt; i--;</c>. Each lab's <c>equivalent.txt</c> and <c>gaps.txt</c> list known survivors by these names, so changing the format of a
+/// =&gt; i--;</c>. A lab can list known survivors by these names in <c>equivalent.txt</c> and <c>gaps.txt</c>, so changing the format of a
 /// name invalidates those files.</remarks>
 internal static class GeneratedMutants
 {

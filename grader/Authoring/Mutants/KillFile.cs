@@ -7,7 +7,7 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Writes the result of mutation testing as JSON, for <c>mutants --json</c>: which scenarios detect (<i>kill</i>) which mutants
 /// (solutions with a deliberate bug).</summary>
-/// <remarks>Instructors' scripts read this file, and grader/reference/files.md documents it. The members of the anonymous objects below
+/// <remarks>Instructors' scripts may read this file, and grader/reference/files.md documents it. The members of the anonymous objects below
 /// become its JSON names, so renaming a member changes the format.</remarks>
 internal static class KillFile
 {

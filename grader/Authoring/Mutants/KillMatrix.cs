@@ -11,7 +11,6 @@ namespace Labs.Grader.Authoring;
 /// <param name="Results">The result of each mutant, in the order in which the mutants were given.</param>
 internal sealed record KillMatrix(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<MutantResult> Results)
 {
-    // The cap on TrialsNeeded.
     private const int TrialsMax = 10_000;
 
     /// <summary>The mutants that no scenario detected.</summary>
@@ -60,8 +59,8 @@ internal sealed record KillMatrix(IReadOnlyList<Scenario> Scenarios, IReadOnlyLi
         return trials;
     }
 
-    // Returns how many failed trials a grading forgives. It forgives a few if the mutant was only too slow or over budget, and none if any
-    // measured failure proves a bug.
+    // Returns how many failed trials a grading forgives. It may forgive a few if the mutant was only too slow or over budget, and none if
+    // any measured failure proves a bug.
     private static int ToleratedFailures(Scenario scenario, MutantResult result, int trials) =>
         (int)VerdictRule.OfGrade(scenario).FailuresMax(result.Tallies[scenario.Name], trials);
 

@@ -7,8 +7,8 @@ namespace Labs.Grader.Authoring;
 /// <summary>Compiles the solutions that test a lab's suite, such as mutants (the reference solution with a deliberate bug), so that trials
 /// can run on them.</summary>
 /// <remarks>These solutions are the instructors' own code. So unlike submissions, they need no sandboxed compiler, and are compiled in
-/// parallel in this process. If the lab builds on earlier labs, every solution runs on top of the reference solutions of those
-/// labs.</remarks>
+/// parallel in this process. If the lab builds on earlier labs, the solutions run on top of the reference solutions of those labs, unless
+/// <paramref name="models"/> says otherwise.</remarks>
 /// <param name="checksBans">Whether to refuse code that is forbidden to students, such as threads or the real clock.</param>
 /// <param name="models">The earlier labs for which the suite's own stand-in (its <i>model</i> of that lab) replaces the reference solution;
 /// null for none.</param>

@@ -254,7 +254,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     // The chance is a lower bound, so it is rounded down and capped. Printing 100 % would claim a certainty that was not measured.
     private static string Percent(double chance) => $"> {Math.Min(99.99, Math.Floor(chance * 10_000) / 100):0.00} %";
 
-    // Apart from '.' for none and '#' for all, the digit is the share of failed trials in tenths, rounded up, but at most 9.
+    // A digit is the share of failed trials in tenths, rounded up, but at most 9.
     private static char GridSymbol(TestResult test)
     {
         if (test.Failed == 0) return '.';

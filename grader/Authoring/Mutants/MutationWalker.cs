@@ -11,7 +11,7 @@ namespace Labs.Grader.Authoring;
 /// <remarks>
 /// <para>These are the <i>mutation operators</i> of mutation testing. Each change is meant to be applied alone. The walker looks only at
 /// syntax, so a changed file may fail to compile, or may still be correct.</para>
-/// <para>Each lab's <c>equivalent.txt</c> and <c>gaps.txt</c> list mutations that its tests don't catch. If you remove or alter an
+/// <para>A lab can list the mutations that its tests don't catch in <c>equivalent.txt</c> and <c>gaps.txt</c>. If you remove or alter an
 /// operator, update these files, because an entry that is no longer generated is an error.</para>
 /// </remarks>
 internal sealed class MutationWalker
@@ -30,7 +30,6 @@ internal sealed class MutationWalker
         [SyntaxKind.DivideExpression] = ["*"],
     };
 
-    // Calls such as Math.Min(a, b) or items.Any(...) are changed to the opposite method.
     private static readonly Dictionary<string, string> OppositeMethods = new()
     {
         ["Min"] = "Max",
@@ -106,7 +105,6 @@ internal sealed class MutationWalker
         }
     }
 
-    // Booleans are flipped. The integers 0, 1 and 2 become off by one, and larger integers become 0.
     private void VisitLiteral(LiteralExpressionSyntax node)
     {
         if (node.IsKind(SyntaxKind.TrueLiteralExpression)) Replace(node, "false");

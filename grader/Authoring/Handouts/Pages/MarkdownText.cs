@@ -129,7 +129,7 @@ internal sealed partial class MarkdownText
 
     public override string ToString() => string.Join('\n', _lines.Select(line => line.Text)).TrimEnd('\n');
 
-    // Returns the paragraph without its unwanted sentences, apart from those that the text around them needs.
+    // Removes the unwanted sentences, but keeps those that the text around them needs.
     private static string Without(string paragraph, Func<string, bool> isUnwanted)
     {
         // The regex captures the separator, so even indexes hold sentences, and odd indexes hold the white space between them.
