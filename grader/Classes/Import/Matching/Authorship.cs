@@ -6,8 +6,7 @@ namespace Labs.Grader.Classes;
 /// <see cref="Decisions"/>, are an input of the next run.</para>
 /// <para>A <see cref="Claim"/> is a reason why a submission may count for a student, such as a matching login or a shared team. First,
 /// <see cref="ClassClaims"/> weighs each student's claims. A claim <i>wins</i>, and gives the student points, if it is certain and no other
-/// claim competes with it. Then <see cref="UnclearAuthors"/> raises questions about the remaining students and submissions. The constructor
-/// runs both steps, and the other members only look up the outcome.</para>
+/// claim competes with it. Then <see cref="UnclearAuthors"/> raises questions about the remaining students and submissions.</para>
 /// </remarks>
 internal sealed class Authorship
 {

@@ -62,8 +62,7 @@ internal sealed class ClassClaims
         }
     }
 
-    // Canvas, a learning platform, has a test student, whose account instructors use to try out a course. The call of Contains is needed
-    // because All would also be true for a submission without claims.
+    // Canvas, a learning platform, has a test student, whose account instructors use to try out a course.
     private bool IsOfTestStudent(ClassSubmission submission) => DirectBySubmission.Contains(submission.Name)
         && DirectBySubmission[submission.Name].All(claim => claim is { Member.IsTest: true, Kind: ClaimKind.SoleAuthor });
 }

@@ -3,8 +3,8 @@ namespace Labs.Grader.Classes;
 /// <summary>Spots groups on the roster that may not be teams, even though the lab is done in teams.</summary>
 /// <remarks>All members of a team get the points for one member's submission. But a roster's column of groups may have 'Tuesday lab' beside
 /// 'Team 7', and a whole tutorial must not get one student's points. So a group is doubted if its name or its size is unusual for a team,
-/// and the instructor is then asked before anybody shares points. Keep these heuristics in step with their description under "Teams" in
-/// <c>grader/reference/downloads.md</c>.</remarks>
+/// and one member's submission then doesn't count for the others without the instructor's decision. Keep these heuristics in step with
+/// their description under "Teams" in <c>grader/reference/downloads.md</c>.</remarks>
 internal sealed class GroupJudge
 {
     // A team may be up to twice as large as the median group, but that limit is clamped between these two sizes.

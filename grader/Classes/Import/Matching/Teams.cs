@@ -5,8 +5,8 @@ namespace Labs.Grader.Classes;
 /// <para>A <see cref="Claim"/> is a reason why a submission may count for a student. The students whom a submission itself names have
 /// <i>direct</i> claims, and this class adds claims for the other members of their groups on the roster.</para>
 /// <para>For example, Bo submits, and the roster has Bo and Cleo in 'Team 7'. Cleo then gets a certain claim on Bo's submission. But a
-/// group may also be a tutorial whose members work alone. So her claim only raises a question for the instructor if
-/// <see cref="GroupJudge"/> doubts the group, or if she and Bo are in different sections while most teams are not. With <c>--teams no</c>,
+/// group may also be a tutorial whose members work alone. So if <see cref="GroupJudge"/> doubts the group, or if she and Bo are in
+/// different sections although most teams stay within one, her claim can only raise a question for the instructor. With <c>--teams no</c>,
 /// she gets no claim.</para>
 /// </remarks>
 /// <param name="directClaimsBySubmission">The direct claims, by the submission's name.</param>

@@ -5,7 +5,7 @@ namespace Labs.Grader.Classes;
 /// <para>A <see cref="Claim"/> is a reason why a submission may count for a student, and <see cref="ClassClaims"/> has already weighed each
 /// student's claims in a <see cref="ClaimContest"/>. This class asks about three things, in this order: students with competing claims or
 /// only an uncertain claim, submissions that count for nobody, and students without any claim. The order matters, because the last step
-/// depends on the first two, and because only the first question about a student or a submission is recorded for it.</para>
+/// depends on the first two, and because each student and each submission is linked only to the first question about it.</para>
 /// <para>A submission is <i>held back</i> if a question of the first two kinds names it, and it counts for nobody yet. A held-back
 /// submission is <i>unmatched</i> if it may contain work, but has no certain author. For example, the folder 'Ana María Rivera' is
 /// unmatched if it is only guessed to be Ana Rivera's, and so is 'final-version', which names no student at all.</para>

@@ -55,8 +55,8 @@ internal sealed partial record BlackboardPlatform()
     protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
         entries.Count(entry => Form().Match(entry.Name) is { Success: true } match && IsTypicalOfBlackboard(match));
 
-    // Blackboard translates the word 'attempt', and AttemptWords has only some languages. A name without a student's file that ends in
-    // '.txt' is a receipt, which identifies Blackboard in any language.
+    // Blackboard translates the word 'attempt', and AttemptWords has only some languages. But a receipt, whose name ends in '.txt' right
+    // after the time, identifies Blackboard in any language.
     private static bool IsTypicalOfBlackboard(Match name) => !name.Groups["file"].Success
         ? name.Value.EndsWith(".txt", StringComparison.Ordinal)
         : AttemptWords.Contains(Names.Letters(name.Groups["word"].Value));

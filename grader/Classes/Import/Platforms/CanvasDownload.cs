@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The parsed name of one file in a download from the learning platform Canvas, which is all that says whose file it is.</summary>
+/// <summary>The parsed name of one file in a download from the learning platform Canvas. Only this name says whose file it is.</summary>
 /// <remarks>Canvas writes <c>AUTHOR_[LATE_]ID_NUMBER_FILE</c>, as in <c>riveraana_LATE_11_2210_lab.zip</c>. If grading is anonymous, it
 /// writes <c>[LATE_]anon_ID_NUMBER_FILE</c>. If the student has entered a text or a link instead of uploading a file, <c>text.html</c> or
 /// <c>link.html</c> takes the place of <c>NUMBER_FILE</c>.</remarks>
@@ -30,8 +30,8 @@ internal sealed partial record CanvasDownload(string Name, string Author, string
     /// <summary>Returns the possible parses (<i>readings</i>) of a name, the most likely first; none if it doesn't have Canvas's
     /// form.</summary>
     /// <remarks>A group's name may end in a number, and a file's name may begin with a number. So <c>team_1_123_456_lab.zip</c> is either
-    /// <c>456_lab.zip</c> from user 1 in 'team', or <c>lab.zip</c> from user 123 in 'team_1'. There are never more than two readings,
-    /// because Canvas removes other numbers between underscores from the author's name.</remarks>
+    /// <c>456_lab.zip</c> from 'team' with the id 1, or <c>lab.zip</c> from 'team_1' with the id 123. There are never more than two
+    /// readings, because Canvas removes other numbers between underscores from the author's name.</remarks>
     public static IReadOnlyList<CanvasDownload> Readings(string name)
     {
         if (Of(name, Form().Match(name)) is not { } first) return [];

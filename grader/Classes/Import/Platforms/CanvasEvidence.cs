@@ -59,7 +59,7 @@ internal static partial class CanvasEvidence
     }
 
     // Canvas writes the student's name and two ids of its own. If a date, a student number or a login stands in their place, Canvas did not
-    // write the name. Roster.HasOwnId checks for the student numbers and logins of the class.
+    // write the name.
     private static bool IsNamedByHand(CanvasDownload name, Roster roster)
     {
         if (Date().IsMatch($"{name.Number}") || roster.HasOwnId($"{name.Number}")) return true;
