@@ -5,12 +5,12 @@ namespace Labs.Testing;
 /// <para>A <i>rule</i> is a requirement of the lab's README, which the scenarios check. Breaking a rule normally fails the trial. But the
 /// lab's author can define a rule as <i>advice</i>, which costs no points. An instructor can <i>demand</i> such a rule in the lab's file
 /// <c>lab.json</c>. For example, with <c>"demands": ["bad-links"]</c>, the rule with that id costs points like any other.</para>
-/// <para>A change must keep this: the file may also demand a rule that is not advice. A later release of Labs may have made the rule cost
+/// <para>It must stay legal to demand a rule that is not advice. A later release of Labs may have changed the rule so that it costs
 /// points by default, and the instructor's older file must still load.</para>
 /// </remarks>
 internal static class SuiteRules
 {
-    /// <summary>Returns the ids of the rules that are advice, and that the file doesn't demand.</summary>
+    /// <summary>Returns the ids of the rules that are advice, except those that <c>lab.json</c> demands.</summary>
     public static string[] IdsThatCostNoPoints(IReadOnlyList<Rule> rules, Lab lab) => [.. AdviceIdsIn(rules).Except(lab.Demands)];
 
     /// <summary>Checks that the rules' ids are unique, and that each demanded rule exists.</summary>

@@ -2,22 +2,29 @@ using System.Reflection;
 
 namespace Labs.Testing;
 
-/// <summary>The scenarios that a <c>lab.json</c> lacks. Either its author has forgotten them, or a later release has added them.</summary>
-/// <param name="scenarios">The suite's scenarios in the parts that the file lists.</param>
+/// <summary>Finds the scenarios that a lab's test assembly contains but its <c>lab.json</c> doesn't list, and tells the author what to do
+/// about them.</summary>
+/// <remarks>A scenario without an entry never runs. Usually the author has forgotten the entry, which is an error. But instructors keep
+/// their <c>lab.json</c> when they upgrade Labs, so a scenario that a release has added (marked with
+/// <see cref="ScenarioAttribute.AddedIn"/>) causes only a warning.</remarks>
+/// <param name="scenarios">The assembly's scenarios, without those of the parts of the lab that the course has dropped.</param>
 internal sealed class UnlistedScenarios(Lab lab, IEnumerable<(string Name, ScenarioAttribute Attribute)> scenarios)
 {
     private readonly (string Name, ScenarioAttribute Attribute)[] _unlisted =
     [
-        .. scenarios.ExceptBy(lab.Scenarios.Select(listed => listed.Name), one => one.Name)
-            .OrderBy(one => one.Name, StringComparer.Ordinal),
+        .. scenarios.ExceptBy(lab.Scenarios.Select(listed => listed.Name), scenario => scenario.Name)
+            .OrderBy(scenario => scenario.Name, StringComparer.Ordinal),
     ];
 
-    /// <summary>Says what to do about each handwritten scenario of the author's own that the file lacks.</summary>
+    /// <summary>Returns an error message for each handwritten scenario whose entry the author has forgotten.</summary>
+    /// <param name="declared">The scenarios that Labs generates for this lab. They are skipped, because
+    /// <see cref="OwnScenarios.MismatchesWith"/> reports them.</param>
     public IEnumerable<string> Forgotten(Assembly suite, OwnScenarios declared)
     {
-        foreach (var (name, attribute) in _unlisted.ExceptBy(declared.Scenarios.Select(one => one.Name), one => one.Name))
+        foreach (var (name, attribute) in _unlisted.ExceptBy(declared.Scenarios.Select(item => item.Name), item => item.Name))
         {
-            // No release adds a hidden scenario, so its mark was only copied from another one.
+            // Hidden scenarios are the instructor's own, and never come from a release. If a hidden scenario has AddedIn, the attribute was
+            // merely copied from another scenario, and doesn't excuse the missing entry.
             bool isHidden = attribute.IsInHiddenFolderOf(lab);
             if (attribute.AddedIn is not null && !isHidden)
                 continue;
@@ -28,12 +35,15 @@ internal sealed class UnlistedScenarios(Lab lab, IEnumerable<(string Name, Scena
         }
     }
 
-    /// <summary>Says in one line how to add the scenarios; nothing if the file lacks none.</summary>
+    /// <summary>Returns a single warning with the JSON entries to add, or nothing if every scenario is listed.</summary>
+    /// <remarks>Call this only if <see cref="Forgotten"/> has found no error. The text assumes that releases added all unlisted
+    /// scenarios.</remarks>
     public IEnumerable<string> Warnings()
     {
         if (_unlisted.Length == 0)
             return [];
-        var entries = _unlisted.Select(one => $"{{ \"name\": \"{one.Name}\", \"points\": 1, \"trials\": {one.Attribute.Trials} }}");
+        var entries =
+            _unlisted.Select(scenario => $"{{ \"name\": \"{scenario.Name}\", \"points\": 1, \"trials\": {scenario.Attribute.Trials} }}");
         string what = _unlisted.Length == 1
             ? $"a scenario that Labs {_unlisted[0].Attribute.AddedIn} has added. It doesn't run, and gives no points. To use it"
             : $"{_unlisted.Length} scenarios that later releases of Labs have added. They don't run, and give no points. To use them";

@@ -4,10 +4,12 @@ using System.Text.Json.Serialization;
 
 namespace Labs.Testing;
 
-/// <summary>The scenarios and plans in a lab's folder <c>my-tests</c>, which belongs to the student. They give no points.</summary>
+/// <summary>The tests that a student has written in a lab's folder <c>my-tests</c>, ready to be loaded and run like the lab's own
+/// tests.</summary>
 /// <remarks>
-/// <para>The scenarios are compiled into a separate assembly. <see cref="Load(Suite)"/> joins them and the plans in a suite.</para>
-/// <para>A change must keep this rule: no grade loads these tests. So a compile error in them can't affect the lab's scenarios, or cost
+/// <para>The folder can hold scenarios in C#, and <i>plans</i>, which are text files with the steps of one trial. The scenarios are
+/// compiled into an assembly of their own. <see cref="Load(Suite)"/> turns both kinds into a suite whose tests give no points.</para>
+/// <para>Grading for points must never load these tests, so that a compile error in them can't break the lab's scenarios or cost
 /// points.</para>
 /// </remarks>
 /// <param name="Image">The compiled scenarios; null if the folder has no C# file.</param>
@@ -17,17 +19,20 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
     public const string Folder = MyPlan.Folder;
 
     private const string SuiteSuffix = ".Tests";
-    private const string Suffix = ".MyTests";
+    private const string MyTestsSuffix = ".MyTests";
 
-    /// <summary>A copy of the student's classes, if a scenario uses them; otherwise null.</summary>
+    /// <summary>The compiled submission, to be loaded along with the scenarios if they refer to its classes; otherwise null.</summary>
     [JsonInclude]
     internal SubmissionAssembly? Submission { get; init; }
 
-    /// <summary>Returns the name of the assembly, to which the lab's suite shows its internal members.</summary>
+    /// <summary>Returns the assembly name for a student's tests, such as <c>Labs.Raft.MyTests</c>. The lab's suite makes its internal
+    /// members visible to an assembly of that name.</summary>
     /// <param name="suite">The name of the suite's assembly, such as <c>Labs.Raft.Tests</c>.</param>
-    public static string NameBeside(string suite) => Path.ChangeExtension(suite, Suffix);
+    public static string NameBeside(string suite) => Path.ChangeExtension(suite, MyTestsSuffix);
 
-    /// <summary>Lists the files of the folder that have one of the extensions, without hidden files and the output of builds.</summary>
+    /// <summary>Lists the files with the given extensions in a folder and its subfolders, as sorted relative paths with forward
+    /// slashes.</summary>
+    /// <remarks>Names that begin with a dot are skipped, and so is the build output in the top-level <c>bin</c> and <c>obj</c>.</remarks>
     public static IReadOnlyList<string> FilesIn(string folder, params string[] extensions)
     {
         if (!Directory.Exists(folder))
@@ -52,10 +57,11 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
         return new MyPlan(path, LabFile.ReadText(Path.Combine(folder, file), "a plan", shownPath: path));
     })];
 
-    /// <summary>Loads the tests, with the step budget, so that an endless loop in a scenario is a failure.</summary>
-    /// <param name="suite">The lab's suite, which must be loaded.</param>
+    /// <summary>Loads the tests. The scenarios are instrumented (<i>woven</i>), so that an endless loop in them fails instead of
+    /// hanging.</summary>
+    /// <param name="suite">The lab's loaded suite.</param>
     /// <returns>A suite with only the student's scenarios and plans.</returns>
-    /// <exception cref="LabException">A scenario or a plan has the wrong form, or a name is used twice.</exception>
+    /// <exception cref="LabException">A scenario or a plan is malformed, or a name is used twice.</exception>
     public Suite Load(Suite suite)
     {
         if (Image is null)
@@ -64,26 +70,31 @@ public sealed record MyTests(SubmissionAssembly? Image, IReadOnlyList<MyPlan> Pl
         return Load(suite, new SubjectLoadContext(images, weave: true).LoadAll()[0], Plans);
     }
 
+    /// <summary>Builds the suite of a student's tests from an assembly that is already loaded, or from plans alone if it is null.</summary>
     /// <inheritdoc cref="Load(Suite)"/>
     internal static Suite Load(Suite suite, Assembly? assembly, IReadOnlyList<MyPlan> plans)
     {
         List<Scenario> mine = [.. assembly is null ? [] : ScenariosIn(assembly, suite)];
-        var known = suite with { Scenarios = [.. suite.Scenarios, .. mine] };
-        mine.AddRange(plans.Select(plan => PlanScenario.Create(plan, known, hiddenEntry: null)));
-        // Commands find a scenario by its name in any case, and its picture is a file.
+        // A plan names the scenario that executes its steps, which may be the lab's or the student's.
+        var combined = suite with { Scenarios = [.. suite.Scenarios, .. mine] };
+        mine.AddRange(plans.Select(plan => PlanScenario.Create(plan, combined, hiddenEntry: null)));
+        // Names must differ in more than case: commands ignore case when they look up a scenario, and the name is also used in the file
+        // name of the scenario's diagram.
         var names = suite.Scenarios.SelectMany(scenario => scenario.Names).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        return mine.Find(scenario => !names.Add(scenario.Name)) is { } twice
+        return mine.Find(scenario => !names.Add(scenario.Name)) is { } duplicate
             ? throw new LabException(
-                $"{twice.Plan?.Path ?? $"labs/{suite.Lab.Name}/{Folder}"}: another scenario of {suite.Lab.Name} is named {twice.Name}, too; rename yours.")
+                $"{duplicate.Plan?.Path ?? $"labs/{suite.Lab.Name}/{Folder}"}: another scenario of {suite.Lab.Name} is named {duplicate.Name}, too; rename yours.")
             : suite with { Scenarios = mine };
     }
 
-    /// <summary>Returns the name of the lab's suite if an assembly contains a student's tests; otherwise null.</summary>
+    /// <summary>The inverse of <see cref="NameBeside"/>; returns null if the assembly doesn't hold a student's tests.</summary>
     internal static string? SuiteNameOf(Assembly assembly) =>
-        assembly.GetName().Name is { } name && name.EndsWith(Suffix, StringComparison.Ordinal)
+        assembly.GetName().Name is { } name && name.EndsWith(MyTestsSuffix, StringComparison.Ordinal)
             ? Path.ChangeExtension(name, SuiteSuffix)
             : null;
 
+    // A student's scenarios have no entries in lab.json, so each gets a made-up entry with 0 points that tolerates no failure. Sorting by
+    // metadata token keeps the scenarios of a class in source order.
     private static Scenario[] ScenariosIn(Assembly assembly, Suite suite)
     {
         try

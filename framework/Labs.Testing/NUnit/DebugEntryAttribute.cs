@@ -3,8 +3,11 @@ using System.Reflection;
 
 namespace Labs.Testing;
 
-/// <summary>Connects a suite to the debugger. The build adds a class that derives from it to each suite.</summary>
-/// <remarks>A debugger skips the framework, whose source a student doesn't have. So it can stop only in code of the suite.</remarks>
+/// <summary>Lets a student debug a trial, by providing a test assembly with a <c>Main</c> method and with a place where the debugger can
+/// break.</summary>
+/// <remarks>Students don't have the framework's source, so their debugger skips its code, and can stop only in the test assembly. The build
+/// therefore compiles <c>labs/DebugEntry.cs</c> into each test assembly. That file derives from this attribute, and applies it to the
+/// assembly, which is how the framework finds <see cref="StopBefore"/>.</remarks>
 [AttributeUsage(AttributeTargets.Assembly)]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class DebugEntryAttribute : Attribute
@@ -12,14 +15,16 @@ public abstract class DebugEntryAttribute : Attribute
     /// <summary>Whether a debugger is attached.</summary>
     public virtual bool IsAttached => Debugger.IsAttached;
 
-    /// <summary>Runs the trial that was shown last, without NUnit, and prints its result. It is the suite's entry point.</summary>
-    /// <param name="suite">The suite, or a student's own tests.</param>
-    /// <returns>The exit status: 0 if the trial has passed, 1 if not, and 2 if it can't be run.</returns>
+    /// <summary>Reruns, without NUnit, the trial that a report has shown most recently, and prints its result. This is the body of the test
+    /// assembly's <c>Main</c>.</summary>
+    /// <param name="suite">The test assembly: either a lab's suite, or a student's own tests.</param>
+    /// <returns>The exit status: 0 if the trial passed, 1 if it didn't, and 2 if it can't be run.</returns>
     public static int RunLast(Assembly suite, TextWriter output)
     {
         ArgumentNullException.ThrowIfNull(output);
         try
         {
+            // A debugger needs the code as it was compiled, so nothing is instrumented ("woven") here.
             var tested = new TestedSuite(suite);
             var (loaded, place) = (tested.Load(weave: false), tested.Place);
             var last = place.Root is null ? null : new ShownTrials(place.Root).Last();
@@ -36,8 +41,8 @@ public abstract class DebugEntryAttribute : Attribute
         }
     }
 
-    /// <summary>Stops the debugger, right before the code of the event that the student has chosen.</summary>
-    /// <param name="comingUp">The event's number, node and time.</param>
+    /// <summary>Breaks into the debugger. It is called just before the code of the simulation event that the student has chosen.</summary>
+    /// <param name="comingUp">The event's number, node and time, for the student to read in the debugger.</param>
     public abstract void StopBefore(string comingUp);
 
     internal static DebugEntryAttribute? Of(Assembly suite) => suite.GetCustomAttribute<DebugEntryAttribute>();

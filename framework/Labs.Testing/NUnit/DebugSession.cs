@@ -1,64 +1,69 @@
 namespace Labs.Testing;
 
-/// <summary>Runs one trial of a scenario under a debugger: the one that a report has shown last.</summary>
+/// <summary>Runs a single trial of a scenario under a debugger, normally the failed trial whose report the student has just read.</summary>
 /// <remarks>
-/// <para>The trial runs untraced and unprobed, so each breakpoint is hit in one pass. It runs again only after an exception of the suite,
-/// or if a saved plan has passed with a step cut short. No file is written, because a picture of code that isn't woven would lack its
+/// <para>Reports save their trials in <see cref="ShownTrials"/>. With <c>labs debug --event N</c>, the student can also choose an event of
+/// that trial, before which the debugger then stops. This class serves both a debugged NUnit test and the program that F5 starts.</para>
+/// <para>Labs normally reruns a failed trial, to trace its events or to inspect (<i>probe</i>) its servers. That would hit each breakpoint
+/// several times, so both are turned off here. The trial is rerun only after an exception in the suite, or if a saved list of steps has
+/// passed with a step cut short.</para>
+/// <para>No file is written. The debugged code isn't instrumented, so a new <i>picture</i> (the run's HTML diagram) would lack source
 /// lines.</para>
-/// <para><see cref="ShownFailure.Keep"/> passes each trial that a report shows to <see cref="ShownTrials"/>, which chooses the one to
-/// debug. This class is called by a test, or by <c>labs/DebugEntry.cs</c>, which is the program that F5 starts.</para>
 /// </remarks>
-/// <param name="entry">The code in which the debugger stops; null if the suite has none.</param>
+/// <param name="entry">The hook that breaks into the debugger; null if the test assembly has none.</param>
 internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttribute? entry, TextWriter output)
 {
-    /// <summary>Runs the trial.</summary>
-    /// <param name="subject">The submission, without weaving.</param>
-    /// <param name="seed">The seed that the student has asked for; null for the trial that was shown.</param>
-    /// <returns>The report; null if the trial has passed.</returns>
+    /// <summary>Chooses the trial and runs it.</summary>
+    /// <param name="subject">The submission, loaded without instrumentation.</param>
+    /// <param name="seed">The seed that the student has asked for; null to prefer the trial that a report has shown.</param>
+    /// <returns>The report; null if the trial passed.</returns>
     public FailureReport? Run(Scenario scenario, Subject subject, ulong? seed)
     {
-        var (trial, stop) = Choose(scenario, seed);
-        Announce(trial, stop);
+        var (trial, stopAt) = ChooseTrial(scenario, seed);
+        Announce(trial, stopAt);
 
-        bool isStopped = false;
+        bool hasStopped = false;
         var options = new TrialOptions
         {
             Probing = Probing.Never,
             Schedule = trial.Attempt.Schedule,
             Servers = trial.Attempt.Servers,
             LoadCutoff = trial.LoadCutoff,
-            Stop = trial.StopBefore(stop) is { } point ? point with { Reached = Stop } : null,
+            Stop = trial.StopBefore(stopAt) is { } point ? point with { Reached = BreakIntoDebugger } : null,
         };
+        // The shown trial may have used fakes ("models") in place of the student's solutions of earlier labs, so use those fakes, too.
         var result = TrialRunner.Run(scenario, subject.WithModels([.. trial.Models.Union(subject.Models)]), trial.Attempt.Seed, options);
-        bool isSame = trial.TraceHash == 0 || trial.TraceHash == result.Run.TraceHash;
-        if (stop > 0 && !isStopped)
-            output.WriteLine($"The debugger did not stop, because no code ran at event {stop} or after it.");
-        if (!isSame)
+        // A hash of 0 means that there is no earlier run to compare with.
+        bool isSameRun = trial.TraceHash == 0 || trial.TraceHash == result.Run.TraceHash;
+        if (stopAt > 0 && !hasStopped)
+            output.WriteLine($"The debugger did not stop, because no code ran at event {stopAt} or after it.");
+        if (!isSameRun)
             output.WriteLine("This run differed from the one that was shown. Has your code, a test or the course changed since?");
 
         if (result.Verdict == Verdict.Passed)
             return null;
         var report = ReportPlace.WithPaths(FailureReport.Of(scenario, result), lab, scenario, place.PathFor);
-        return report with { Picture = isSame ? trial.Picture : null };
+        return report with { Picture = isSameRun ? trial.Picture : null };
 
-        void Stop(string node)
+        void BreakIntoDebugger(string node)
         {
-            isStopped = true;
-            entry?.StopBefore($"event {stop}: {node}");
+            hasStopped = true;
+            entry?.StopBefore($"event {stopAt}: {node}");
         }
     }
 
-    private void Announce(ShownTrial trial, int stop)
+    private void Announce(ShownTrial trial, int stopAt)
     {
         output.WriteLine($"Debugging {trial.Describe()}.{(trial.Picture is { } picture ? $" Its picture is {picture}." : "")}");
         if (trial.Submission is { } other && other != place.Submission)
             output.WriteLine($"That trial was shown for the code in {other}, but the debugger runs the code in {place.Submission}.");
-        if (stop > 0)
-            output.WriteLine($"The debugger stops before event {stop}. To run without this stop: {ShellWord.Launcher} debug --event 0");
+        if (stopAt > 0)
+            output.WriteLine($"The debugger stops before event {stopAt}. To run without this stop: {ShellWord.Launcher} debug --event 0");
     }
 
-    // Stop is the number of the event before which the debugger stops; 0 for none.
-    private (ShownTrial Trial, int Stop) Choose(Scenario scenario, ulong? seed)
+    // In order of preference: the requested seed, the trial that a report has shown, a seed that has failed before, and the lab's default
+    // seed. Stop is the number of the event before which the debugger stops, or 0 for none.
+    private (ShownTrial Trial, int Stop) ChooseTrial(Scenario scenario, ulong? seed)
     {
         if (seed is null && place.Root is { } root)
         {

@@ -3,60 +3,69 @@ using System.Text.Json.Serialization;
 
 namespace Labs.Testing;
 
-/// <summary>The results of <c>dotnet test</c> in each part of a lab, as files <c>.labs/LAB/test-A.json</c>.</summary>
-/// <remarks>A file that can't be read or written counts as missing.</remarks>
+/// <summary>Saves the latest results of <c>dotnet test</c> for a lab, so that <c>labs status</c> can show a student's progress without
+/// running any test.</summary>
+/// <remarks>
+/// <para>Each part of the lab has its own file, such as <c>.labs/raft/test-A.json</c>. Students often run only a few tests at a time, so
+/// results accumulate as long as the sources stay the same. The first run of a part with changed sources starts that part afresh.</para>
+/// <para>The files are only a convenience. A file that can't be read or written counts as missing.</para>
+/// </remarks>
 internal sealed partial class LastTestRuns(string root, string lab)
 {
     private const string Schema = "labs-test/1";
 
-    /// <summary>Stores the results of a run. Runs of the same sources add up, so that a single test doesn't replace a whole part.</summary>
+    /// <summary>Merges the results of a run into the files of the parts in which it ran a scenario.</summary>
+    /// <param name="scenarios">All scenarios of the lab, including those that didn't run.</param>
+    /// <param name="isSeedChosen">Whether the student set a base seed, instead of using the lab's default.</param>
     public void Keep(
         TestedSources sources, IReadOnlyList<Scenario> scenarios, IReadOnlyDictionary<Scenario, TestOutcome> outcomes, bool isSeedChosen)
     {
-        string[] required = [.. scenarios.Where(scenario => scenario.Points > 0).Select(scenario => scenario.Part).Distinct()];
+        string[] requiredParts = [.. scenarios.Where(scenario => scenario.Points > 0).Select(scenario => scenario.Part).Distinct()];
         foreach (var part in outcomes.Where(pair => pair.Value != TestOutcome.NotRun).GroupBy(pair => pair.Key.Part))
         {
             var earlier = Find(part.Key);
             var known = earlier is not null && sources.AreSameAs(earlier.Sources) ? earlier.Outcomes : [];
             foreach (var (scenario, outcome) in part)
             {
-                if (!SaysLess(outcome, known.GetValueOrDefault(scenario.Name), isSeedChosen))
+                if (!IsWeakerEvidence(outcome, known.GetValueOrDefault(scenario.Name), isSeedChosen))
                     known[scenario.Name] = outcome;
             }
 
-            var run = new LastTestRun(Schema, sources, scenarios.Count(scenario => scenario.Part == part.Key), known, required);
-            Try(() => WholeFile.Write(PathOf(part.Key), JsonSerializer.Serialize(run, TestRunJson.Default.LastTestRun)));
+            var run = new LastTestRun(Schema, sources, scenarios.Count(scenario => scenario.Part == part.Key), known, requiredParts);
+            IgnoreFileErrors(() => WholeFile.Write(PathOf(part.Key), JsonSerializer.Serialize(run, TestRunJson.Default.LastTestRun)));
         }
     }
 
     /// <summary>Removes the results of a part, because another command has newer ones.</summary>
-    public void Forget(string part) => Try(() => File.Delete(PathOf(part)));
+    public void Forget(string part) => IgnoreFileErrors(() => File.Delete(PathOf(part)));
 
+    /// <summary>Reads the results of a part; returns null if there is no usable file.</summary>
     public LastTestRun? Find(string part)
     {
         LastTestRun? run = null;
         if (File.Exists(PathOf(part)))
-            Try(() => run = JsonSerializer.Deserialize(File.ReadAllText(PathOf(part)), TestRunJson.Default.LastTestRun));
+            IgnoreFileErrors(() => run = JsonSerializer.Deserialize(File.ReadAllText(PathOf(part)), TestRunJson.Default.LastTestRun));
         return run is { Schema: Schema } ? run : null;
     }
 
-    // A few trials say nothing new about a scenario of which more is known. Those of another seed don't disprove a failure.
-    private static bool SaysLess(TestOutcome outcome, TestOutcome known, bool isSeedChosen) => outcome switch
+    // Whether a new outcome must not replace the known outcome for the same sources (NotRun if there is none). A pass of only a few trials
+    // adds nothing to any earlier result. And a pass with a seed of the student's choice doesn't disprove an earlier failure.
+    private static bool IsWeakerEvidence(TestOutcome outcome, TestOutcome known, bool isSeedChosen) => outcome switch
     {
         TestOutcome.PassedFewTrials => known != TestOutcome.NotRun,
         TestOutcome.Passed => isSeedChosen && known is TestOutcome.Failed or TestOutcome.Unwritten,
         _ => false,
     };
 
-    private static void Try(Action use)
+    private static void IgnoreFileErrors(Action action)
     {
         try
         {
-            use();
+            action();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
         {
-            // The run has printed its results, which is what the student asked for.
+            // The file counts as missing. The student still sees the results in the test output.
         }
     }
 
@@ -71,10 +80,11 @@ internal sealed partial class LastTestRuns(string root, string lab)
     private sealed partial class TestRunJson : JsonSerializerContext;
 }
 
-/// <summary>The stored results of one part.</summary>
-/// <param name="Scenarios">The number of all scenarios of the part.</param>
-/// <param name="Outcomes">The outcomes of those that were run, by name.</param>
-/// <param name="RequiredParts">The lab's parts that give points, which only its suite knows.</param>
+/// <summary>The content of one part's file. Renaming a property changes the file format.</summary>
+/// <param name="Scenarios">The total number of scenarios in the part, whether they ran or not.</param>
+/// <param name="Outcomes">The outcomes of the scenarios that ran, by name.</param>
+/// <param name="RequiredParts">The lab's parts that give points. They are stored because a reader would otherwise have to load the
+/// suite.</param>
 internal sealed record LastTestRun(
     string Schema, TestedSources Sources, int Scenarios, Dictionary<string, TestOutcome> Outcomes, IReadOnlyList<string> RequiredParts)
 {

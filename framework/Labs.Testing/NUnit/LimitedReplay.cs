@@ -2,40 +2,48 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Repeats a failed trial as a probed or traced run, within the time and the memory of <c>dotnet test</c>.</summary>
-/// <param name="trialLimit">The wall-clock limit of a trial, of which a traced replay gets a quarter.</param>
+/// <summary>Reruns a failed trial to collect details for its report, without letting the rerun hang <c>dotnet test</c> or exhaust its
+/// memory.</summary>
+/// <remarks>A <i>traced</i> rerun records the events and the fields of the student's objects. A <i>probed</i> rerun checks the servers'
+/// state through an optional method that the student writes. Both cost more than the original run, and execute student code that it didn't.
+/// So each rerun gets a time limit and a guard against running out of memory.</remarks>
+/// <param name="trialLimit">The wall-clock limit of an ordinary trial. Each traced rerun gets only a fraction of it.</param>
 internal sealed class LimitedReplay(Subject subject, TimeSpan trialLimit)
 {
-    /// <summary>Repeats a trial with the student's fields, or without them and with fewer events if that has spoiled the run.</summary>
+    /// <summary>Reruns a trial with tracing. If recording the student's fields may have broken that run, tries once more without the fields
+    /// and with fewer events.</summary>
     public TrialResult Run(Scenario scenario, TrialResult failed)
     {
-        // A trial that was near a limit would exceed it as a traced run.
+        // Tracing only adds cost, so a trial that was already short of memory or time would exceed the limit.
         if (TrialBatch.HasMetHostLimit(failed))
             return failed;
-        var withFields = Try(scenario, failed, keepsFields: true);
-        bool mayBeSpoiled = withFields.Run.Failure?.Kind is FailureKind.Memory or FailureKind.Hang or FailureKind.Nondeterministic;
-        return mayBeSpoiled ? Try(scenario, failed, keepsFields: false) : withFields;
+        var withFields = RunTraced(scenario, failed, keepsFields: true);
+        bool mayBeBrokenByFields = withFields.Run.Failure?.Kind is FailureKind.Memory or FailureKind.Hang or FailureKind.Nondeterministic;
+        return mayBeBrokenByFields ? RunTraced(scenario, failed, keepsFields: false) : withFields;
     }
 
-    /// <summary>Adds the first wrong state to a failure, if the student's probe shows one within the limits.</summary>
+    /// <summary>Reruns a trial with probes, to add the first wrong state of a server to its failure.</summary>
+    /// <returns>The probed result; or <paramref name="failed"/> if probing can't help, or if the rerun didn't repeat the same
+    /// events.</returns>
     public TrialResult ProbeFailure(Scenario scenario, TrialResult failed)
     {
         if (!failed.Run.CanBeExplained || TrialBatch.HasMetHostLimit(failed))
             return failed;
-        var probed = Within(
+        var probed = RunLimited(
             trialLimit, failed.Seed, cancel => TrialRunner.ProbeFailure(scenario, subject, failed, new() { Cancel = cancel }));
         return probed.Run.TraceHash == failed.Run.TraceHash ? probed : failed;
     }
 
-    private TrialResult Try(Scenario scenario, TrialResult failed, bool keepsFields) =>
-        Within(trialLimit / 4, failed.Seed, cancel => TracedReplay.Run(scenario, subject, failed, savesMemory: !keepsFields, cancel));
+    private TrialResult RunTraced(Scenario scenario, TrialResult failed, bool keepsFields) =>
+        RunLimited(trialLimit / 4, failed.Seed, cancel => TracedReplay.Run(scenario, subject, failed, savesMemory: !keepsFields, cancel));
 
-    private static TrialResult Within(TimeSpan limit, ulong seed, Func<CancellationToken, TrialResult> run)
+    private static TrialResult RunLimited(TimeSpan limit, ulong seed, Func<CancellationToken, TrialResult> run)
     {
         using var source = new CancellationTokenSource();
         var cancel = source.Token;
+        // A batch of one trial is used only for its time limit.
         var result = new TrialBatch([seed], _ => TestHeap.Guard(seed, () => run(cancel)), limit, VerdictRule.AllMustPass).Run()[0];
-        // The batch only abandons an overdue run, which would go on filling the heap.
+        // The batch merely stops waiting for an overdue run. Unless it is cancelled, that run goes on filling the heap.
         source.Cancel();
         return result;
     }

@@ -1,34 +1,40 @@
 namespace Labs.Testing;
 
-/// <summary>Fits lines to the terminal logger, which puts a real line break at the window's edge, even inside a word.</summary>
+/// <summary>Wraps the lines of a report into short rows, so that the terminal logger of <c>dotnet test</c> doesn't mangle them.</summary>
+/// <remarks>That logger inserts a real line break at the window's edge, even inside a word, so a long command could no longer be pasted.
+/// This class breaks lines between words instead, and ends each unfinished row of a command with the shell's continuation
+/// character.</remarks>
 internal static class LoggerRows
 {
-    /// <summary>The columns that are left of a small terminal after the logger's indent. A test can't learn the real width.</summary>
+    /// <summary>The width of a small terminal, minus the logger's indent. A test can't find out the real width.</summary>
     public const int Width = ReportLine.ScreenWidth - 6;
 
     private const int Indent = 4;
 
-    /// <summary>Breaks a line between its words. A command is continued in the shell's own way, so its rows can be pasted.</summary>
+    /// <summary>Wraps one line. A single word or a link is never split, so its row may exceed <see cref="Width"/>.</summary>
     public static List<string> Of(ReportLine line)
     {
         if (!line.StaysWhole || line.ToString().Length <= Width)
             return line.Wrap(Width);
 
+        // What remains is a command or a link that is too long for one row.
         string[] words = line.Style == LineStyle.Link ? [line.Text] : [.. ShellWord.WordsOf(line.Text).Select(word => word.TrimStart())];
-        string ending = $" {ShellWord.Continuation}";
-        // A path can't be continued, and a long head leaves no room for a command.
+        string continuation = $" {ShellWord.Continuation}";
+        // The head is the label before the text. It gets a row of its own if the text can't be split, as with a path, or if the head is so
+        // long that it would leave little room for a command.
         bool startsBelowHead = words.Length == 1 || line.Head.Length > Width / 4;
         List<string> rows = startsBelowHead ? [line.Head.TrimEnd(), Indented(words[0], Width)] : [line.Head + words[0]];
         for (int i = 1; i < words.Length; i++)
         {
-            int room = i == words.Length - 1 ? Width : Width - ending.Length;
+            // Every row but the last needs space for the continuation character.
+            int room = i == words.Length - 1 ? Width : Width - continuation.Length;
             if (rows[^1].Length + 1 + words[i].Length <= room)
             {
                 rows[^1] += $" {words[i]}";
             }
             else
             {
-                rows[^1] += ending;
+                rows[^1] += continuation;
                 rows.Add(Indented(words[i], room));
             }
         }
@@ -36,5 +42,6 @@ internal static class LoggerRows
         return rows.FindAll(row => row.Length > 0);
     }
 
+    // Indents less than usual if the word wouldn't fit otherwise.
     private static string Indented(string word, int room) => new string(' ', Math.Clamp(room - word.Length, 0, Indent)) + word;
 }

@@ -1,9 +1,11 @@
 namespace Labs.Testing;
 
-/// <summary>What <c>dotnet test</c> has found in one part. It is not a grade, and has no points.</summary>
+/// <summary>Sums up how the scenarios in one part of a lab fared under <c>dotnet test</c>. This is not a grade, so it has no
+/// points.</summary>
 /// <param name="Name">The part's letter.</param>
-/// <param name="Scenarios">The number of all its scenarios.</param>
-/// <param name="Outcomes">The outcomes of those that NUnit was asked to run.</param>
+/// <param name="Scenarios">The total number of scenarios in the part.</param>
+/// <param name="Outcomes">The outcomes of the scenarios that NUnit was asked to run. With a test filter, these may be fewer than
+/// all.</param>
 internal sealed record PartOutcome(string Name, int Scenarios, IReadOnlyList<TestOutcome> Outcomes)
 {
     public bool HasRun => Run > 0;
@@ -19,6 +21,7 @@ internal sealed record PartOutcome(string Name, int Scenarios, IReadOnlyList<Tes
 
     private int Passed => Count(TestOutcome.Passed) + Count(TestOutcome.PassedFewTrials);
 
+    // The number of scenarios that actually ran.
     private int Run => Outcomes.Count - Count(TestOutcome.NotRun);
 
     /// <summary>Returns the result in a few words, such as <c>6 passed, 2 failed</c>.</summary>
@@ -43,20 +46,21 @@ internal sealed record PartOutcome(string Name, int Scenarios, IReadOnlyList<Tes
 }
 
 /// <summary>The result of one scenario under <c>dotnet test</c>.</summary>
+/// <remarks><see cref="LastTestRuns"/> stores these names in files, and relies on <see cref="NotRun"/> being the default value.</remarks>
 internal enum TestOutcome
 {
     /// <summary>The scenario was skipped.</summary>
     NotRun,
 
-    /// <summary>It needs code that is not written yet.</summary>
+    /// <summary>The scenario needs code that is not written yet.</summary>
     Unwritten,
 
-    /// <summary>It has failed, or could not be checked.</summary>
+    /// <summary>The scenario failed, or was inconclusive.</summary>
     Failed,
 
-    /// <summary>It has passed fewer trials than a grade runs.</summary>
+    /// <summary>The scenario passed, but with fewer trials than grading runs, so it could still fail there.</summary>
     PassedFewTrials,
 
-    /// <summary>It has passed as many trials as a grade runs.</summary>
+    /// <summary>The scenario passed with at least as many trials as grading runs.</summary>
     Passed,
 }

@@ -1,9 +1,12 @@
 namespace Labs.Testing;
 
-/// <summary>Stands for saved plans, generated scenarios and load errors in NUnit, which needs a class and a method for each test.</summary>
+/// <summary>A placeholder class and method for the tests that have no method of their own, because NUnit requires both for every
+/// test.</summary>
+/// <remarks><see cref="TestTree"/> uses it for saved <i>plans</i> (files with the steps of one trial), for generated scenarios, and for the
+/// test that reports a load error. These tests all share <see cref="Run"/>, and are told apart by their names.</remarks>
 internal sealed class Plans
 {
-    /// <summary>Is never called, because the attribute replaces the call with the scenario's trials.</summary>
+    /// <summary>Never called: <see cref="ScenarioAttribute"/> makes NUnit run the scenario's trials instead.</summary>
     [Scenario(Part = "")]
     public static void Run() => throw new NotSupportedException();
 }

@@ -4,21 +4,24 @@ using NUnit.Framework.Internal.Commands;
 
 namespace Labs.Testing;
 
-/// <content>Makes a scenario a test of NUnit.</content>
+/// <content>Plugs scenarios into NUnit, so that <c>dotnet test</c> and editors discover and run them. NUnit sees each method with this
+/// attribute as one test, but runs a <see cref="ScenarioCommand"/> instead of calling the method.</content>
 public sealed partial class ScenarioAttribute : ITestBuilder, IWrapTestMethod, IApplyToTest, IImplyFixture
 {
-    /// <summary>Creates NUnit's test, which is a single one for all trials.</summary>
+    /// <summary>Creates one NUnit test for all trials of the scenario. Its category is the lab's part, so that a filter can select a
+    /// part.</summary>
     public IEnumerable<TestMethod> BuildFrom(IMethodInfo method, Test? suite)
     {
         var test = new TestMethod(method, suite);
         test.Properties.Add(PropertyNames.Category, Part);
-        int place = HandoutOrder.Of(method.MethodInfo);
-        if (suite is not null && (suite.Properties.Get(PropertyNames.Order) is not int first || first > place))
-            suite.Properties.Set(PropertyNames.Order, place);
+        int position = HandoutOrder.Of(method.MethodInfo);
+        // Here "suite" is NUnit's fixture for the method's class. The fixture takes the position of its earliest scenario.
+        if (suite is not null && (suite.Properties.Get(PropertyNames.Order) is not int earliest || earliest > position))
+            suite.Properties.Set(PropertyNames.Order, position);
         return [test];
     }
 
-    /// <summary>Gives the test the order of the handout, because NUnit would sort it by name.</summary>
+    /// <summary>Orders the test by its position in <c>lab.json</c>, because NUnit would otherwise sort the tests by name.</summary>
     public void ApplyToTest(Test test)
     {
         ArgumentNullException.ThrowIfNull(test);
@@ -26,7 +29,7 @@ public sealed partial class ScenarioAttribute : ITestBuilder, IWrapTestMethod, I
             test.Properties.Set(PropertyNames.Order, HandoutOrder.Of(method.MethodInfo));
     }
 
-    /// <summary>Replaces NUnit's call of the method with the trials.</summary>
+    /// <summary>Discards NUnit's command, which would call the method directly, in favor of a command that runs the trials.</summary>
     public TestCommand Wrap(TestCommand command)
     {
         ArgumentNullException.ThrowIfNull(command);

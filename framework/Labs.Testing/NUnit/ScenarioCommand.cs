@@ -5,11 +5,13 @@ using NUnit.Framework.Internal.Commands;
 
 namespace Labs.Testing;
 
-/// <summary>Runs the trials of a scenario for NUnit, and reports one that did not pass.</summary>
+/// <summary>The command that NUnit executes for a scenario's test. It hands the scenario to the assembly's <see cref="SuiteSession"/>,
+/// which runs the trials and sets the test's result.</summary>
 internal sealed class ScenarioCommand(Test test) : TestCommand(test)
 {
-    // A session that can't be created throws the same exception for each test.
-    private static readonly ConcurrentDictionary<Exception, bool> Reported = new();
+    // If the session can't be created, for example because a setting is invalid, every test gets the same exception object. Only the first
+    // test fails with it, and the others are skipped, so that the message appears once. The dictionary serves as a set.
+    private static readonly ConcurrentDictionary<Exception, bool> ReportedErrors = new();
 
     public override TestResult Execute(TestExecutionContext context)
     {
@@ -20,12 +22,14 @@ internal sealed class ScenarioCommand(Test test) : TestCommand(test)
             root = parent;
         try
         {
+            // A test without a method of its own, such as a generated scenario, uses a placeholder in the framework's class Plans. So take
+            // the assembly from the root of the test tree, and that scenario's name from the test instead of the method.
             SuiteSession.Of((root as TestAssembly)?.Assembly ?? method.DeclaringType!.Assembly)
                 .Run(method.DeclaringType == typeof(Plans) ? Test.Name : method.Name, result);
         }
         catch (Exception error) when (error is SubjectException or LabException or FormatException)
         {
-            bool isNew = Reported.TryAdd(error, true);
+            bool isNew = ReportedErrors.TryAdd(error, true);
             if (isNew)
                 result.SetResult(ResultState.Failure, error.Message);
             else

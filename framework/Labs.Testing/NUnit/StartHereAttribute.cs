@@ -4,8 +4,10 @@ using NUnit.Framework.Internal;
 
 namespace Labs.Testing;
 
-/// <summary>Puts the tests of a suite in the order of the handout, and afterwards prints the results and what to do. The build adds it to
-/// each suite's assembly.</summary>
+/// <summary>Hooks into NUnit for a whole test assembly: arranges the tests after discovery, and prints the summary after the last
+/// test.</summary>
+/// <remarks>The build adds this attribute to each suite's assembly. It is named after the summary's line "Start here", which tells the
+/// student which failure to fix first.</remarks>
 [AttributeUsage(AttributeTargets.Assembly)]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class StartHereAttribute : TestActionAttribute, IApplyToTest
@@ -13,7 +15,7 @@ public sealed class StartHereAttribute : TestActionAttribute, IApplyToTest
     /// <inheritdoc/>
     public override ActionTargets Targets => ActionTargets.Suite;
 
-    /// <summary>Arranges the tests that NUnit has found.</summary>
+    /// <summary>Puts the tests that NUnit has found in the lab's order, and adds the tests that have no method.</summary>
     public void ApplyToTest(Test test)
     {
         if (test is TestAssembly { Assembly: { } assembly } tests)

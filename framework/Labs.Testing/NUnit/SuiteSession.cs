@@ -6,37 +6,54 @@ using NUnit.Framework.Internal;
 
 namespace Labs.Testing;
 
-/// <summary>Runs a lab's tests on a submission during one <c>dotnet test</c>.</summary>
+/// <summary>Runs the scenarios of one test assembly during <c>dotnet test</c>, and holds the state that they share.</summary>
 /// <remarks>
-/// <para>NUnit sees each scenario as one test, and <see cref="ScenarioCommand"/> passes it to this class. The session loads the submission
-/// once, runs each scenario's trials, and reports one that did not pass. Under a debugger, <see cref="DebugSession"/> runs a single trial
-/// instead.</para>
-/// <para>The session ends with a summary. After a failure, that is printed as a warning, because the terminal logger of <c>dotnet test</c>
-/// shows only errors and warnings at the end. That logger stays on, because without it a run of a whole solution file loses failures or
-/// hangs. So <see cref="LoggerRows"/> fits the lines to it.</para>
-/// <para>A change must keep this rule: trials run through <see cref="TrialRunner"/>, and are judged by a <see cref="VerdictRule"/>, as in
-/// the grader. So a seed gives students the same result in both.</para>
+/// <para>NUnit sees each scenario as one test, which <see cref="ScenarioCommand"/> passes to this class. The session loads the submission
+/// once, runs each scenario's trials, and reports one trial that didn't pass. Under a debugger, <see cref="DebugSession"/> runs a single
+/// trial instead.</para>
+/// <para>Unlike the grader, the session runs all trials in its own process, and can't kill a trial that never ends. Such a trial keeps its
+/// memory. If too little memory is left, the remaining scenarios are skipped, instead of being blamed for the shortage.</para>
+/// <para>The session ends with a summary. After a failure, the summary is printed as a warning, because the terminal logger of
+/// <c>dotnet test</c> shows only errors and warnings at the end. That logger can't simply be turned off: without it, a run of a whole
+/// solution file loses failures or hangs.</para>
+/// <para>Trials must run through <see cref="TrialRunner"/> and be judged by a <see cref="VerdictRule"/>, as in the grader, so that a seed
+/// gives students the same result in both.</para>
 /// </remarks>
 internal sealed class SuiteSession
 {
-    private const string HeapIsTaken = "The remaining scenarios were not run, because code that never ends has taken their memory.";
+    private const string HeapExhaustedMessage =
+        "The remaining scenarios were not run, because code that never ends has taken their memory.";
 
+    // Lazy also caches an exception of the constructor, so every test of the assembly gets the same exception object.
     private static readonly ConcurrentDictionary<Assembly, Lazy<SuiteSession>> Sessions = new();
 
     private readonly Suite _suite;
     private readonly SuiteSettings _settings;
+
+    // Where the submission and its repository are, and the loaded submission.
     private readonly SuitePlace _place;
     private readonly Subject _subject;
-    private readonly RememberedSeeds? _remembered;
+
+    // Null outside a repository.
+    private readonly RememberedSeeds? _rememberedSeeds;
+
+    // Null unless a debugger is attached.
     private readonly DebugSession? _debug;
+
     private readonly LimitedReplay _replay;
     private readonly TestFailures _failures;
     private readonly TestSummary _summary;
+
+    // For `labs status`. Both are null unless the lab's tests run on the student's own code.
     private readonly LastTestRuns? _lastRuns;
     private readonly TestedSources? _sources;
+
     private readonly Dictionary<Scenario, TestOutcome> _outcomes = [];
+
+    // Findings that are worth a warning, but don't fail a trial.
     private readonly List<Advice> _advice = [];
-    private bool _isHeapTaken;
+
+    private bool _isHeapExhausted;
 
     private SuiteSession(Assembly assembly)
     {
@@ -44,12 +61,13 @@ internal sealed class SuiteSession
         _settings = SuiteSettings.FromEnvironment();
         var entry = DebugEntryAttribute.Of(assembly);
         bool isDebugging = entry?.IsAttached ?? Debugger.IsAttached;
+        // Weaving instruments the compiled code, but a debugger needs the original.
         _suite = tested.Load(weave: !isDebugging);
         _settings.CheckPart(_suite);
         _place = tested.Place;
         PrintHeading();
         _subject = _place.Load(weave: !isDebugging);
-        _remembered = _place.Root is null ? null : new RememberedSeeds(_place.Root);
+        _rememberedSeeds = _place.Root is null ? null : new RememberedSeeds(_place.Root);
         _debug = isDebugging ? new DebugSession(_place, _suite.Lab.Name, entry, RunNotes.Writer) : null;
         _replay = new LimitedReplay(_subject, _settings.TimeLimit);
         _failures = new TestFailures(_place.ForReports(_suite.Lab), _replay);
@@ -67,7 +85,8 @@ internal sealed class SuiteSession
     public static SuiteSession Of(Assembly assembly) =>
         Sessions.GetOrAdd(assembly, static key => new Lazy<SuiteSession>(() => new SuiteSession(key))).Value;
 
-    /// <summary>Prints the summary of a suite's run, and stores its results for <c>labs status</c>.</summary>
+    /// <summary>Prints the summary of a suite's run, and stores its results for <c>labs status</c>. Does nothing if no session was created,
+    /// or under a debugger.</summary>
     public static void End(Assembly assembly)
     {
         if (Sessions.TryGetValue(assembly, out var session) && session is { IsValueCreated: true, Value._debug: null })
@@ -86,7 +105,8 @@ internal sealed class SuiteSession
         }
         catch (SubjectException missing) when (scenario is { Points: 0, IsMine: false } && missing.IsUnwritten)
         {
-            _outcomes[scenario] = LeaveOut(scenario, test);
+            // The submission lacks a class, but only for a scenario of the lab that gives no points.
+            _outcomes[scenario] = SkipOptionalPart(scenario, test);
         }
         catch (SubjectException error)
         {
@@ -108,8 +128,8 @@ internal sealed class SuiteSession
         if (_sources is not null)
             _lastRuns?.Keep(_sources, _suite.Scenarios, _outcomes, isSeedChosen: _settings.Seed is not null);
         var lines = _summary.Lines(_outcomes, _failures, _advice);
-        if (_isHeapTaken)
-            lines = lines.Append(HeapIsTaken);
+        if (_isHeapExhausted)
+            lines = lines.Append(HeapExhaustedMessage);
         RunNotes.WriteLast(string.Join('\n', lines), HasFailed);
     }
 
@@ -123,8 +143,8 @@ internal sealed class SuiteSession
 
         if (_debug is not null && !OptionalPart.IsMissing(scenario, _subject))
             return Debug(_debug, scenario, test);
-        if (_isHeapTaken || TestHeap.IsHalfFull())
-            return GiveUp(test);
+        if (_isHeapExhausted || TestHeap.IsHalfFull())
+            return SkipForLackOfMemory(test);
         return RunTrials(scenario, test);
     }
 
@@ -142,48 +162,52 @@ internal sealed class SuiteSession
 
     private TestOutcome RunTrials(Scenario scenario, TestResult test)
     {
-        bool isOnce = scenario.Plan is not null || OptionalPart.IsMissing(scenario, _subject);
-        List<ulong> ofGrade = [.. SeedsOf(scenario)];
-        List<ulong> seeds = [.. RememberedOf(scenario).Union(ofGrade).Take(isOnce ? 1 : int.MaxValue)];
+        // The seed makes no difference if a saved plan fixes the steps, or if the submission lacks the interface of an optional part.
+        bool needsOneTrial = scenario.Plan is not null || OptionalPart.IsMissing(scenario, _subject);
+        List<ulong> regularSeeds = [.. RegularSeedsOf(scenario)];
+        List<ulong> seeds = [.. RememberedSeedsOf(scenario).Union(regularSeeds).Take(needsOneTrial ? 1 : int.MaxValue)];
+        // Unlike grading, this rule tolerates no timeouts, because a student who is looking for bugs wants to see even rare ones.
         var rule = VerdictRule.OfDebugging(scenario);
+        // If earlier scenarios left memory behind and this scenario then hits a limit, it may not be at fault. Measure before it runs.
         bool hasLeftovers = TestHeap.HasLeftovers();
-        var results = new TrialBatch(seeds, seed => RunTrial(scenario, seed, ofGrade.IndexOf(seed)), _settings.TimeLimit, rule).Run();
+        var results = new TrialBatch(seeds, seed => RunTrial(scenario, seed, regularSeeds.IndexOf(seed)), _settings.TimeLimit, rule).Run();
         bool hasPassed = rule.Judge(TrialTally.Of(results)) == Verdict.Passed;
         if (!hasPassed && hasLeftovers && results.Exists(TrialBatch.HasMetHostLimit))
-            return GiveUp(test);
+            return SkipForLackOfMemory(test);
 
-        Remember(scenario, results);
+        UpdateRememberedSeeds(scenario, results);
         _advice.AddRange(Advice.In(scenario, results));
         if (hasPassed)
         {
             Pass(results, test);
-            return isOnce || results.Count >= scenario.Trials ? TestOutcome.Passed : TestOutcome.PassedFewTrials;
+            return needsOneTrial || results.Count >= scenario.Trials ? TestOutcome.Passed : TestOutcome.PassedFewTrials;
         }
 
         var failed = new FailedTest(scenario, results, seeds.Count);
         if (!scenario.IsMine && FailureReport.IsLeftOut(scenario, failed.Shown))
-            return LeaveOut(scenario, test);
+            return SkipOptionalPart(scenario, test);
         _failures.Add(failed with { Shown = _replay.ProbeFailure(scenario, failed.Shown) }, test);
         return failed.Shown.IsUnwritten() ? TestOutcome.Unwritten : TestOutcome.Failed;
     }
 
-    // A remembered seed that a grade doesn't have gets the number -1.
-    private TrialResult RunTrial(Scenario scenario, ulong seed, int number)
+    // trialIndex is the seed's position among the regular seeds, or -1 for a remembered seed that isn't among them. It decides whether the
+    // trial is probed, which means that the servers' state is inspected while it runs. RunTrials probes a reported failure afterwards.
+    private TrialResult RunTrial(Scenario scenario, ulong seed, int trialIndex)
     {
         var watch = Stopwatch.StartNew();
         var options = new TrialOptions
         {
-            Probing = ProbeRule.OfTrial(number, probesLater: true),
+            Probing = ProbeRule.OfTrial(trialIndex, probesLater: true),
             IsNearHostLimit = () => 2 * watch.Elapsed > _settings.TimeLimit || TestHeap.IsHalfFull(),
         };
         return TestHeap.Guard(seed, () => TrialRunner.Run(scenario, _subject, seed, options));
     }
 
-    private void Remember(Scenario scenario, List<TrialResult> results)
+    private void UpdateRememberedSeeds(Scenario scenario, List<TrialResult> results)
     {
         var seedsOf = results.ToLookup(result => result.Verdict, result => result.Seed);
         if (scenario.Plan is null && !OptionalPart.IsMissing(results[0]))
-            _remembered?.Update(_suite.Lab.Name, scenario.SeedName, [.. seedsOf[Verdict.Failed]], [.. seedsOf[Verdict.Passed]]);
+            _rememberedSeeds?.Update(_suite.Lab.Name, scenario.SeedName, [.. seedsOf[Verdict.Failed]], [.. seedsOf[Verdict.Passed]]);
     }
 
     private static void Pass(List<TrialResult> results, TestResult test)
@@ -194,30 +218,32 @@ internal sealed class SuiteSession
         test.SetResult(ResultState.Success);
     }
 
-    private TestOutcome GiveUp(TestResult test)
+    private TestOutcome SkipForLackOfMemory(TestResult test)
     {
-        // A loop in a crashed node fails no scenario, but a run that couldn't finish must not be green.
-        if (!HasFailed && !_isHeapTaken)
-            test.SetResult(ResultState.Failure, $"{HeapIsTaken} Run them with: {_place.Command("grade", _suite.Lab.Name)}");
+        // An endless loop in a crashed node can use up memory without failing any scenario. But a run that couldn't finish must not be
+        // green, so if nothing has failed yet, the first skipped test fails.
+        if (!HasFailed && !_isHeapExhausted)
+            test.SetResult(ResultState.Failure, $"{HeapExhaustedMessage} Run them with: {_place.Command("grade", _suite.Lab.Name)}");
         else
             test.SetResult(ResultState.Ignored, "Not run.");
-        _isHeapTaken = true;
+        _isHeapExhausted = true;
         return TestOutcome.NotRun;
     }
 
-    private static TestOutcome LeaveOut(Scenario scenario, TestResult test)
+    private static TestOutcome SkipOptionalPart(Scenario scenario, TestResult test)
     {
         test.SetResult(ResultState.Ignored, $"Part {scenario.Part} is optional, and not written yet.");
         return TestOutcome.Unwritten;
     }
 
-    private IEnumerable<ulong> SeedsOf(Scenario scenario)
+    /// <summary>Lists the seeds that are derived from the base seed and the scenario's name, one for each trial.</summary>
+    private IEnumerable<ulong> RegularSeedsOf(Scenario scenario)
     {
         ulong start = _settings.Seed ?? Seeds.OfLab(_suite.Lab.Name);
         return Enumerable.Range(0, _settings.Trials ?? scenario.Trials).Select(trial => Seeds.Derive(start, scenario.SeedName, trial));
     }
 
-    /// <summary>Lists the seeds that failed last time, and so run first. There are none if a certain seed was requested.</summary>
-    private IEnumerable<ulong> RememberedOf(Scenario scenario) =>
-        _settings.Seed is null ? _remembered?.Of(_suite.Lab.Name, scenario.SeedName) ?? [] : [];
+    /// <summary>Lists the seeds that failed last time, and so run first. There are none if the student has set a base seed.</summary>
+    private IEnumerable<ulong> RememberedSeedsOf(Scenario scenario) =>
+        _settings.Seed is null ? _rememberedSeeds?.Of(_suite.Lab.Name, scenario.SeedName) ?? [] : [];
 }

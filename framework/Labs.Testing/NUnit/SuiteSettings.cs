@@ -4,19 +4,23 @@ using NUnit.Framework;
 
 namespace Labs.Testing;
 
-/// <summary>The settings for a suite under <c>dotnet test</c>, from environment variables or else from <c>.runsettings</c>.</summary>
+/// <summary>The settings with which a student can change what <c>dotnet test</c> runs, such as only one part of a lab, or fewer
+/// trials.</summary>
+/// <remarks>They come from environment variables and from the test parameters in the repository's <c>.runsettings</c>. If both have a
+/// setting, the variable wins. An empty value counts as not set.</remarks>
 /// <param name="Trials">The number of trials for each scenario; null for the number in lab.json.</param>
-/// <param name="Seed">The base seed; null for the lab's default.</param>
+/// <param name="Seed">The base seed, from which the seeds of all trials are derived; null for the lab's default.</param>
 /// <param name="TimeLimit">The wall-clock time after which a trial is abandoned.</param>
 internal sealed record SuiteSettings(int? Trials, ulong? Seed, TimeSpan TimeLimit)
 {
     /// <summary>The letter of the only part to run; null for all parts.</summary>
     public string? Part { get; private init; }
 
-    /// <summary>The name of the setting that has chosen the trials; null if none has.</summary>
+    /// <summary>Where <see cref="Trials"/> came from, for messages, such as <c>LABS_TRIALS</c>; null if it isn't set.</summary>
     public string? TrialsName { get; private init; }
 
-    /// <summary>A sentence for each setting that makes the run differ from a grade.</summary>
+    /// <summary>A sentence such as <c>LABS_TRIALS is 5</c> for each setting that is in effect, to remind the student that the run differs
+    /// from grading.</summary>
     public IReadOnlyList<string> Given { get; private init; } = [];
 
     /// <exception cref="FormatException">A setting has an invalid value.</exception>
@@ -35,7 +39,8 @@ internal sealed record SuiteSettings(int? Trials, ulong? Seed, TimeSpan TimeLimi
         };
     }
 
-    /// <summary>Checks that a lab has the chosen part. One file serves all labs, so it may still name a part of the last one.</summary>
+    /// <summary>Checks that a lab has the chosen part. All labs share one <c>.runsettings</c>, so the file may still name a part of the lab
+    /// that the student worked on before.</summary>
     /// <exception cref="FormatException">The lab lacks that part.</exception>
     public void CheckPart(Suite suite)
     {
@@ -46,10 +51,11 @@ internal sealed record SuiteSettings(int? Trials, ulong? Seed, TimeSpan TimeLimi
             $"Part in .runsettings is '{Part}', but {suite.Lab.Name} has no such part; write {string.Join(", ", parts)}, or nothing.");
     }
 
-    /// <summary>Whether a scenario is not in the chosen part. A student's own plans always run.</summary>
+    /// <summary>Whether a scenario is skipped because it isn't in the chosen part. A student's own plans (saved trials) always
+    /// run.</summary>
     public bool Skips(Scenario scenario) => Part is not null && scenario.Part != Part && scenario is not { IsMine: true, Plan: not null };
 
-    // A script may pass 0 for the number in lab.json.
+    // A script may pass 0 to mean "the number in lab.json", so 0 counts as not set.
     private static Setting? TrialsParameter() => Parameter("Trials") is { Text: not "0" } trials ? trials : null;
 
     private static Setting? Variable(string name) =>
@@ -58,6 +64,7 @@ internal sealed record SuiteSettings(int? Trials, ulong? Seed, TimeSpan TimeLimi
     private static Setting? Parameter(string name) =>
         TestContext.Parameters.Get(name)?.Trim() is { Length: > 0 } text ? new($"{name} in .runsettings", text) : null;
 
+    // An unparsed value. Name says where the value came from, so that an error message can tell the student what to change.
     private sealed record Setting(string Name, string Text)
     {
         public int AsCount() => int.TryParse(Text, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && count > 0

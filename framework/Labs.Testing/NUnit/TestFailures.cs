@@ -5,33 +5,43 @@ using NUnit.Framework.Internal;
 
 namespace Labs.Testing;
 
-/// <summary>The failures of one <c>dotnet test</c>. Each bug gets one report, one replay and one picture.</summary>
+/// <summary>Decides how much to say about each failed test in a run of <c>dotnet test</c>, and sets the tests' results.</summary>
+/// <remarks>
+/// <para>One bug often fails dozens of scenarios. A <i>full</i> report reruns the trial with tracing, and draws a <i>picture</i> (an HTML
+/// diagram), which takes time and fills the screen. So only the first failure with each cause gets a full report, up to a limit. The other
+/// tests get a short message.</para>
+/// <para>To recognize equal causes without a rerun, each failure first gets a <i>brief</i> report, made from the original run alone. A
+/// report is <i>unwritten</i> if it only shows that the student hasn't written some code yet.</para>
+/// </remarks>
+/// <param name="place">Says how reports write paths and commands, and where they save their files.</param>
 internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
 {
-    // One bug can break many rules, and each replay makes the student wait.
-    private const int ReportsMax = 4;
+    // One bug can look like many causes, because it breaks many of the lab's rules, and each rerun makes the student wait. The limit
+    // doesn't apply to unwritten code, which needs no rerun, or to the failure that the student should fix first.
+    private const int FullReportsMax = 4;
 
-    // These reports are brief, which means made without a replay, so that all of them can be compared. The first list has each
-    // failure, and the second only those whose test got a whole report.
+    // Both lists hold brief reports, so that their items can be compared. The first has every failure, and the second only those whose test
+    // also got a full report.
     private readonly List<FailureReport> _allFailures = [];
     private readonly List<FailureReport> _reportedInFull = [];
 
-    /// <summary>The whole report of the failure to fix first; null if no test has failed.</summary>
+    /// <summary>The full report of the failure to fix first; null if no test has failed.</summary>
     public FailureReport? First { get; private set; }
 
-    /// <summary>The report of an untraced run for each failed scenario.</summary>
+    /// <summary>The brief report of each failed scenario.</summary>
     public IReadOnlyList<FailureReport> All => _allFailures;
 
-    /// <summary>Fails a test with the whole report of an untraced run.</summary>
+    /// <summary>Fails a test with the given report as its message, without a rerun, and without recording the failure.</summary>
     public static void Fail(TestResult test, FailureReport report) =>
         test.SetResult(ResultState.Failure, MessageOf(new ReportLayout(report).Lines()), StackTraceOf(report, clue: null));
 
-    /// <summary>Returns a few lines about the failures other than the first.</summary>
+    /// <summary>Returns a few lines for the summary about the failures other than <see cref="First"/>.</summary>
     public List<ReportLine> Others() => First is null
         ? []
         : new FailureOverview(_allFailures) { First = _allFailures.First(brief => brief.Scenario == First.Scenario) }.OtherLines();
 
-    /// <summary>Fails the test of a scenario that lacks a usable class of the submission.</summary>
+    /// <summary>Fails the test of a scenario that couldn't run, because a class that it needs from the submission is missing or
+    /// unusable.</summary>
     public void Add(Scenario scenario, SubjectException error, TestResult test)
     {
         var violation = new Violation(error.Message);
@@ -45,35 +55,38 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
         test.SetResult(ResultState.Failure, error.Message);
     }
 
-    /// <summary>Gives a test its whole report, or a short message if an earlier report is enough.</summary>
+    /// <summary>Records a scenario whose trials didn't pass, and gives its test either a full report or a short message.</summary>
     public void Add(FailedTest failed, TestResult test)
     {
         var brief = failed.Report() with { PathFor = place.PathFor };
         _allFailures.Add(brief);
-        var alike = _reportedInFull.Find(earlier => HaveSameCause(earlier, brief));
-        bool hasRoom = brief.IsUnwritten || _reportedInFull.Count(earlier => !earlier.IsUnwritten) < ReportsMax;
-        if (alike is null && (hasRoom || IsFirstToFix(brief)))
+        var sameCause = _reportedInFull.Find(earlier => HaveSameCause(earlier, brief));
+        bool hasRoom = brief.IsUnwritten || _reportedInFull.Count(earlier => !earlier.IsUnwritten) < FullReportsMax;
+        if (sameCause is null && (hasRoom || IsFirstToFix(brief)))
             ReportInFull(failed, brief, test);
         else
-            ReportInShort(failed, brief, alike, test);
+            ReportInShort(failed, brief, sameCause, test);
     }
 
-    // Any message takes a row or two in a terminal, and dozens of them would push the report far up. The summary counts these tests.
-    private static string ReferenceTo(FailureReport alike) => RunNotes.IsOnlyPrinted ? "" : $"Fails like {alike.Scenario}.";
+    // In a terminal, any message takes a row or two, and dozens of them would push the full report off the screen. So the message is empty
+    // there. The summary still counts these tests.
+    private static string ReferenceTo(FailureReport sameCause) => RunNotes.IsOnlyPrinted ? "" : $"Fails like {sameCause.Scenario}.";
 
     private static bool HaveSameCause(FailureReport one, FailureReport other) =>
         one.IsUnwritten ? one.Reason == other.Reason : FailureOverview.AreAlike(one, other);
 
     private static string MessageOf(List<ReportLine> lines)
     {
-        // This logger has used most of the first row for the test's name.
+        // The terminal logger has already used most of the first row for the test's name, so begin on a new row.
         if (RunNotes.HasTerminalLogger)
             return string.Join('\n', lines.SelectMany(LoggerRows.Of).Prepend(""));
-        // The reason stays one line, because editors show it in their lists. Its head is two spaces; a label or a time is longer.
+        // Don't wrap the failure's reason, because editors show that line in their lists of tests. The reason is recognized by its head
+        // (the text before it), which is two spaces, whereas a label or a time is longer.
         return string.Join('\n', lines.SelectMany(line => line.Head.Length > 2 ? line.Wrap(LoggerRows.Width) : [line.ToString()]));
     }
 
-    // Editors jump to the frames of this text. Without an exception, they get an invented frame for the line that likely has the bug.
+    // Editors turn the frames of a test's stack trace into links. If the failure has a real trace, keep only the student's frames.
+    // Otherwise, invent a frame for the clue, the line that most likely has the bug.
     private static string? StackTraceOf(FailureReport report, SourceLine? clue)
     {
         if (CodePlace.In(report.Details) is not null)
@@ -81,21 +94,21 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
         return clue is null ? null : $"   at Clue.WasSeenHere() in {clue.File}:line {clue.Line}";
     }
 
-    // The overview decides the order, so that the summary and the tests agree on it.
+    // Whether a new failure outranks those reported in full so far. FailureOverview decides, so that the summary and the tests agree.
     private bool IsFirstToFix(FailureReport brief) =>
         new FailureOverview([.. _reportedInFull, brief]).First.Scenario == brief.Scenario;
 
-    // alike is the earlier failure with the same cause; null if there is none, and the test only came after ReportsMax others.
-    private void ReportInShort(FailedTest failed, FailureReport brief, FailureReport? alike, TestResult test)
+    // sameCause is the earlier failure with the same cause. It is null if the cause is new, but the limit of full reports has been reached.
+    private void ReportInShort(FailedTest failed, FailureReport brief, FailureReport? sameCause, TestResult test)
     {
-        // This writes the file from which a debugger takes the trial.
+        // Save the trial even without a full report, so that the student can debug this test.
         ShownFailure.Of(failed.Scenario, brief, replay: null, place).Keep(picture: null, isLast: false);
-        if (alike is null)
+        if (sameCause is null)
             test.SetResult(ResultState.Failure, MessageOf([new("", brief.Headline), new("", "Run this test alone for its whole report.")]));
         else if (brief.IsUnwritten)
             test.SetResult(ResultState.Ignored, $"Needs {CodePlace.In(brief.Details)?.Method ?? "missing code"}.");
         else
-            test.SetResult(ResultState.Failure, ReferenceTo(alike));
+            test.SetResult(ResultState.Failure, ReferenceTo(sameCause));
     }
 
     private void ReportInFull(FailedTest failed, FailureReport brief, TestResult test)
@@ -103,6 +116,7 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
         var shown = ShownFailure.Of(failed.Scenario, brief, () => replay.Run(failed.Scenario, failed.Shown), place);
         bool isFirstToFix = IsFirstToFix(brief);
         string? picture = shown.Draw();
+        // Commands that are given no scenario act on the "last" failure, which should be the failure to fix first.
         shown.Keep(picture, isLast: isFirstToFix);
         if (picture is not null)
             TestContext.AddTestAttachment(Path.Combine(place.Root!, picture), "The run as a picture");

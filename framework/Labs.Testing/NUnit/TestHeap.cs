@@ -3,7 +3,10 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The heap that all trials of <c>dotnet test</c> share. Its limit is set in <c>Suites.props</c>.</summary>
+/// <summary>Turns running out of memory into an ordinary failed trial, instead of a crash of <c>dotnet test</c>.</summary>
+/// <remarks>All trials share the heap of the test process, whose limit is set in <c>Suites.props</c>. A student's endless loop can fill the
+/// heap, and then even reporting the failure would throw. So this class holds a block of memory in reserve, and releases it as soon as any
+/// thread throws <see cref="OutOfMemoryException"/>.</remarks>
 internal static class TestHeap
 {
     private const int Megabyte = 1024 * 1024;
@@ -11,47 +14,54 @@ internal static class TestHeap
 
     private static readonly long Limit = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
-    // This is given up when the heap is full, so that the trial can still end and be reported. Its pages are never touched.
+    // Null after an overflow, until the next trial allocates it again. Its pages are never touched, so it counts against the heap's limit
+    // without using physical memory.
     private static byte[]? _reserve;
-    private static int _overflows;
+    private static int _overflowCount;
 
-    static TestHeap() => AppDomain.CurrentDomain.FirstChanceException += NoteOverflow;
+    // This event is raised before any catch block runs, so it also sees the exceptions that a submission swallows.
+    static TestHeap() => AppDomain.CurrentDomain.FirstChanceException += OnFirstChanceException;
 
-    /// <summary>Whether the objects that are still in use take half of the heap.</summary>
-    public static bool IsHalfFull() => Holds(Limit / 2);
+    /// <summary>Whether the objects that are still in use take more than half of the heap.</summary>
+    public static bool IsHalfFull() => LiveBytesExceed(Limit / 2);
 
-    /// <summary>Whether earlier trials have left so much behind that the next one may lack memory. Ask only between trials.</summary>
-    public static bool HasLeftovers() => Holds(ReserveBytes + (Limit / 16));
+    /// <summary>Whether earlier trials still hold so much memory that the next trial may run short.</summary>
+    /// <remarks>Call this only between trials, or a running trial's objects count as leftovers.</remarks>
+    public static bool HasLeftovers() => LiveBytesExceed(ReserveBytes + (Limit / 16));
 
-    /// <summary>Runs a trial. It fails if the heap overflows meanwhile, even if the submission catches the exception.</summary>
+    /// <summary>Runs a trial, and fails it if the heap overflows meanwhile, even if the submission catches the exception.</summary>
+    /// <remarks>An overflow on any thread counts, so a trial can fail here because a parallel trial has taken the memory.
+    /// <see cref="TrialBatch"/> deals with that.</remarks>
     public static TrialResult Guard(ulong seed, Func<TrialResult> run)
     {
-        int overflowsBefore = Volatile.Read(ref _overflows);
+        int overflowsBefore = Volatile.Read(ref _overflowCount);
         try
         {
             _reserve ??= GC.AllocateUninitializedArray<byte>(ReserveBytes);
             var result = run();
-            bool hasOverflowed = Volatile.Read(ref _overflows) != overflowsBefore;
-            // A loop that has used up its steps is endless, whichever trial has filled the heap.
-            bool isLoop = result.Run.Failure?.Kind == FailureKind.BusyLoop;
-            return hasOverflowed && !isLoop ? Overflowed(seed, result.Run.Failure?.Details ?? "") : result;
+            bool hasOverflowed = Volatile.Read(ref _overflowCount) != overflowsBefore;
+            // If the simulator has detected an endless loop, keep that failure. It is true no matter which trial filled the heap.
+            bool isBusyLoop = result.Run.Failure?.Kind == FailureKind.BusyLoop;
+            return hasOverflowed && !isBusyLoop ? OutOfMemoryResult(seed, result.Run.Failure?.Details ?? "") : result;
         }
         catch (OutOfMemoryException)
         {
-            return Overflowed(seed, details: "");
+            return OutOfMemoryResult(seed, details: "");
         }
     }
 
-    private static bool Holds(long bytes) =>
+    // A full collection is slow, so force it only if the cheap figure, which includes garbage, is over the threshold.
+    private static bool LiveBytesExceed(long bytes) =>
         GC.GetTotalMemory(forceFullCollection: false) > bytes && GC.GetTotalMemory(forceFullCollection: true) > bytes;
 
-    private static TrialResult Overflowed(ulong seed, string details) => TrialResult.WithoutRun(seed, MemoryFailure.Of(Limit, details));
+    private static TrialResult OutOfMemoryResult(ulong seed, string details) =>
+        TrialResult.WithoutRun(seed, MemoryFailure.Of(Limit, details));
 
-    private static void NoteOverflow(object? sender, FirstChanceExceptionEventArgs args)
+    private static void OnFirstChanceException(object? sender, FirstChanceExceptionEventArgs args)
     {
         if (args.Exception is not OutOfMemoryException)
             return;
         _reserve = null;
-        Interlocked.Increment(ref _overflows);
+        Interlocked.Increment(ref _overflowCount);
     }
 }

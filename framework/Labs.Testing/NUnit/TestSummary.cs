@@ -2,16 +2,21 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The end of a <c>dotnet test</c>: advice, the result of each part, the settings, and what to do next.</summary>
+/// <summary>Writes the summary at the end of <c>dotnet test</c>, which tells a student how each part of the lab went, and what to do
+/// next.</summary>
+/// <remarks>The student sees the bottom of the output first, so the most important lines come last: either the one failure to start with,
+/// or the next step if nothing has failed.</remarks>
+/// <param name="place">Knows the tested submission, and writes the paths and commands that refer to it.</param>
+/// <param name="isMine">Whether the run was of the student's own tests, instead of the lab's.</param>
 internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings settings, bool isMine)
 {
     private static readonly ReportLine Blank = new("", "");
 
     private readonly TestCommandLine _commands = place.TestCommands(suite.Lab, isMine);
 
-    /// <summary>Returns the lines, with the most important ones last.</summary>
-    /// <param name="outcomes">The scenarios that NUnit was asked to run.</param>
-    /// <param name="advice">What the trials have shown without failing.</param>
+    /// <summary>Returns the summary's lines, wrapped if the logger needs that.</summary>
+    /// <param name="outcomes">The outcomes of the scenarios that NUnit was asked to run.</param>
+    /// <param name="advice">Findings that are worth a warning, but didn't fail a trial.</param>
     public IEnumerable<string> Lines(IReadOnlyDictionary<Scenario, TestOutcome> outcomes, TestFailures failures, List<Advice> advice)
     {
         List<ReportLine> lines = [.. AdviceLines(advice, failures)];
@@ -29,9 +34,9 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
             lines.Add(Detail("These are too few trials to find rare failures; a grade runs more."));
 
         if (failures.First is { } first)
-            lines.AddRange(StartLines(first).Prepend(Blank));
+            lines.AddRange(StartHereLines(first).Prepend(Blank));
         else if (!isMine && !place.IsReference)
-            lines.AddRange([.. NextLines(parts.FindAll(part => part.HasRun)), .. OtherLabLines()]);
+            lines.AddRange([.. NextStepLines(parts.FindAll(part => part.HasRun)), .. OtherLabReminder()]);
         return RunNotes.HasTerminalLogger ? lines.SelectMany(LoggerRows.Of) : lines.Select(line => line.ToString());
     }
 
@@ -46,7 +51,8 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
             .Blocks(advice, failures.All)
             .SelectMany(block => block.With((scenario, seed) => place.ReplayCommand(suite.Lab, scenario, seed)).Append(Blank));
 
-    private IEnumerable<ReportLine> StartLines(FailureReport first)
+    // Describes the failure to fix first. If it only means that some code isn't written yet, there is no run worth examining.
+    private IEnumerable<ReportLine> StartHereLines(FailureReport first)
     {
         yield return Sentence($"Start here: {first.Title} (part {first.Part})");
         yield return Detail(first.Headline);
@@ -71,8 +77,9 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
         yield return Command(picture);
     }
 
-    // In the repository's root, the labs run one after the other. One that passes must not hide where to start in an earlier one.
-    private ReportLine[] OtherLabLines()
+    // In the repository's root, `dotnet test` runs the labs one after the other, so a passing lab's summary could hide an earlier lab's
+    // failure. If the most recently shown failure belongs to another lab, and its saved result is still a failure, point back to it.
+    private ReportLine[] OtherLabReminder()
     {
         if (place is not { IsOwnWork: true, Root: { } root } || new ShownTrials(root).Last() is not { } last || last.Lab == suite.Lab.Name)
             return [];
@@ -93,17 +100,20 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
         }
     }
 
-    private ReportLine[] NextLines(List<PartOutcome> run)
+    // Suggests the next step after a run without failures. partsRun has the parts in which at least one scenario ran, in order.
+    private ReportLine[] NextStepLines(List<PartOutcome> partsRun)
     {
-        if (run.Count == 0)
+        if (partsRun.Count == 0)
             return settings.Part is null ? [] : [Sentence("No scenario was run. Change Part in .runsettings, or clear it.")];
-        if (run.Find(part => !part.HasPassed && !part.HasFailed) is { } begun)
-            return [Sentence($"Next, run all of part {begun.Name}:"), Command(_commands.ForPart(begun.Name))];
-        if (run.Exists(part => part.HasFewTrials))
+        if (partsRun.Find(part => !part.HasPassed && !part.HasFailed) is { } partlyRun)
+            return [Sentence($"Next, run all of part {partlyRun.Name}:"), Command(_commands.ForPart(partlyRun.Name))];
+        if (partsRun.Exists(part => part.HasFewTrials))
             return [Sentence($"Next, run the tests without {settings.TrialsName}.")];
 
-        string last = run[^1].Name;
-        var later = suite.Scenarios.FirstOrDefault(scenario => scenario.Points > 0 && string.CompareOrdinal(scenario.Part, last) > 0);
+        // A part that gives no points is optional, so it is never suggested.
+        string lastPart = partsRun[^1].Name;
+        var later =
+            suite.Scenarios.FirstOrDefault(scenario => scenario.Points > 0 && string.CompareOrdinal(scenario.Part, lastPart) > 0);
         if (later is null)
             return [Command(place.Command("grade", suite.Lab.Name), "Next, get your points: ")];
         if (settings.Part is not null)

@@ -4,29 +4,36 @@ using NUnit.Framework.Internal;
 
 namespace Labs.Testing;
 
-/// <summary>Arranges the tests that NUnit has found in a suite.</summary>
+/// <summary>Edits NUnit's tree of discovered tests, so that <c>dotnet test</c> and editors show the scenarios that the course uses, in the
+/// lab's order.</summary>
+/// <remarks>
+/// <para>NUnit finds all scenario methods, and nothing else. But the course's <c>lab.json</c> may leave some methods out. And two kinds of
+/// scenario have no method: those that Labs generates, and <i>plans</i>, which are files with the steps of one trial.</para>
+/// <para>This code runs during discovery. It doesn't report errors, but leaves that to the first test, which loads the suite again.</para>
+/// </remarks>
 internal static class TestTree
 {
-    /// <summary>Arranges a lab's tests, or adds the plans to a student's own.</summary>
+    /// <summary>Arranges a lab's suite. For an assembly with a student's own tests, it only adds the student's plans.</summary>
     public static void Arrange(TestAssembly root, Assembly assembly)
     {
         try
         {
             var tested = new TestedSuite(assembly);
             if (tested.IsMine)
-                AddPlans(root, tested.ReadPlans());
+                AddStudentPlans(root, tested.ReadPlans());
             else
                 ArrangeLabTests(root, tested);
         }
         catch (Exception error) when (error is LabException or SubjectException)
         {
-            // The first test reports the error. A suite with a declared service may have no other.
+            // If all of the suite's scenarios are generated, there is no test yet that could report the error, so add one.
             if (!ScenariosIn(root).Any())
                 Add(root, assembly.GetName().Name!, [("The_suite_can_be_loaded", "")]);
         }
     }
 
-    // The generated tests are added first, so that they are ordered with the others. The plans are added last, and stay as they are.
+    // The generated scenarios (the "ladder", from no faults to all) are added first, so that they are ordered along with the methods. The
+    // plans are added last, so they are neither reordered nor collapsed.
     private static void ArrangeLabTests(TestAssembly root, TestedSuite tested)
     {
         var suite = tested.Load(weave: false);
@@ -37,7 +44,7 @@ internal static class TestTree
         // With a filter, NUnit may have found only some tests.
         Scenario[] found = [.. suite.Scenarios.Where(scenario => tests.ContainsKey(scenario.Name))];
         PutInOrder(found.Select(scenario => tests[scenario.Name]));
-        foreach (var part in OfUnwrittenParts(found, tested).GroupBy(scenario => scenario.Part))
+        foreach (var part in ScenariosOfUnwrittenParts(found, tested).GroupBy(scenario => scenario.Part))
             CollapseToOneTest(part.Key, [.. part.Select(scenario => tests[scenario.Name])]);
         AddIfAny(root, typeof(Plans).FullName!, suite.Scenarios.Where(scenario => scenario.Plan is not null));
     }
@@ -49,7 +56,7 @@ internal static class TestTree
             Add(root, fixtureName, tests);
     }
 
-    private static void AddPlans(TestAssembly root, IReadOnlyList<MyPlan> plans)
+    private static void AddStudentPlans(TestAssembly root, IReadOnlyList<MyPlan> plans)
     {
         // NUnit calls an assembly without tests invalid, but the student may have only plans, or nothing.
         root.RunState = RunState.Runnable;
@@ -57,7 +64,8 @@ internal static class TestTree
             Add(root, typeof(Plans).FullName!, plans.Select(plan => (plan.Name, "")));
     }
 
-    // Adds scenarios that have no method. NUnit needs one, so each of them gets the placeholder Plans.Run.
+    // Adds a fixture (a test class) for scenarios that have no method. NUnit requires a method, so they all get the placeholder Plans.Run.
+    // An empty Part means that the test gets no category.
     private static void Add(TestAssembly root, string fixtureName, IEnumerable<(string Name, string Part)> scenarios)
     {
         root.RunState = RunState.Runnable;
@@ -79,20 +87,20 @@ internal static class TestTree
         ? method.Method.IsDefined<ScenarioAttribute>(inherit: false) ? [method] : []
         : test.Tests.SelectMany(ScenariosIn);
 
-    // NUnit runs the tests of a fixture together. So a class gets another fixture wherever the handout comes back to it.
-    // For example, the order A.x, B.y, A.z needs three fixtures: A, B, and a second one for A.
+    // Makes NUnit run the tests in the given order. NUnit runs all tests of a fixture (a test class) together, so a class gets another
+    // fixture each time the order returns to it. For example, A.x, B.y, A.z needs three fixtures: A, B, and a second one for A.
     private static void PutInOrder(IEnumerable<TestMethod> tests)
     {
         HashSet<ITest> usedOriginals = [];
         TestSuite? previousOriginal = null, fixture = null;
-        // NUnit wraps each test in a suite for its method.
+        // NUnit wraps each discovered test in a suite for its method. If there is such a wrapper, move it instead of the test.
         foreach (var (position, test) in tests.Select(test => test.Parent as ParameterizedMethodSuite ?? (Test)test).Index())
         {
             var original = (TestSuite)test.Parent!;
             if (fixture is null || original != previousOriginal)
             {
                 bool isFirstUse = usedOriginals.Add(original);
-                fixture = isFirstUse ? original : FixtureBeside(original);
+                fixture = isFirstUse ? original : AddSiblingFixture(original);
                 previousOriginal = original;
                 fixture.Properties.Set(PropertyNames.Order, position);
             }
@@ -102,14 +110,16 @@ internal static class TestTree
         }
     }
 
-    private static TestFixture FixtureBeside(TestSuite original)
+    private static TestFixture AddSiblingFixture(TestSuite original)
     {
         var fixture = new TestFixture(original.TypeInfo!);
         ((TestSuite)original.Parent!).Add(fixture);
         return fixture;
     }
 
-    private static IEnumerable<Scenario> OfUnwrittenParts(Scenario[] scenarios, TestedSuite tested)
+    // An optional part of a lab has its own interface (Scenario.Needs), and is unwritten if the submission doesn't implement it. The
+    // submission is loaded only if some scenario needs such an interface.
+    private static IEnumerable<Scenario> ScenariosOfUnwrittenParts(Scenario[] scenarios, TestedSuite tested)
     {
         if (Array.TrueForAll(scenarios, scenario => scenario.Needs is null))
             return [];
@@ -117,7 +127,8 @@ internal static class TestTree
         return scenarios.Where(scenario => OptionalPart.IsMissing(scenario, subject));
     }
 
-    // The console shows only the name of a skipped test.
+    // Replaces the tests of an unwritten part with a single test. The console shows only the name of a skipped test, so the name itself has
+    // to give the reason.
     private static void CollapseToOneTest(string part, TestMethod[] tests)
     {
         tests[0].Name = $"Part_{part}_is_not_written_yet";
@@ -126,6 +137,7 @@ internal static class TestTree
             Remove(other);
     }
 
+    // Also removes the ancestors that become empty, except the root.
     private static void Remove(ITest test)
     {
         var parent = test.Parent!;

@@ -3,24 +3,27 @@ using System.Text;
 
 namespace Labs.Testing;
 
-/// <summary>The versions of the student's code and of the lab with which <c>dotnet test</c> has run.</summary>
-/// <param name="SourceHash">The hash of the student's files; empty if the tested code was built from other files.</param>
-/// <param name="LabHash">The hash of the suite, its <c>lab.json</c> and the release of Labs.</param>
-/// <param name="Models">The lower labs that models have replaced.</param>
+/// <summary>A fingerprint of the code that <c>dotnet test</c> ran. It is saved with the results, to tell later whether they are
+/// stale.</summary>
+/// <param name="SourceHash">The hash of the student's files, including those of the earlier labs that the run used. It is empty, and then
+/// matches nothing, if a file was saved after the build, because the tested code may differ from the files.</param>
+/// <param name="LabHash">The hash of the suite's sources, its <c>lab.json</c> and the release of Labs.</param>
+/// <param name="Models">The earlier labs whose solutions were replaced by the suite's fakes (<i>models</i>).</param>
 internal sealed record TestedSources(string SourceHash, string LabHash, IReadOnlyList<string> Models)
 {
     /// <summary>Hashes the files of a repository; returns null if one can't be read.</summary>
-    /// <param name="builtAt">The time of the build that is tested, in UTC; null if there is none.</param>
+    /// <param name="builtAt">The time of the tested build, in UTC; null to hash the files as they are, regardless of any build.</param>
     public static TestedSources? Read(string root, Lab lab, IReadOnlyList<string> models, DateTime? builtAt = null)
     {
         string labs = Path.Combine(root, "labs");
         try
         {
-            string[] own = [.. lab.BuildsOn.Except(models).Prepend(lab.Name).SelectMany(name => CodeIn(Path.Combine(labs, name, "src")))];
-            string[] suite = [Path.Combine(labs, lab.Name, Lab.FileName), .. CodeIn(Path.Combine(labs, lab.Name, "tests"))];
-            bool isSavedAfterBuild = own.Any(file => File.GetLastWriteTimeUtc(file) > builtAt);
-            string sourceHash = isSavedAfterBuild ? "" : Hash(own.Select(File.ReadAllText));
-            return new TestedSources(sourceHash, Hash(suite.Select(File.ReadAllText).Append(Release.Current)), models);
+            string[] studentFiles =
+                [.. lab.BuildsOn.Except(models).Prepend(lab.Name).SelectMany(name => CodeIn(Path.Combine(labs, name, "src")))];
+            string[] labFiles = [Path.Combine(labs, lab.Name, Lab.FileName), .. CodeIn(Path.Combine(labs, lab.Name, "tests"))];
+            bool isSavedAfterBuild = studentFiles.Any(file => File.GetLastWriteTimeUtc(file) > builtAt);
+            string sourceHash = isSavedAfterBuild ? "" : Hash(studentFiles.Select(File.ReadAllText));
+            return new TestedSources(sourceHash, Hash(labFiles.Select(File.ReadAllText).Append(Release.Current)), models);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

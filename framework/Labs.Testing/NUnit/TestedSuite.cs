@@ -3,48 +3,54 @@ using System.Runtime.Loader;
 
 namespace Labs.Testing;
 
-/// <summary>The assembly that <c>dotnet test</c> runs: a lab's suite, or a student's own tests for it.</summary>
+/// <summary>Loads the scenarios of the assembly that <c>dotnet test</c> runs, which is either a lab's suite or a student's own
+/// tests.</summary>
+/// <remarks>A student's tests (<see cref="MyTests"/>) are a separate assembly, which relies on the lab's suite for <c>lab.json</c> and for
+/// the location of the submission. So this class finds the lab's assembly in both cases.</remarks>
 internal sealed class TestedSuite
 {
-    private readonly Assembly _tested;
-    private readonly Assembly _lab;
+    private readonly Assembly _testedAssembly;
+    private readonly Assembly _labAssembly;
 
     public TestedSuite(Assembly tested)
     {
-        _tested = tested;
-        _lab = MyTests.SuiteNameOf(tested) is { } name
+        _testedAssembly = tested;
+        _labAssembly = MyTests.SuiteNameOf(tested) is { } name
             ? AssemblyLoadContext.GetLoadContext(tested)!.LoadFromAssemblyName(new AssemblyName(name))
             : tested;
     }
 
-    public bool IsMine => _tested != _lab;
+    /// <summary>Whether the assembly holds a student's own tests.</summary>
+    public bool IsMine => _testedAssembly != _labAssembly;
 
     /// <summary>The folders of the submission and the repository.</summary>
     /// <exception cref="SubjectException">The suite was built without a submission.</exception>
-    public SuitePlace Place => field ??= SuitePlace.Of(_lab);
+    public SuitePlace Place => field ??= SuitePlace.Of(_labAssembly);
 
-    /// <summary>Reads the student's plans.</summary>
+    /// <summary>Reads the student's plans, which are files with the steps of one trial. Outside a repository, there are none.</summary>
     /// <exception cref="LabException">A file can't be read.</exception>
     public IReadOnlyList<MyPlan> ReadPlans()
     {
         if (Place.Root is not { } root)
             return [];
-        string lab = Lab.Load(LabFile.PathOf(_lab)).Name;
+        string lab = Lab.Load(LabFile.PathOf(_labAssembly)).Name;
         return MyTests.ReadPlans(Path.Combine(root, "labs", lab, MyTests.Folder), lab);
     }
 
     /// <summary>Loads the scenarios.</summary>
-    /// <param name="weave">Whether to add the step budget to a student's own. Debuggers need the original code.</param>
+    /// <param name="weave">Whether to instrument a student's own scenarios, so that an endless loop in them fails instead of hanging.
+    /// A debugger needs the original code. The lab's scenarios are loaded as they are in either case.</param>
     /// <exception cref="LabException">A scenario, a plan or <c>lab.json</c> is wrong.</exception>
     public Suite Load(bool weave)
     {
-        var suite = Suite.Load(_lab);
+        var suite = Suite.Load(_labAssembly);
         if (!IsMine)
             return suite;
         if (!weave)
-            return MyTests.Load(suite, _tested, ReadPlans());
-        bool usesSubmission = _tested.GetReferencedAssemblies().Any(name => name.Name == suite.Lab.Assembly);
+            return MyTests.Load(suite, _testedAssembly, ReadPlans());
+        // The instrumented scenarios are loaded afresh, in isolation. If they refer to the student's classes, those must be loaded, too.
+        bool usesSubmission = _testedAssembly.GetReferencedAssemblies().Any(name => name.Name == suite.Lab.Assembly);
         var submission = usesSubmission ? SuitePlace.Read(Place.Subject) : null;
-        return new MyTests(SuitePlace.Read(_tested.Location), ReadPlans()) { Submission = submission }.Load(suite);
+        return new MyTests(SuitePlace.Read(_testedAssembly.Location), ReadPlans()) { Submission = submission }.Load(suite);
     }
 }
