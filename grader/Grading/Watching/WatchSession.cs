@@ -3,13 +3,16 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Runs a submission again whenever it or the student's own tests change.</summary>
+/// <summary>The loop of <c>labs watch</c>, which compiles and tests a student's code on every save, and shows the first failure.</summary>
 /// <remarks>
-/// <para>Each save starts a <i>round</i>, and the next save supersedes it. The compiler and the workers stay warm in between, and only
-/// what was saved is compiled. A round is of one of two kinds.</para>
-/// <para>Usually the lab's scenarios get the screen (<see cref="ShowLab"/>), and a failure of the student's own tests gets one line. But
-/// from when the own tests are saved until they pass, it is the other way round (<see cref="ShowOwnTestsFirst"/>). Own tests that don't
-/// compile get the screen only for one round, unless there are no scenarios of the lab to run.</para>
+/// <para>Each save starts a <i>round</i>, which is abandoned at the next save. For fast feedback, the compiler and the worker processes
+/// stay alive between rounds, and only outdated builds are recompiled. A <i>quick</i> run, with one trial of each scenario, comes before a
+/// <i>full</i> run, with as many trials as in a grade. Both stop at the first failure.</para>
+/// <para>There are two sets of tests: the lab's scenarios, and the <i>own tests</i>, which the student has written. Usually the lab's
+/// scenarios get the detailed report, and a failure of the own tests gets one line (<see cref="ShowLab"/>). A student who saves the own
+/// tests is working on them, so the roles are swapped until those tests pass (<see cref="ShowOwnTestsFirst"/>).</para>
+/// <para>A run that a save has interrupted also returns no failure. So check <see cref="SavedFiles.HaveChanged"/> before showing or
+/// recording a pass, as <see cref="OutcomeOf"/> does.</para>
 /// </remarks>
 internal sealed class WatchSession : IDisposable
 {
@@ -17,7 +20,8 @@ internal sealed class WatchSession : IDisposable
     private readonly WorkerPool _pool;
     private readonly PassedParts _passedParts = new();
 
-    // The optional parts that this round has found to be not written yet.
+    // A lab's scenarios are grouped into parts, such as "A". These are the optional parts whose code this round has found to be unwritten.
+    // Their failures are ignored.
     private readonly SortedSet<string> _leftOutParts = [];
 
     private readonly BuiltSuite _suite;
@@ -29,14 +33,16 @@ internal sealed class WatchSession : IDisposable
     private readonly WatchTrials _labTrials;
     private readonly WatchTrials _ownTrials;
 
-    // What is compiled; null if it must be compiled again, because it was saved or has an error.
+    // The current builds. Null means that the code must be compiled (again), because it was saved or did not compile.
     private LoadedSubmission? _submission;
     private MyTestsBuild? _ownTests;
 
     private bool _areOwnTestsFirst;
 
     /// <summary>Prepares the session.</summary>
-    /// <param name="scenarios">The lab's scenarios to run, in the suite's order; none for only the student's own.</param>
+    /// <param name="choice">Says where the submission's sources are.</param>
+    /// <param name="scenarios">The lab's scenarios to run, in the suite's order; empty to run only the student's own tests.</param>
+    /// <param name="jobs">The number of worker processes.</param>
     public WatchSession(BuiltSuite suite, SubmissionChoice choice, IReadOnlyList<Scenario> scenarios, WatchReport report, int jobs)
     {
         _commands = SuggestedCommands.Of(suite.Suite.Lab, choice);
@@ -46,11 +52,12 @@ internal sealed class WatchSession : IDisposable
         _files = new SavedFiles(choice, suite.Suite.Lab);
         _labTrials = new WatchTrials(_pool, _files, report, suite.Suite.Lab.Name)
         {
-            // A student who watches only an optional part wants to begin with it.
+            // Ignore a scenario that gives no points and fails only because its code is unwritten. But if no chosen scenario gives points,
+            // the student is about to write that optional code, and wants to see the failure.
             IsLeftOut = (scenario, result) => _scenarios.Any(other => other.Points > 0) && FailureReport.IsLeftOut(scenario, result),
             LeftOut = scenario => _leftOutParts.Add(scenario.Part),
         };
-        // A test that needs unwritten code is only news for a student who is working on it.
+        // Likewise, report an own test that needs unwritten code only while the student is working on the own tests.
         _ownTrials = new WatchTrials(_pool, _files, report, suite.Suite.Lab.Name)
         {
             IsLeftOut = (scenario, result) => !_areOwnTestsFirst && FailureReport.IsLeftOut(scenario, result),
@@ -60,7 +67,7 @@ internal sealed class WatchSession : IDisposable
     /// <summary>Selects the student's own tests to run. It may throw an <see cref="InputException"/>.</summary>
     public Func<MyTestsBuild, IReadOnlyList<Scenario>> ChooseOwnTests { get; init; } = build => build.Suite.Scenarios;
 
-    /// <summary>Remembers for <c>status</c> what the lab's scenarios have shown; null if the code is not the student's own.</summary>
+    /// <summary>Stores the results of the lab's scenarios for <c>labs status</c>; null if the code is not the student's own.</summary>
     public WatchRecords? Records { get; init; }
 
     /// <summary>Runs until the session is canceled.</summary>
@@ -68,7 +75,7 @@ internal sealed class WatchSession : IDisposable
     {
         for (bool isFirst = true; ; isFirst = false)
         {
-            TakeSavedFiles(isFirst);
+            PrepareRound(isFirst);
             _report.Begin();
             RunRound(cancel);
             _files.Wait(cancel);
@@ -82,17 +89,17 @@ internal sealed class WatchSession : IDisposable
         _compiler.Dispose();
     }
 
-    // Drops the builds that the last save has outdated, and chooses the kind of the next round.
-    private void TakeSavedFiles(bool isFirstRound)
+    // Discards the builds that the last save has made outdated, and decides which set of tests gets the detailed report.
+    private void PrepareRound(bool isFirstRound)
     {
         var before = _files.Versions;
         _files.Remember();
         bool areOwnTestsSaved = !isFirstRound && before.MyTests != _files.Versions.MyTests;
         if (before.Sources != _files.Versions.Sources) _submission = null;
 
-        // Tests that don't compile must not hide what a change of the sources does.
-        bool doOwnTestsKeepScreen = _areOwnTestsFirst && _ownTests is not null;
-        _areOwnTestsFirst = _scenarios.Count == 0 || areOwnTestsSaved || doOwnTestsKeepScreen;
+        // The own tests keep the report only if they compiled. Otherwise their error would hide the effect of every change to the solution.
+        bool doOwnTestsStayFirst = _areOwnTestsFirst && _ownTests is not null;
+        _areOwnTestsFirst = _scenarios.Count == 0 || areOwnTestsSaved || doOwnTestsStayFirst;
         bool doOwnTestsUseOldCode = _submission is null && _ownTests is { UsesSubmission: true };
         if (areOwnTestsSaved || doOwnTestsUseOldCode) _ownTests = null;
     }
@@ -115,7 +122,7 @@ internal sealed class WatchSession : IDisposable
         }
     }
 
-    // One trial of each scenario finds most failures within a second or two. So all trials of a grade come last.
+    // Runs the lab's scenarios and reports on them. The quick run finds most failures within a second or two, so the full run comes last.
     private void ShowLab(LoadedSubmission submission, bool alsoRunsOwnTests, CancellationToken cancel)
     {
         var quick = RunLabQuickly(submission, _report.ShowFixed, cancel);
@@ -123,29 +130,31 @@ internal sealed class WatchSession : IDisposable
         if (quick is Failed failed)
         {
             ShowFailure(submission, failed, cancel);
-            // The result of the example test adds nothing here, and would push the report up.
-            if (alsoRunsOwnTests && !AreOwnTestsExamples()) AddLineOnOwnTests(submission, isQuick: true, cancel);
+            // Skip the own tests if they are still the examples that came with the lab. Their result would only push the report up.
+            if (alsoRunsOwnTests && !AreOwnTestsExamples()) AddLineIfOwnTestsFail(submission, isQuick: true, cancel);
             return;
         }
 
         _report.ShowQuickPass();
-        if (alsoRunsOwnTests) AddLineOnOwnTests(submission, isQuick: false, cancel);
+        if (alsoRunsOwnTests) AddLineIfOwnTestsFail(submission, isQuick: false, cancel);
         if (_files.HaveChanged) return;
 
-        // Only the scenarios of optional parts have Needs. The quick run has shown which of those parts are not written yet.
+        // Skip the optional parts that the quick run has found to be unwritten. Needs is the interface that an optional part requires of
+        // the submission, and null for other scenarios.
         Scenario[] written = [.. _scenarios.Where(scenario => scenario.Needs is null || !_leftOutParts.Contains(scenario.Part))];
         var full = RunLab(submission, written, isQuick: false, cancel);
-        if (full is Failed rare) ShowFailure(submission, rare, cancel);
+        if (full is Failed rareFailure) ShowFailure(submission, rareFailure, cancel);
         if (full is Passed) _report.ShowAllPassed(_leftOutParts, _labTrials.NotChecked, _commands.Grade());
     }
 
+    // Reports on the own tests. If they pass, the lab's scenarios get the report back at once; otherwise the lab gets only one line.
     private void ShowOwnTestsFirst(LoadedSubmission submission, CancellationToken cancel)
     {
         var outcome = ShowOwnTests(submission, cancel);
         if (outcome is Passed) _areOwnTestsFirst = false;
         if (outcome is Superseded || _scenarios.Count == 0) return;
         if (outcome is Passed) ShowLab(submission, alsoRunsOwnTests: false, cancel);
-        else AddLineOnLab(submission, cancel);
+        else AddLabSummaryLine(submission, cancel);
     }
 
     private Outcome ShowOwnTests(LoadedSubmission submission, CancellationToken cancel)
@@ -166,6 +175,7 @@ internal sealed class WatchSession : IDisposable
         }
     }
 
+    // Ordinary runs record no events, so the report gets a callback that replays the failed trial with tracing.
     private void ShowFailure(LoadedSubmission submission, Failed failed, CancellationToken cancel)
     {
         var request = TrialRequest.ToShow(failed.Scenario.Name, failed.Result.Seed);
@@ -173,16 +183,17 @@ internal sealed class WatchSession : IDisposable
             submission, failed.Scenario, failed.Result, () => _pool.RunForReport(workerIndex: 0, submission.Job, request, cancel));
     }
 
-    private void AddLineOnLab(LoadedSubmission submission, CancellationToken cancel)
+    private void AddLabSummaryLine(LoadedSubmission submission, CancellationToken cancel)
     {
         var outcome = RunLabQuickly(submission, onFixed: _ => { }, cancel);
         if (_files.HaveChanged) return;
-        var place = submission.InTerminal(_choice.Catalog);
+        var terminal = submission.InTerminal(_choice.Catalog);
         var failed = outcome as Failed;
-        _report.AddLab(failed is null ? null : place.Adapt(failed.Scenario, FailureReport.WithoutEvents(failed.Scenario, failed.Result)));
+        _report.AddLab(
+            failed is null ? null : terminal.Adapt(failed.Scenario, FailureReport.WithoutEvents(failed.Scenario, failed.Result)));
     }
 
-    private void AddLineOnOwnTests(LoadedSubmission submission, bool isQuick, CancellationToken cancel)
+    private void AddLineIfOwnTestsFail(LoadedSubmission submission, bool isQuick, CancellationToken cancel)
     {
         try
         {
@@ -197,16 +208,17 @@ internal sealed class WatchSession : IDisposable
         }
     }
 
-    // Runs the scenario that failed last, and then one trial of each.
+    // The student is probably fixing the scenario that failed last, so that scenario runs first, with all its trials. If it passes, onFixed
+    // is called, and the quick run follows.
     private Outcome RunLabQuickly(LoadedSubmission submission, Action<Scenario> onFixed, CancellationToken cancel)
     {
-        if (_labTrials.LastAmong(_scenarios) is { } last)
+        if (_labTrials.LastAmong(_scenarios) is { } lastFailed)
         {
-            var again = OutcomeOf(_labTrials.RunAgain(submission.Job, last, cancel));
-            if (again is Failed failed) RecordParts(submission, [], isQuick: true, (failed.Scenario, failed.Result));
-            if (again is not Passed) return again;
-            Records?.ForgetFailure(last, submission.SourceHash, isQuick: false);
-            onFixed(last);
+            var rerun = OutcomeOf(_labTrials.RunAgain(submission.Job, lastFailed, cancel));
+            if (rerun is Failed failed) RecordParts(submission, [], isQuick: true, (failed.Scenario, failed.Result));
+            if (rerun is not Passed) return rerun;
+            Records?.ForgetFailure(lastFailed, submission.SourceHash, isQuick: false);
+            onFixed(lastFailed);
         }
 
         return RunLab(submission, _scenarios, isQuick: true, cancel);
@@ -216,11 +228,12 @@ internal sealed class WatchSession : IDisposable
     {
         var failure = _labTrials.Run(submission.Job, scenarios, isQuick, cancel);
         RecordParts(submission, scenarios, isQuick, failure);
-        // This comes last, so that a save during the recording also supersedes a pass.
+        // Decide the outcome last, so that a save during the recording also turns a pass into Superseded.
         return OutcomeOf(failure);
     }
 
-    // Records for the screen and for 'status' which parts have passed or failed. The scenarios ran in order, up to the failure.
+    // Records which parts have passed or failed, for the screen and for 'labs status'. The scenarios ran in order, so those before the
+    // failure have passed. A part passes only if all its scenarios did, including any that the user has filtered out.
     private void RecordParts(
         LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, (Scenario Scenario, TrialResult Result)? failure)
     {
@@ -239,8 +252,8 @@ internal sealed class WatchSession : IDisposable
 
         if (failure is var (failed, result))
         {
-            var found = result.IsUnwritten() ? WatchOutcome.Unwritten : WatchOutcome.Failed;
-            Records?.Keep(failed.Part, submission.SourceHash, found, failed.Name);
+            var watchOutcome = result.IsUnwritten() ? WatchOutcome.Unwritten : WatchOutcome.Failed;
+            Records?.Keep(failed.Part, submission.SourceHash, watchOutcome, failed.Name);
             _passedParts.Remove(failed.Part);
         }
 
@@ -260,7 +273,7 @@ internal sealed class WatchSession : IDisposable
 
     private Outcome RunOwnTests(LoadedSubmission submission, IReadOnlyList<Scenario> tests, bool isQuick, CancellationToken cancel)
     {
-        var failure = _ownTrials.LastAmong(tests) is { } last ? _ownTrials.RunAgain(submission.Job, last, cancel) : null;
+        var failure = _ownTrials.LastAmong(tests) is { } lastFailed ? _ownTrials.RunAgain(submission.Job, lastFailed, cancel) : null;
         failure ??= _ownTrials.Run(submission.Job, tests, isQuick: true, cancel);
         if (!isQuick) failure ??= _ownTrials.Run(submission.Job, tests, isQuick: false, cancel);
         return OutcomeOf(failure);
@@ -278,9 +291,9 @@ internal sealed class WatchSession : IDisposable
 
     private sealed record Failed(Scenario Scenario, TrialResult Result) : Outcome;
 
-    // No trial has failed, but a file was saved, so some may not have run.
+    // No trial has failed, but a file was saved during the run, so some trials may not have run.
     private sealed record Superseded : Outcome;
 
-    // The student's own tests have an error.
+    // The student's own tests could not run, for example because they don't compile.
     private sealed record Refused : Outcome;
 }

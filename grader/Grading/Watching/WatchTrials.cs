@@ -3,27 +3,33 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Runs the trials of some scenarios until one fails or a file is saved, and remembers the failure for the next time.</summary>
+/// <summary>Runs trials for <c>labs watch</c> until a trial fails or a saved file makes the results outdated.</summary>
+/// <remarks>It remembers the last failure, so that the student's next attempt at a fix can be tried on the same seed first. A null result
+/// means either that no trial failed or that a save interrupted the run. Check <see cref="SavedFiles.HaveChanged"/> to tell
+/// which.</remarks>
 internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, WatchReport report, string lab)
 {
-    private static readonly TimeSpan CheckPeriod = TimeSpan.FromMilliseconds(100);
+    // Checking for a save reads the file system, so it is not done after every trial.
+    private static readonly TimeSpan FileCheckPeriod = TimeSpan.FromMilliseconds(100);
 
     private (string Scenario, ulong Seed)? _last;
     private UncheckedTrials _unchecked = new();
 
-    /// <summary>The number of trials of the last run that were not checked.</summary>
+    /// <summary>The number of inconclusive trials in the last run.</summary>
     public int NotChecked => _unchecked.Count;
 
-    /// <summary>Whether to ignore a trial that didn't pass, because its scenario is left out.</summary>
+    /// <summary>Decides whether to ignore a trial that didn't pass, such as one that needs optional code that is not written yet.</summary>
     public required Func<Scenario, TrialResult, bool> IsLeftOut { get; init; }
 
-    /// <summary>Called for each trial that is ignored for that reason.</summary>
+    /// <summary>Called for each trial that is ignored because of <see cref="IsLeftOut"/>.</summary>
     public Action<Scenario>? LeftOut { get; init; }
 
-    /// <summary>Returns the scenario that failed last, if it is one of these.</summary>
-    public Scenario? LastAmong(IEnumerable<Scenario> scenarios) => scenarios.FirstOrDefault(scenario => scenario.Name == _last?.Scenario);
+    /// <summary>Returns the scenario that failed last, if it is among the given scenarios; otherwise null.</summary>
+    public Scenario? LastAmong(IEnumerable<Scenario> scenarios) =>
+        scenarios.FirstOrDefault(scenario => scenario.Name == _last?.Scenario);
 
-    /// <summary>Runs the trial that failed last, and then all trials of its scenario.</summary>
+    /// <summary>Reruns the seed that failed last, and then all trials of its scenario. If they pass, the failure is forgotten.</summary>
+    /// <param name="last">The scenario that <see cref="LastAmong"/> has returned.</param>
     public (Scenario Scenario, TrialResult Result)? RunAgain(WorkerJob job, Scenario last, CancellationToken cancel)
     {
         var failure = RunTrials(job, [(last, _last!.Value.Seed), .. Trials(last, last.Trials)], isLong: false, cancel);
@@ -31,25 +37,26 @@ internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, WatchReport
         return failure;
     }
 
-    /// <summary>Runs one trial of each scenario, or as many as in a grade.</summary>
+    /// <summary>Runs the scenarios in order: one trial of each in a quick run, and otherwise as many as in a grade.</summary>
     /// <returns>The first failure; null if there is none, or if a file was saved.</returns>
     public (Scenario Scenario, TrialResult Result)? Run(
         WorkerJob job, IEnumerable<Scenario> scenarios, bool isQuick, CancellationToken cancel) =>
         RunTrials(job, [.. scenarios.SelectMany(scenario => Trials(scenario, isQuick ? 1 : scenario.Trials))], isLong: !isQuick, cancel);
 
-    // Stops when a file is saved, because the result would be outdated.
+    // isLong only affects the display of progress: piped output gets progress lines only in a long run.
     private (Scenario Scenario, TrialResult Result)? RunTrials(
         WorkerJob job, List<(Scenario Scenario, ulong Seed)> trials, bool isLong, CancellationToken cancel)
     {
         using var progress = report.BeginProgress(trials.Count, isLong);
         if (trials.Count > 0) progress.Show(done: 0, trials[0].Scenario);
         _unchecked = new UncheckedTrials();
-        var sinceCheck = Stopwatch.StartNew();
+        var sinceFileCheck = Stopwatch.StartNew();
         var results = pool.RunInOrder(job, trials.Select(trial => new TrialRequest(trial.Scenario.Name, 0, trial.Seed)), cancel);
         foreach (var (index, result) in results.Index())
         {
             var scenario = trials[index].Scenario;
             _unchecked.Add(scenario, result);
+            // A failed trial stops the run. An inconclusive trial does so only if the scenario could no longer pass in a grade.
             if (!_unchecked.MayGoOn(scenario, result))
             {
                 if (!IsLeftOut(scenario, result))
@@ -62,15 +69,16 @@ internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, WatchReport
             }
 
             if (index + 1 < trials.Count) progress.Show(done: index + 1, trials[index + 1].Scenario);
-            if (sinceCheck.Elapsed < CheckPeriod) continue;
+            if (sinceFileCheck.Elapsed < FileCheckPeriod) continue;
             if (files.HaveChanged) return null;
-            sinceCheck.Restart();
+            sinceFileCheck.Restart();
         }
 
         cancel.ThrowIfCancellationRequested();
         return null;
     }
 
+    // The seeds depend only on the lab and the scenario, so each save is tested with the same trials.
     private IEnumerable<(Scenario Scenario, ulong Seed)> Trials(Scenario scenario, int count) =>
         Enumerable.Range(0, count).Select(trial => (scenario, Seeds.Derive(Seeds.OfLab(lab), scenario.SeedName, trial)));
 }

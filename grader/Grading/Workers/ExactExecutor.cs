@@ -2,16 +2,21 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Chooses between the optimized and the unoptimized copy of a submission in a worker. A traced run always gets
-/// <see cref="ExactLines"/>.</summary>
+/// <summary>Runs trials in a worker process, and makes sure that the stack traces that a student will see have the right lines.</summary>
+/// <remarks>Trials normally run on optimized code, whose stack traces may name a wrong line or omit inlined methods. So if a trial's stack
+/// traces will be shown, it runs a second time on an unoptimized copy of the submission. <see cref="ExactLines.Merge"/> takes only the
+/// stack traces from that run. The verdict must remain that of the first run.</remarks>
 internal sealed class ExactExecutor(WorkerJob job)
 {
     private readonly TrialExecutor _optimized = new(job);
+
+    // The code that is currently loaded, from which _unoptimized is created on first use.
     private WorkerJob _job = job;
     private TrialExecutor? _unoptimized;
 
     public TrialReport Answer(TrialRequest request)
     {
+        // A request may bring a new build of the submission or of the student's own tests. The unoptimized executor is then outdated.
         _optimized.Load(request);
         if (request.Images is { } images) _job = _job with { Images = images, Models = request.Models };
         if (request.MyTests is { } tests) _job = _job with { MyTests = tests };
@@ -19,12 +24,13 @@ internal sealed class ExactExecutor(WorkerJob job)
         if (request.IsUnoptimized) return Unoptimized().Answer(request);
 
         var report = _optimized.Answer(request);
+        // The first image is the lab's own assembly. Not every way of compiling it makes an unoptimized copy.
         if (_job.Images[0].Unoptimized is null || report.Result is not { } first) return report;
-        bool isWanted = request.KeepTrace || (request.NeedsExactLines && first.Run.Failure?.Kind == FailureKind.Exception);
-        if (!isWanted || !ExactLines.AreNeeded(first)) return report;
-        // Tracing is the costly part, and only the events of exceptions have stack traces.
-        var again = Unoptimized().Answer(request with { KeepTrace = ExactLines.HasThrown(first) }).Result;
-        return again is null ? report : new TrialReport(ExactLines.Merge(first, again));
+        bool wantsExactLines = request.KeepTrace || (request.NeedsExactLines && first.Run.Failure?.Kind == FailureKind.Exception);
+        if (!wantsExactLines || !ExactLines.AreNeeded(first)) return report;
+        // Tracing is costly, and among the events only exceptions have stack traces. So trace the rerun only if there is such an event.
+        var rerun = Unoptimized().Answer(request with { KeepTrace = ExactLines.HasThrown(first) }).Result;
+        return rerun is null ? report : new TrialReport(ExactLines.Merge(first, rerun));
     }
 
     private TrialExecutor Unoptimized() => _unoptimized ??= _optimized.WithCodeOf(_job with

@@ -2,16 +2,17 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Decides whether a command gets the workers that start more slowly, but run each trial faster.</summary>
-/// <remarks>The two kinds of worker have different stack traces, which a submission can see. So the choice depends neither on the
-/// number of jobs nor on a measured time.</remarks>
+/// <summary>Decides whether a command has enough trials to justify worker processes that start slowly, but run each trial faster.</summary>
+/// <remarks>Those workers compile .NET's base library anew instead of using its precompiled code (see <see cref="WorkerProcess"/>). That
+/// changes stack traces, which a submission can observe. A grade must be repeatable on any machine, so the choice must depend neither on
+/// the number of workers nor on a measured time.</remarks>
 internal static class ExpectedWork
 {
-    // After this much of a lab's stated time, two workers have made up for their slower start.
-    private static readonly TimeSpan LongRun = TimeSpan.FromSeconds(30);
+    // The estimated processor time of all trials at which two such workers have made up for their slower start.
+    private static readonly TimeSpan BreakEvenTime = TimeSpan.FromSeconds(30);
 
-    private static readonly TimeSpan UsualTrialCost = TimeSpan.FromMilliseconds(6);
+    private static readonly TimeSpan DefaultTrialCost = TimeSpan.FromMilliseconds(6);
 
-    /// <summary>Whether this many trials of a lab take long enough for those workers.</summary>
-    public static bool IsLong(Lab lab, int trials) => trials >= LongRun / (lab.TrialCost ?? UsualTrialCost);
+    /// <summary>Whether the slow start pays off for this many trials, judging by the mean cost of a trial that the lab states.</summary>
+    public static bool IsLong(Lab lab, int trials) => trials >= BreakEvenTime / (lab.TrialCost ?? DefaultTrialCost);
 }

@@ -3,30 +3,35 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Tells a large trial in a worker when it has used its share of the processor time, or half of the heap.</summary>
-/// <remarks>The trial then stops unchecked, so that a slow solution doesn't fail for a size. The rest is for the operations that are under
-/// way and for the check of the history. If one of them never returns, the trial still fails.</remarks>
+/// <summary>Warns a large trial that its process is running out of processor time or memory, so that it can stop by itself.</summary>
+/// <remarks>A <i>large</i> trial is a stress test, with many operations or much data. If the grader killed it at a limit, a slow but
+/// correct solution would fail. So the trial polls <see cref="IsNearLimit"/>, and can end early as inconclusive. The warning comes well
+/// before the real limits, because the trial must still finish its pending operations and check its history. If that hangs, the trial is
+/// killed and fails as usual.</remarks>
 /// <param name="time">The processor time, from now on, after which the trial should end.</param>
 internal sealed class HostMeter(TimeSpan time)
 {
-    // A trial asks thousands of times in a second, and each measurement is a system call.
-    private const int PeriodMilliseconds = 10;
+    // A trial polls thousands of times per second, and each measurement is a system call, so measurements are throttled.
+    private const int MeasurePeriodMilliseconds = 10;
 
     private static readonly long HalfOfHeap = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
 
-    private readonly TimeSpan _end = Environment.CpuUsage.TotalTime + time;
+    private readonly TimeSpan _cpuDeadline = Environment.CpuUsage.TotalTime + time;
+
+    // The tick count, in milliseconds, at which the next measurement is due.
     private long _next;
 
-    /// <summary>Whether a meter has ended a trial, which may therefore run further on another machine.</summary>
+    /// <summary>Whether a trial ended early because of this warning. A rerun of such a trial may get further.</summary>
     public static bool HasEnded(TrialResult result) => result.Run.Search?.EarlyEnd == EarlyEnd.HostLimit;
 
-    /// <summary>Whether the trial should end now.</summary>
+    /// <summary>Whether the trial should end now. Between measurements this returns false, even after it has returned true.</summary>
     public bool IsNearLimit()
     {
         if (Environment.TickCount64 < _next) return false;
-        bool isNear = Environment.CpuUsage.TotalTime >= _end
+        // The cheap reading of the heap includes garbage, so a high value is confirmed after a full collection.
+        bool isNear = Environment.CpuUsage.TotalTime >= _cpuDeadline
             || (GC.GetTotalMemory(forceFullCollection: false) > HalfOfHeap && GC.GetTotalMemory(forceFullCollection: true) > HalfOfHeap);
-        _next = Environment.TickCount64 + PeriodMilliseconds;
+        _next = Environment.TickCount64 + MeasurePeriodMilliseconds;
         return isNear;
     }
 }

@@ -32,7 +32,8 @@ internal sealed class QueueRunner(
         {
             RunPass(cancel);
 
-            // The queue may forbid a certain process to run a certain trial. If such trials are left over, they need new processes.
+            // A trial that is repeated to check determinism must not run in the same process as before. If ready trials are left over, no
+            // current worker was allowed to take them, so they need new processes.
             bool needsNewWorkers = queue.HasReadyTrials;
             queue.EndPass(retry: (request, first) => retries.RetryIfKilled(first, _table.Job, request, cancel));
             if (needsNewWorkers) supervisor.ReleaseWorkers();
@@ -42,7 +43,7 @@ internal sealed class QueueRunner(
 
     private void RunPass(CancellationToken cancel)
     {
-        // Only the threads of further workers wait for this. So it doesn't matter that it never reaches zero with a single worker.
+        // With a single worker, this never reaches zero. That is harmless, because only the threads of non-eager workers wait for it.
         using var eagerWorkersDone = new CountdownEvent(EagerWorkers);
         Threads.Run(supervisor.Size, RunThread, cancel);
 
@@ -66,8 +67,8 @@ internal sealed class QueueRunner(
             // The run may have started or ended the process, so look the worker up again.
             queue.Finish(trialIndex, result, supervisor.WorkerAt(workerIndex));
 
-            // To find a failure soon, the caller may have reordered the queue so that the scenarios take turns. But all trials share a time
-            // budget, and if it ran out in that order, every scenario would be unfinished and fail. In the usual order, only the last do.
+            // To find a failure soon, the caller may have interleaved the scenarios' trials. But all trials share a time budget. If it ran
+            // out in that order, every scenario would be unfinished and fail, whereas in the usual order only the last scenarios do.
             if (supervisor.Budget.MayRunOut) queue.RestoreOrder();
             afterTrial?.Invoke(workerIndex, cancel);
         }

@@ -9,7 +9,8 @@ namespace Labs.Grader.Grading;
 /// all of them. The queue's lock guards this object.</para>
 /// </remarks>
 /// <param name="table">The trials. At first, all those without a result are ready, in the order of their indexes.</param>
-/// <param name="excludedWorkerOf">As for <see cref="TrialQueue"/>.</param>
+/// <param name="excludedWorkerOf">Gets a trial's index, and returns the worker that must not run it, or null. The check for determinism
+/// uses this to repeat a trial in a different process.</param>
 internal sealed class ReadyTrials(TrialTable table, Func<int, WorkerProcess?>? excludedWorkerOf)
 {
     private LinkedList<int> _indexes = new(Enumerable.Range(0, table.Trials.Count).Where(index => table.Results[index] is null));

@@ -10,8 +10,8 @@ namespace Labs.Grader.Grading;
 /// that needs 12 s is killed, and then passes in its retry. A trial that hangs is killed again after 20 s, and fails.</para>
 /// <para>A process can also die by itself, or be killed by the operating system. <see cref="KilledOrDied.Is"/> includes both cases, so
 /// they get a retry, too. <see cref="KilledOrDied.IsBySystem"/> is true only if the operating system did it.</para>
-/// <para>A change must preserve this: a kill by the operating system must not cost points. If that has ended the last run, this class
-/// throws, and there is no grade. But if the first run has exceeded its own limit of memory, its result stands.</para>
+/// <para>A change must preserve this: a kill by the operating system must not cost points. If such a kill ends the last run, this class
+/// throws, and there is no grade. However, if the first run exceeded its own limit of memory, that result stands.</para>
 /// <para>Threads: the class has no mutable state, and any thread may call it.</para>
 /// </remarks>
 /// <param name="supervisor">Starts the processes, and keeps the time budget that all trials share.</param>

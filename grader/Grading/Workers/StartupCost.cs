@@ -1,30 +1,31 @@
 namespace Labs.Grader.Grading;
 
-/// <summary>The processor time that one worker has needed to load and compile code.</summary>
-/// <remarks>Each worker repeats that work. If the submission paid for it, its points would depend on the number of jobs.</remarks>
+/// <summary>Takes the warm-up of one worker process out of the processor time that its trials are charged.</summary>
+/// <remarks>All trials of a submission share a <see cref="TimeBudget"/>. Every worker loads and JIT-compiles the same code, so if that time
+/// were charged, a correct solution could pass with one worker and run out of time with sixteen.</remarks>
 internal sealed class StartupCost
 {
-    // The allowance for loading the suite and the submission, beyond the time of the JIT compiler.
-    private static readonly TimeSpan Loading = TimeSpan.FromSeconds(2);
+    // A flat allowance, in the worker's first trial, for loading the suite and the submission. The JIT compiler's time comes on top.
+    private static readonly TimeSpan LoadingAllowance = TimeSpan.FromSeconds(2);
 
-    // A submission can keep the JIT compiler busy, so that time is not free without limit.
-    private static readonly TimeSpan FreeMax = TimeSpan.FromSeconds(60);
+    // A submission could keep the JIT compiler busy indefinitely, so the time that is waived for one worker is capped.
+    private static readonly TimeSpan WaivedMax = TimeSpan.FromSeconds(60);
 
-    private TimeSpan _free;
+    private TimeSpan _waivedTotal;
     private bool _hasLoaded;
 
-    /// <summary>Returns the cost of a trial that the worker has answered.</summary>
-    /// <param name="used">The processor time from the order to the answer.</param>
-    /// <param name="report">The answer.</param>
+    /// <summary>Returns the time to charge for a trial that the worker has just finished. Call it once for each such trial.</summary>
+    /// <param name="used">The worker's processor time from the request to the report.</param>
     public TimeSpan Deduct(TimeSpan used, TrialReport report)
     {
-        // This trial makes a new worker necessary, with any number of jobs. So it pays for one start.
-        if (report.HasLeftovers) return used + _free;
+        // A trial that leaves a thread behind forces a restart of the worker, however many workers there are. That is the submission's
+        // fault, so the trial pays for one warm-up: the time that was waived for this worker.
+        if (report.HasLeftovers) return used + _waivedTotal;
 
-        var startup = _hasLoaded ? report.JitTime : report.JitTime + Loading;
-        var free = new[] { startup, used, FreeMax - _free }.Min();
+        var startup = _hasLoaded ? report.JitTime : report.JitTime + LoadingAllowance;
+        var waived = new[] { startup, used, WaivedMax - _waivedTotal }.Min();
         _hasLoaded = true;
-        _free += free;
-        return used - free;
+        _waivedTotal += waived;
+        return used - waived;
     }
 }

@@ -2,19 +2,20 @@ using System.Runtime.ExceptionServices;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Threads of the grader that wait for workers.</summary>
+/// <summary>Runs blocking work, such as waiting for worker processes, in parallel on dedicated threads.</summary>
+/// <remarks>Both methods return only after all their threads have ended. The first exception cancels the token that the other threads were
+/// given, and is then rethrown as it is, without an <see cref="AggregateException"/>.</remarks>
 internal static class Threads
 {
-    /// <summary>Does some work for each item of a sequence, which may be endless. The items are begun in their order.</summary>
-    /// <remarks>The first error cancels the other threads and is thrown.</remarks>
-    /// <param name="items">The items. Only one thread at a time reads them.</param>
+    /// <summary>Processes the items of a sequence, which may be endless, on several threads. The threads take the items in order.</summary>
+    /// <param name="items">The items. Only one thread at a time advances the enumerator.</param>
     /// <param name="jobs">The largest number of threads.</param>
-    /// <param name="work">The work, which gets an item and the thread's number, from 0.</param>
+    /// <param name="work">Gets an item and the thread's index, from 0.</param>
     /// <exception cref="OperationCanceledException">The work was canceled.</exception>
     public static void ForEach<T>(IEnumerable<T> items, int jobs, Action<T, int, CancellationToken> work, CancellationToken cancel)
     {
-        var turn = new Lock();
-        using var next = items.GetEnumerator();
+        var enumeratorLock = new Lock();
+        using var enumerator = items.GetEnumerator();
         Run(items.TryGetNonEnumeratedCount(out int count) ? Math.Min(jobs, count) : jobs, Work, cancel);
 
         void Work(int threadIndex, CancellationToken stop)
@@ -22,10 +23,10 @@ internal static class Threads
             while (!stop.IsCancellationRequested)
             {
                 T item;
-                lock (turn)
+                lock (enumeratorLock)
                 {
-                    if (!next.MoveNext()) return;
-                    item = next.Current;
+                    if (!enumerator.MoveNext()) return;
+                    item = enumerator.Current;
                 }
 
                 work(item, threadIndex, stop);
@@ -34,23 +35,22 @@ internal static class Threads
     }
 
     /// <summary>Runs the same function on several threads, and waits for all of them.</summary>
-    /// <remarks>The first error cancels the others and is thrown.</remarks>
-    /// <param name="work">The function, which gets the thread's number, from 0.</param>
+    /// <param name="work">Gets the thread's index, from 0.</param>
     /// <exception cref="OperationCanceledException">The work was canceled.</exception>
     public static void Run(int count, Action<int, CancellationToken> work, CancellationToken cancel)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        ExceptionDispatchInfo? first = null;
+        ExceptionDispatchInfo? firstError = null;
         Thread[] threads =
         [
-            .. Enumerable.Range(0, count).Select(index => new Thread(() => Guarded(index)) { IsBackground = true, Name = "trials" }),
+            .. Enumerable.Range(0, count).Select(index => new Thread(() => RunAndCatch(index)) { IsBackground = true, Name = "trials" }),
         ];
         foreach (var thread in threads) thread.Start();
         foreach (var thread in threads) thread.Join();
         cancel.ThrowIfCancellationRequested();
-        first?.Throw();
+        firstError?.Throw();
 
-        void Guarded(int threadIndex)
+        void RunAndCatch(int threadIndex)
         {
             try
             {
@@ -58,7 +58,8 @@ internal static class Threads
             }
             catch (Exception error)
             {
-                Interlocked.CompareExchange(ref first, ExceptionDispatchInfo.Capture(error), null);
+                // Store the error before canceling, or a cancellation exception of another thread could take its place.
+                Interlocked.CompareExchange(ref firstError, ExceptionDispatchInfo.Capture(error), null);
                 stop.Cancel();
             }
         }

@@ -4,68 +4,79 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>A time limit for all trials of a submission together, so that a submission can't block a machine for hours with trials just
-/// below their own limit.</summary>
-/// <remarks>A normal trial costs its processor time, which doesn't depend on the machine's load. A trial that hangs costs its whole time
-/// limit, and one whose process dies the wall-clock time until then. Large trials have a further third of the time. So a
-/// solution that is slow only with large data doesn't use up the time of the other trials.</remarks>
+/// <summary>A time limit for all trials of a submission together, so that a submission can't block a machine for hours with trials that
+/// each stay just below their own limit.</summary>
+/// <remarks>
+/// <para>A normal trial is charged its processor time, which doesn't depend on the machine's load. A trial that hangs is charged its whole
+/// time limit, and a trial whose process dies the wall-clock time until then. Once the budget is spent, the remaining trials fail without
+/// running (<see cref="Refuse"/>).</para>
+/// <para><i>Large</i> trials, which are stress tests with many operations or much data, are charged to a separate, additional budget. So a
+/// solution that is slow only with large data doesn't use up the time of the other trials.</para>
+/// <para>The charges should not grow with the number of parallel workers, or the points would depend on it. The class is
+/// thread-safe.</para>
+/// </remarks>
 internal sealed class TimeBudget(TimeSpan total)
 {
-    /// <summary>No limit, for single trials that the user started. A grade replaces it with the budget of <see cref="For"/>.</summary>
+    /// <summary>No limit, for single trials that the user starts. A grade replaces this value with the result of
+    /// <see cref="For"/>.</summary>
     public static readonly TimeSpan Unlimited = TimeSpan.MaxValue;
 
-    // The number of trials that may hang, which is enough to show the problem.
+    // The budget has room for this many trials that hang, which is enough to show the problem.
     private const int HangsMax = 20;
 
+    // The budget of the large trials is the total divided by this.
     private const int LargeTrialsDivisor = 3;
 
     private const int MayRunOutDivisor = 20;
 
-    private readonly ConcurrentDictionary<string, int> _costlyByScenario = new();
-    private long _spent;
-    private long _spentByLargeTrials;
+    private readonly ConcurrentDictionary<string, int> _costlyRunsByScenario = new();
+    private long _spentTicks;
+    private long _largeTrialTicks;
 
-    public bool IsSpent => Interlocked.Read(ref _spent) >= total.Ticks;
+    public bool IsSpent => Interlocked.Read(ref _spentTicks) >= total.Ticks;
 
-    /// <summary>Whether the time of the large trials is used up, so that each ends as soon as it becomes large.</summary>
-    public bool IsSpentForLargeTrials => Interlocked.Read(ref _spentByLargeTrials) >= total.Ticks / LargeTrialsDivisor;
+    /// <summary>Whether the large trials' budget is spent. From then on, a trial ends early as soon as it becomes large.</summary>
+    public bool IsSpentForLargeTrials => Interlocked.Read(ref _largeTrialTicks) >= total.Ticks / LargeTrialsDivisor;
 
-    /// <summary>Whether more than a twentieth of either time is used, so that the rest may not be enough.</summary>
+    /// <summary>An early warning: whether more than a twentieth of either budget is spent, so that the rest may not be enough.</summary>
     public bool MayRunOut
     {
         get
         {
-            long spent = Math.Max(Interlocked.Read(ref _spent), Interlocked.Read(ref _spentByLargeTrials) * LargeTrialsDivisor);
+            long spent = Math.Max(Interlocked.Read(ref _spentTicks), Interlocked.Read(ref _largeTrialTicks) * LargeTrialsDivisor);
             return spent > total.Ticks / MayRunOutDivisor;
         }
     }
 
-    /// <summary>Calculates the budget of a submission.</summary>
+    /// <summary>Calculates the budget of a submission: time for some hangs, plus an allowance for each trial.</summary>
+    /// <remarks>The allowance is a multiple of the reference solution's mean time, but at least
+    /// <see cref="TimeLimits.TrialMean"/>.</remarks>
     /// <param name="limit">The time limit of one trial.</param>
     public static TimeSpan For(Lab lab, int trials, TimeSpan limit)
     {
-        var mean = (lab.TrialCost ?? TimeSpan.Zero) * TimeLimits.TimesReference;
-        return (limit * HangsMax) + ((mean > TimeLimits.TrialMean ? mean : TimeLimits.TrialMean) * trials);
+        var allowance = (lab.TrialCost ?? TimeSpan.Zero) * TimeLimits.TimesReference;
+        return (limit * HangsMax) + ((allowance > TimeLimits.TrialMean ? allowance : TimeLimits.TrialMean) * trials);
     }
 
-    /// <summary>Subtracts the cost of a run, unless only a report or further workers may have caused it.</summary>
+    /// <summary>Charges the cost of a run to the budget, unless the run is exempt.</summary>
     public void Charge(TrialRequest request, TrialResult result, TimeSpan cost, bool isRetry)
     {
-        // A traced run is only for a report.
+        // A traced run only serves a report, and must not cost points.
         if (request.KeepTrace) return;
         if (ScenarioProgress.IsCostly(result) && !isRetry)
         {
-            // When one trial of a scenario hangs, all other workers may already be stuck in it, too.
-            int costly = _costlyByScenario.AddOrUpdate(request.Scenario, 1, (_, before) => before + 1);
-            if (costly > 1) return;
+            // A costly run is one that was killed, died or had an endless loop. By the time one is noticed, all other workers may be stuck
+            // in the same scenario. So only the scenario's first such run is charged, apart from retries.
+            int costlyRuns = _costlyRunsByScenario.AddOrUpdate(request.Scenario, 1, (_, before) => before + 1);
+            if (costlyRuns > 1) return;
         }
 
         Charge(cost, isLarge: result.Run.Search?.IsLarge == true);
     }
 
-    public void Charge(TimeSpan time, bool isLarge) => Interlocked.Add(ref isLarge ? ref _spentByLargeTrials : ref _spent, time.Ticks);
+    public void Charge(TimeSpan time, bool isLarge) => Interlocked.Add(ref isLarge ? ref _largeTrialTicks : ref _spentTicks, time.Ticks);
 
-    /// <summary>Creates the result of a trial that can't run anymore.</summary>
+    /// <summary>Creates the failed result of a trial that is not run because the budget is spent.</summary>
     public TrialResult Refuse(TrialRequest request) => TrialResult.WithoutRun(request.Seed, new Failure(
         FailureKind.Hang,
         $"not run: earlier trials used up the {total.TotalSeconds:0} s for all trials together; "

@@ -4,7 +4,10 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Sends an event from a worker as an array. With the names of their members, the events of a long run fill its memory.</summary>
+/// <summary>Serializes a trace event as a JSON array without property names, for the reports of a worker process.</summary>
+/// <remarks>With the names repeated in every event, the trace of a long run would fill the worker's memory. Values are identified only by
+/// position, so <see cref="Write"/> and <see cref="Read"/> must list them in the same order. Add any new property of
+/// <see cref="TraceEvent"/> to both methods, and to <c>TraceEventJsonTests</c>.</remarks>
 internal sealed class TraceEventJson : JsonConverter<TraceEvent>
 {
     public override void Write(Utf8JsonWriter writer, TraceEvent value, JsonSerializerOptions options)
@@ -30,17 +33,17 @@ internal sealed class TraceEventJson : JsonConverter<TraceEvent>
         WriteLine(writer, value.Source);
         WriteLine(writer, value.Caller);
         WriteLine(writer, value.Outer);
-        WritePart(writer, value.Operation, options);
-        WritePart(writer, value.Wait, options);
-        WritePart(writer, value.CutOff, options);
-        WritePart(writer, value.State, options);
+        WriteNested(writer, value.Operation, options);
+        WriteNested(writer, value.Wait, options);
+        WriteNested(writer, value.CutOff, options);
+        WriteNested(writer, value.State, options);
         writer.WriteEndArray();
     }
 
     public override TraceEvent Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
         var at = TimeSpan.FromTicks(ReadNumber(ref reader));
-        var happened = new TraceEvent(at, ReadText(ref reader) ?? "", ReadText(ref reader) ?? "", ReadText(ref reader) ?? "")
+        var traceEvent = new TraceEvent(at, ReadText(ref reader) ?? "", ReadText(ref reader) ?? "", ReadText(ref reader) ?? "")
         {
             Value = ReadText(ref reader),
             Peer = ReadText(ref reader),
@@ -58,27 +61,30 @@ internal sealed class TraceEventJson : JsonConverter<TraceEvent>
             Source = ReadLine(ref reader),
             Caller = ReadLine(ref reader),
             Outer = ReadLine(ref reader),
-            Operation = ReadPart<OperationDetail>(ref reader, options),
-            Wait = ReadPart<WaitDetail>(ref reader, options),
-            CutOff = ReadPart<IReadOnlyList<string>>(ref reader, options),
-            State = ReadPart<IReadOnlyList<StateValue>>(ref reader, options),
+            Operation = ReadNested<OperationDetail>(ref reader, options),
+            Wait = ReadNested<WaitDetail>(ref reader, options),
+            CutOff = ReadNested<IReadOnlyList<string>>(ref reader, options),
+            State = ReadNested<IReadOnlyList<StateValue>>(ref reader, options),
         };
+        // A converter must leave the reader on its last token, which is the end of the array.
         reader.Read();
-        return happened;
+        return traceEvent;
     }
 
+    // A source line takes two elements, its file and its number, or else a single null.
     private static void WriteLine(Utf8JsonWriter writer, SourceLine? line)
     {
         writer.WriteStringValue(line?.File);
         if (line is not null) writer.WriteNumberValue(line.Line);
     }
 
-    private static void WritePart<T>(Utf8JsonWriter writer, T? part, JsonSerializerOptions options)
+    private static void WriteNested<T>(Utf8JsonWriter writer, T? nested, JsonSerializerOptions options)
     {
-        if (part is null) writer.WriteNullValue();
-        else JsonSerializer.Serialize(writer, part, options);
+        if (nested is null) writer.WriteNullValue();
+        else JsonSerializer.Serialize(writer, nested, options);
     }
 
+    // Like the other helpers for reading, this first advances to the next element.
     private static long ReadNumber(ref Utf8JsonReader reader)
     {
         reader.Read();
@@ -97,7 +103,7 @@ internal sealed class TraceEventJson : JsonConverter<TraceEvent>
         return file is null ? null : new SourceLine(file, (int)ReadNumber(ref reader));
     }
 
-    private static T? ReadPart<T>(ref Utf8JsonReader reader, JsonSerializerOptions options)
+    private static T? ReadNested<T>(ref Utf8JsonReader reader, JsonSerializerOptions options)
     {
         reader.Read();
         return reader.TokenType == JsonTokenType.Null ? default : JsonSerializer.Deserialize<T>(ref reader, options);

@@ -24,16 +24,16 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
     /// <summary>Creates an executor for another build of the submission, which shares this one's loaded suite.</summary>
     public TrialExecutor WithCodeOf(WorkerJob other) => new(other, _suite);
 
-    /// <summary>Changes to the submission and the tests that a request brings, if it brings any.</summary>
+    /// <summary>Switches to the build of the submission, and to the student's own tests, that a request brings, if any.</summary>
     public void Load(TrialRequest request)
     {
-        if (request.Images is { } others) _subject = new(() => Subject.Load(others).WithModels(request.Models));
+        if (request.Images is { } images) _subject = new(() => Subject.Load(images).WithModels(request.Models));
         if (request.MyTests is { } tests) (_myTests, _mySuite) = (tests, null);
     }
 
     public TrialReport Answer(TrialRequest request)
     {
-        // The meter lets a trial with much data stop itself before the grader would kill its process.
+        // The meter lets a large trial (a stress test) stop itself before the grader would kill its process at a limit.
         var meter = request.TimeIfLarge is { } time ? new HostMeter(time) : null;
         Subject subject;
         try
@@ -64,7 +64,7 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
         }
         catch (SubjectException error)
         {
-            return new TrialReport(Result: Incomplete(request.Seed, error));
+            return new TrialReport(Result: FailAsIncomplete(request.Seed, error));
         }
         catch (Exception error)
         {
@@ -74,27 +74,27 @@ internal sealed class TrialExecutor(WorkerJob job, Lazy<Suite>? suite = null)
 
     private Scenario FindScenario(string name)
     {
-        if (_suite.Value.Scenarios.SingleOrDefault(scenario => scenario.Name == name) is { } ofLab) return ofLab;
+        if (_suite.Value.Scenarios.SingleOrDefault(scenario => scenario.Name == name) is { } labScenario) return labScenario;
 
         // The grader asks for a scenario that the lab lacks only if it has sent the student's own tests.
         _mySuite ??= _myTests!.Load(_suite.Value);
         return _mySuite.Scenarios.Single(scenario => scenario.Name == name);
     }
 
-    // If a submission lacks something, only the scenarios that need it fail.
-    private static TrialResult Incomplete(ulong seed, SubjectException error)
+    // The submission lacks something that the scenario needs, such as a class. That is an ordinary failure, so other scenarios still run.
+    private static TrialResult FailAsIncomplete(ulong seed, SubjectException error)
     {
         var violation = new Violation(error.Message) { Topic = error.IsUnwritten ? ViolationTopic.MissingClass : ViolationTopic.Other };
         return TrialResult.WithoutRun(seed, Failure.Of(FailureKind.Exception, violation, TimeSpan.Zero));
     }
 }
 
-/// <summary>A worker's answer to a trial request, in which exactly one value is set.</summary>
+/// <summary>A worker's answer to a trial request. Exactly one of the three parameters is not null.</summary>
 /// <param name="Rejected">The reason why the submission can't run at all.</param>
-/// <param name="Broken">The error in the framework or the suite.</param>
+/// <param name="Broken">An error that is not the submission's fault, such as an exception in the framework or the suite.</param>
 internal sealed record TrialReport(TrialResult? Result = null, string? Rejected = null, string? Broken = null)
 {
-    /// <summary>The sandbox of the worker; null if it did not answer.</summary>
+    /// <summary>The protections of the worker's sandbox; null if the worker was killed or died before it could answer.</summary>
     public SandboxFeatures? Sandbox { get; init; }
 
     /// <summary>Whether the trial has left a thread behind, whose memory or processor time would count against later trials.</summary>

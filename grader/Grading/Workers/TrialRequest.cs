@@ -3,36 +3,39 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>A message that asks a worker to run one trial.</summary>
+/// <summary>The message with which the grader asks a worker process to run one trial.</summary>
+/// <remarks>It is sent as JSON. Most properties are passed on as the <see cref="TrialOptions"/> of the same name, which
+/// <see cref="TrialExecutor"/> copies one by one. Callers leave <see cref="Images"/>, <see cref="Models"/> and <see cref="MyTests"/> unset:
+/// <see cref="WorkerProcess"/> fills them in, so that code is sent only if the worker doesn't have it yet.</remarks>
 /// <param name="Number">The trial's number in its scenario, from 0.</param>
-/// <param name="KeepTrace">Whether the run is traced.</param>
-/// <param name="Images">The submission to load first; null for the current one. A process never runs the submissions of two
-/// students.</param>
+/// <param name="KeepTrace">Whether the run records all its events, for a report.</param>
+/// <param name="Images">The assemblies of a new build of the submission, to load first; null to keep the current build. A process must
+/// never run the submissions of two students.</param>
 internal sealed record TrialRequest(
     string Scenario, int Number, ulong Seed, bool KeepTrace = false, IReadOnlyList<SubmissionAssembly>? Images = null)
 {
-    /// <summary>The lower labs that the suite's models replace for <see cref="Images"/>.</summary>
+    /// <summary>The earlier labs whose code the suite replaces with its own test doubles. Used with <see cref="Images"/>.</summary>
     public IReadOnlyList<string> Models { get; init; } = [];
 
-    /// <summary>The student's own tests to load first; null for the current ones.</summary>
+    /// <summary>A new build of the student's own tests, to load first; null to keep the current build.</summary>
     public MyTests? MyTests { get; init; }
 
-    /// <summary>Whether to run the copy of the submission that has exact stack traces.</summary>
+    /// <summary>Whether to run only the unoptimized copy of the submission, which is slower but has exact stack traces.</summary>
     public bool IsUnoptimized { get; init; }
 
-    /// <summary>Whether an exception gets its exact stack trace, even in an untraced run.</summary>
+    /// <summary>Whether even an untraced trial that fails with an exception is rerun unoptimized, to correct its stack trace.</summary>
     public bool NeedsExactLines { get; init; }
 
-    /// <summary>Whether to record the student's fields with the events, for a run that is shown.</summary>
+    /// <summary>Whether a traced run also records the values of the fields in the student's objects.</summary>
     public bool KeepFields { get; init; }
 
     /// <inheritdoc cref="TrialOptions.HasShortTrace"/>
     public bool HasShortTrace { get; init; }
 
-    /// <summary>The times at which the suite reads the submission's probe.</summary>
+    /// <summary>When the suite calls the submission's probe, an optional method through which a server shows its state.</summary>
     public Probing Probing { get; init; } = ProbeRule.Usual;
 
-    /// <summary>The deviations that the trial may have; null for all, without a list.</summary>
+    /// <summary>Which of the seed's faults and delays may happen; null allows all, and doesn't record which ones happened.</summary>
     public Schedule? Schedule { get; init; }
 
     /// <inheritdoc cref="TrialOptions.MayCutPlanShort"/>
@@ -41,17 +44,18 @@ internal sealed record TrialRequest(
     /// <summary>The number of servers; null for the scenario's default.</summary>
     public int? Servers { get; init; }
 
-    /// <summary>The number of events at which the trial fails; null for the limit of a grade.</summary>
+    /// <summary>The number of events at which the trial fails as a busy loop; null for the limit that a grade uses.</summary>
     public long? EventLimit { get; init; }
 
-    /// <summary>The processor time after which a large trial ends early; null until the request is sent to a worker.</summary>
+    /// <summary>The processor time after which the trial ends early if it turns out to be a large trial (a stress test).</summary>
+    /// <remarks>It is null until <see cref="WorkerSupervisor"/> sets it, just before the request is sent.</remarks>
     public TimeSpan? TimeIfLarge { get; init; }
 
-    /// <summary>Creates the request for a trial with all that a report and a picture need.</summary>
+    /// <summary>Creates the request for a run that records everything that a failure report and its diagram need.</summary>
     public static TrialRequest ToShow(string scenario, ulong seed) =>
         new(scenario, 0, seed, KeepTrace: true) { KeepFields = true, Schedule = Schedule.Everything };
 
-    /// <summary>Creates the request for an attempt to shrink a trial.</summary>
+    /// <summary>Creates the request for a variant of a trial, such as one with fewer faults while a failure is being shrunk.</summary>
     public static TrialRequest For(Scenario scenario, Attempt attempt, bool keepTrace = false) =>
         new(scenario.Name, 0, attempt.Seed, keepTrace) { Schedule = attempt.Schedule, Servers = attempt.Servers };
 }

@@ -40,12 +40,12 @@ internal sealed class TrialTable
     public IReadOnlyList<TrialRequest> Trials { get; }
 
     /// <summary>The results by index; null if a trial has none yet, was skipped, or doesn't count.</summary>
-    /// <remarks>After all trials have run, <see cref="RepeatCheck"/> and <see cref="ExactLines"/> may replace entries. That changes neither
-    /// the tallies nor the ends of the scenarios.</remarks>
+    /// <remarks>After all trials have run, the check for determinism and the correction of stack traces may replace entries. That changes
+    /// neither the tallies nor the ends of the scenarios.</remarks>
     public TrialResult?[] Results { get; }
 
     /// <summary>The process in which each trial first ran, by index; null if it hasn't run, or if the process ended with it.</summary>
-    /// <remarks><see cref="RepeatCheck"/> needs this to run the trial again in a different process.</remarks>
+    /// <remarks>The check for determinism (<see cref="RepeatCheck"/>) needs this to repeat the trial in a different process.</remarks>
     public WorkerProcess?[] Workers { get; }
 
     /// <summary>The rule for <see cref="HasPointsAtStake"/>. It gets a scenario's name and its <see cref="TallyOf"/>.</summary>

@@ -8,11 +8,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The worker process: reads trial requests from a pipe and answers each with a report.</summary>
+/// <summary>The main loop of a worker: the sandboxed child process in which the grader runs a submission that it doesn't trust.</summary>
+/// <remarks>The grader first sends one <see cref="WorkerJob"/>, with the code to load. Then it sends one <see cref="TrialRequest"/> at a
+/// time, and the worker answers each with a <see cref="TrialReport"/>. <see cref="WorkerProcess"/> is the grader's end of this
+/// protocol.</remarks>
 internal static class Worker
 {
     /// <summary>Runs trials until the grader closes the pipe.</summary>
-    /// <returns>The process's exit status.</returns>
+    /// <returns>The exit status if the pipe closes before a job arrives. After that, this method never returns: the inbox kills the process
+    /// when the pipe closes, even in the middle of a trial.</returns>
     public static int Run(ChildSide side)
     {
         var reportedJitTime = JitInfo.GetCompilationTime();
@@ -27,13 +31,16 @@ internal static class Worker
             var report = missing == SandboxFeatures.None
                 ? executor.Answer(request)
                 : new TrialReport(Broken: $"isolation is required, and this system lacks these parts of the sandbox: {SandboxFeatureNames.Of(missing)}");
+            // The runtime's counter is cumulative. Each report has only the increase, which the grader deducts from the trial's cost.
             var jitTime = JitInfo.GetCompilationTime() - reportedJitTime;
             reportedJitTime += jitTime;
             side.Outgoing.Write(report with { Sandbox = side.Sandbox, HasLeftovers = HasLeftovers(report), JitTime = jitTime });
         }
     }
 
-    // Even a trial that passes can park a thread, that of a crashed node. Work on the thread pool may run forever.
+    // Whether a thread of the submission may still exist, so that the grader must replace this process. .NET can't abort a thread, so the
+    // simulator blocks ("parks") a thread that is stuck in an endless loop. That can happen even in a trial that passes, if the thread is
+    // that of a crashed node. And code that has left the simulation may run on the thread pool forever.
     private static bool HasLeftovers(TrialReport report) =>
         StepBudget.ParkedThreads > 0 || report.Result?.Run.Failure?.Kind == FailureKind.LeftSimulation;
 }
@@ -49,12 +56,12 @@ internal sealed partial class WorkerJson : JsonSerializerContext;
 /// <param name="Images">The compiled submission: the lab's assembly, then those of the labs that it builds on.</param>
 internal sealed record WorkerJob(SuiteFiles Suite, IReadOnlyList<SubmissionAssembly> Images)
 {
-    /// <summary>The lower labs that the suite's models replace.</summary>
+    /// <summary>The earlier labs whose code the suite replaces with its own test doubles.</summary>
     public IReadOnlyList<string> Models { get; init; } = [];
 
-    /// <summary>The student's own tests, which trials may name, too; null in every grade that gives points.</summary>
+    /// <summary>The student's own tests, whose scenarios a request may also name; null in every grade that gives points.</summary>
     public MyTests? MyTests { get; init; }
 
-    /// <summary>The parts of the sandbox that are required to run the submission.</summary>
+    /// <summary>The protections of the sandbox without which the worker refuses to run the submission.</summary>
     public SandboxFeatures RequiredSandbox { get; init; }
 }

@@ -2,9 +2,10 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The limits at which the grader kills a trial.</summary>
-/// <param name="Time">The processor time, which is also the limit for waiting without using any.</param>
-/// <param name="Memory">The heap's size, in bytes.</param>
+/// <summary>The limits of time and memory at which the grader kills the worker process that runs a trial.</summary>
+/// <param name="Time">The processor time of one trial. The same limit applies to the wall-clock time for which a trial may stay
+/// idle.</param>
+/// <param name="Memory">The size of the worker's heap, in bytes.</param>
 internal sealed record WorkerLimits(TimeSpan Time, long Memory)
 {
     /// <summary>The default heap size, with which the whole process stays below 512 MB.</summary>
@@ -17,6 +18,6 @@ internal sealed record WorkerLimits(TimeSpan Time, long Memory)
     /// <summary>The time limit for all trials of a submission together.</summary>
     public TimeSpan TotalTime { get; init; } = TimeBudget.Unlimited;
 
-    /// <summary>Twice these limits, for the retry of a trial that was killed at a limit.</summary>
+    /// <summary>Twice the limits of one trial, for the retry of a trial that was killed. <see cref="TotalTime"/> is not copied.</summary>
     public WorkerLimits Twice => new(Time * 2, Memory * 2);
 }

@@ -5,45 +5,54 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>A worker process that runs one trial at a time.</summary>
-/// <remarks>It only gets trial requests and returns reports, so it can't change the score.</remarks>
+/// <summary>The grader's handle on one worker: a sandboxed child process that runs an untrusted submission, one trial at a time.</summary>
+/// <remarks>
+/// <para>This class sends a request, waits for the report, and enforces the time limit from outside. If the worker hangs or dies, it makes
+/// up a report with that failure. The worker only reports trials, and the grader calculates the score. <see cref="Worker"/> is the child's
+/// end of the protocol.</para>
+/// <para>A busy machine must not fail a trial, so there is no plain wall-clock timeout. A trial hangs if it uses up its processor time, or
+/// if its process stays idle for equally long.</para>
+/// <para>After each trial, check <see cref="MustBeReplaced"/>. A hung process keeps running until this object is disposed.</para>
+/// </remarks>
 internal sealed class WorkerProcess : IDisposable
 {
     /// <summary>The hidden command that starts a worker.</summary>
     public const string Verb = "worker";
 
-    // The runtime never unloads a submission, and 'labs watch' loads a new one each time a file is saved.
-    private const int SubmissionsMax = 100;
+    // The runtime never unloads a submission, and 'labs watch' loads a new build on each save. So a worker is replaced after this many.
+    private const int LoadsMax = 100;
 
-    // Below this fraction of a processor, a process counts as waiting, however busy the machine is.
+    // A process that uses less than this fraction of a processor counts as idle, unless it is only waiting for a free processor.
     private const double IdleFraction = 0.01;
 
-    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollPeriodMin = TimeSpan.FromMilliseconds(50);
 
-    // Tiered compilation recompiles and inlines hot methods, which changes stack traces. Code that depends on a stack trace would then
-    // behave differently in a process that has run longer. So it is turned off, although that costs some time.
+    // The usual settings of a worker. Tiered compilation is off, although that costs some time: it recompiles and inlines hot methods,
+    // which changes stack traces. Code that looks at a stack trace would then behave differently in a process that has run longer.
     private static readonly ChildKind Short = new(Verb, WorkerJson.Default)
     {
-        // Most objects die with their trial. A saved state would often count as a large object, which only a full collection frees.
+        // Most objects die with their trial, so a big generation 0 (32 MB) saves collections. The threshold for large objects is raised to
+        // 1 MB, because a server's saved state would often exceed the default, and only a full collection frees large objects.
         Settings = [("DOTNET_TieredCompilation", 0), ("DOTNET_GCgen0size", 32 << 20), ("DOTNET_GCLOHThreshold", 1 << 20)],
     };
 
-    // Without the precompiled code of the base library, all code is compiled for this processor. That makes trials a sixth faster.
+    // The settings for many trials. Without the base library's precompiled code, all code is JIT-compiled for this processor. The worker
+    // starts more slowly, but trials run a sixth faster.
     private static readonly ChildKind Long = Short with { Settings = [.. Short.Settings, ("DOTNET_ReadyToRun", 0)] };
 
     private readonly ChildProcess<TrialReport> _process;
     private readonly WorkerReuse _reuse;
     private readonly object _reuseKey;
-    private readonly long _memory;
+    private readonly long _memoryLimit;
     private readonly StartupCost _startup = new();
 
-    // The job that a new process needs before its first trial; null once it has one.
+    // The job that a new process must receive before its first trial; null once it has been sent.
     private WorkerJob? _unsentJob;
 
     // What the process is known to have loaded. A request includes only what differs from that.
     private IReadOnlyList<SubmissionAssembly>? _loadedImages;
     private MyTests? _loadedTests;
-    private int _submissions;
+    private int _loads;
 
     /// <summary>Starts a worker.</summary>
     /// <param name="job">The first job. Later jobs must have the same suite.</param>
@@ -51,8 +60,9 @@ internal sealed class WorkerProcess : IDisposable
     /// <param name="hasManyTrials">Whether many trials will follow. Then the worker starts more slowly, but runs each trial faster.</param>
     public WorkerProcess(WorkerJob job, long memory, WorkerReuse reuse, bool hasManyTrials = false)
     {
-        (_memory, _reuse) = (memory, reuse);
+        (_memoryLimit, _reuse) = (memory, reuse);
         _reuseKey = WorkerReuse.KeyOf(job, memory, hasManyTrials);
+        // Only the grader's own tests keep processes for reuse. Such a process may hold other code, so the first request sends this job's.
         if (reuse.Take(_reuseKey) is { } kept)
         {
             _process = kept;
@@ -67,29 +77,30 @@ internal sealed class WorkerProcess : IDisposable
     /// <summary>Whether the worker must be replaced before the next trial.</summary>
     public bool MustBeReplaced { get; private set; }
 
-    /// <summary>The cost of the last trial: its processor time without the worker's startup, the wall-clock time if its process died, or
-    /// the whole limit if it hung.</summary>
+    /// <summary>The time to charge for the last trial: its processor time without the worker's warm-up, the wall-clock time if the process
+    /// died, or the whole limit if the trial hung.</summary>
     public TimeSpan Cost { get; private set; }
 
     /// <summary>Runs a trial.</summary>
     /// <param name="job">The submission, which the worker loads first if it is a new one.</param>
     /// <param name="limit">The limit of its processor time, and of the time that it may wait without using any.</param>
     /// <param name="cancel">Cancels the wait; the worker can't be used afterwards.</param>
-    /// <returns>The worker's report; if the trial was killed at a limit, a report with that failure.</returns>
-    /// <exception cref="WorkerCrashException">The machine has ended the process; the worker can't be used afterwards.</exception>
+    /// <returns>The worker's report; if the trial hung or the process died, a report with that failure.</returns>
+    /// <exception cref="WorkerCrashException">The process failed to start, or the runtime crashed. The worker is then unusable.</exception>
     public TrialReport Run(WorkerJob job, TrialRequest request, TimeSpan limit, CancellationToken cancel)
     {
-        // Unless the worker answers, it can't be used again.
+        // Assume the worst until a report arrives, so that an exception or a cancellation also marks the worker as unusable.
         MustBeReplaced = true;
-        if (_unsentJob is { } first)
+        if (_unsentJob is { } firstJob)
         {
             _process.AwaitStart(cancel);
-            _process.Send(first);
+            _process.Send(firstJob);
             _unsentJob = null;
         }
 
-        var before = _process.ProcessorTime;
-        var watch = Stopwatch.StartNew();
+        var cpuAtStart = _process.ProcessorTime;
+        var wallClock = Stopwatch.StartNew();
+        // Send code only if the worker doesn't have it yet. Builds are compared by reference.
         request = request with
         {
             Images = _loadedImages == job.Images ? null : job.Images,
@@ -98,17 +109,17 @@ internal sealed class WorkerProcess : IDisposable
         };
         _process.Send(request);
         (_loadedImages, _loadedTests) = (job.Images, job.MyTests ?? _loadedTests);
-        if (request.Images is not null || request.MyTests is not null) _submissions++;
-        var (report, hangReason) = AwaitReport(before, limit, cancel);
+        if (request.Images is not null || request.MyTests is not null) _loads++;
+        var (report, hangReason) = AwaitReport(cpuAtStart, limit, cancel);
         if (report is not null)
         {
-            MustBeReplaced = report.HasLeftovers || _submissions >= SubmissionsMax;
-            Cost = _startup.Deduct(_process.ProcessorTime - before, report);
+            MustBeReplaced = report.HasLeftovers || _loads >= LoadsMax;
+            Cost = _startup.Deduct(_process.ProcessorTime - cpuAtStart, report);
             return report;
         }
 
-        Cost = hangReason is null ? watch.Elapsed : limit;
-        var failure = hangReason is null ? Died() : new Failure(FailureKind.Hang, hangReason, TimeSpan.Zero);
+        Cost = hangReason is null ? wallClock.Elapsed : limit;
+        var failure = hangReason is null ? DiagnoseDeath() : new Failure(FailureKind.Hang, hangReason, TimeSpan.Zero);
         return new TrialReport(TrialResult.WithoutRun(request.Seed, failure));
     }
 
@@ -119,25 +130,24 @@ internal sealed class WorkerProcess : IDisposable
         else _reuse.Release(_process, _reuseKey);
     }
 
-    // Waits for the report. A busy machine must not end a trial, so only processor time and idle time count.
-    // Returns the report, or why the trial hangs, or neither if the process has died.
-    private (TrialReport? Report, string? HangReason) AwaitReport(TimeSpan before, TimeSpan limit, CancellationToken cancel)
+    // Returns the report, or the reason why the trial counts as hung, or two nulls if the process has died.
+    private (TrialReport? Report, string? HangReason) AwaitReport(TimeSpan cpuAtStart, TimeSpan limit, CancellationToken cancel)
     {
         TrialReport? report;
-        var (usedAtLastWork, idle) = (before, Stopwatch.StartNew());
-        var left = limit;
-        while (!_process.TryTake(out report, TimeUntilNextCheck(left, limit), cancel))
+        var (cpuAtLastWork, idle) = (cpuAtStart, Stopwatch.StartNew());
+        var cpuLeft = limit;
+        while (!_process.TryTake(out report, TimeUntilNextCheck(cpuLeft, limit), cancel))
         {
             if (_process.HasClosed) return (null, null);
-            var used = _process.ProcessorTime;
-            left = limit - (used - before);
-            if (left <= TimeSpan.Zero)
+            var cpuNow = _process.ProcessorTime;
+            cpuLeft = limit - (cpuNow - cpuAtStart);
+            if (cpuLeft <= TimeSpan.Zero)
                 return (null, $"the trial used {limit.TotalSeconds:0.###} s of processor time and did not end");
-            // A process that is ready to run only waits for a processor.
-            bool isWorking = used - usedAtLastWork > idle.Elapsed * IdleFraction || _process.IsReady;
+            // On a busy machine, a process may get hardly any processor time. It is not idle as long as one of its threads is ready to run.
+            bool isWorking = cpuNow - cpuAtLastWork > idle.Elapsed * IdleFraction || _process.IsReady;
             if (isWorking)
             {
-                usedAtLastWork = used;
+                cpuAtLastWork = cpuNow;
                 idle.Restart();
             }
             else if (idle.Elapsed >= limit)
@@ -149,21 +159,23 @@ internal sealed class WorkerProcess : IDisposable
         return (report, null);
     }
 
-    // Checks when the processor time could be used up, but at least four times within the limit, to notice an idle process.
-    private static TimeSpan TimeUntilNextCheck(TimeSpan left, TimeSpan limit)
+    // Waits until the processor time could be used up, but checks at least four times within the limit, to notice an idle process.
+    private static TimeSpan TimeUntilNextCheck(TimeSpan cpuLeft, TimeSpan limit)
     {
-        if (left < PollPeriod) return PollPeriod;
-        return left < limit / 4 ? left : limit / 4;
+        if (cpuLeft < PollPeriodMin) return PollPeriodMin;
+        return cpuLeft < limit / 4 ? cpuLeft : limit / 4;
     }
 
-    private Failure Died()
+    // Turns the death of the process into the trial's failure. IsKilled means a signal from outside, as when the machine runs out of
+    // memory. Any other death that the submission didn't cause throws instead, so that the trial can start over without penalty.
+    private Failure DiagnoseDeath()
     {
         var death = _process.Death();
         return death switch
         {
             { IsKilled: true } => new(FailureKind.Worker, KilledOrDied.BySystemReason, TimeSpan.Zero),
             { IsOfSubmission: false } => throw new WorkerCrashException(death),
-            { Status: ChildExit.Memory } => MemoryFailure.Of(_memory),
+            { Status: ChildExit.Memory } => MemoryFailure.Of(_memoryLimit),
             _ => new(FailureKind.Worker, $"the process that ran the trial died (exit status {death.Status})", TimeSpan.Zero, death.Output),
         };
     }

@@ -3,21 +3,22 @@ using Labs.Grader.Processes;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Passes the processes of one pool on to later commands, and takes those of earlier ones.</summary>
-/// <remarks>Only the grader's tests switch <see cref="KeptProcesses"/> on, to save time. Otherwise a released process just ends. A pool
-/// never gets back a process that it has released, because a caller that asks for a new process relies on a different one.</remarks>
+/// <summary>Lets the grader's own tests, which run many commands, save time by reusing the worker processes of earlier pools.</summary>
+/// <remarks>Each pool has one instance, and the idle processes wait in the global <see cref="KeptProcesses"/>. Outside the tests, that
+/// class is switched off, and a released process simply ends. A pool must never get back a process that it has released itself, because a
+/// caller that asks for a new process, as the check for determinism does, relies on getting a different one.</remarks>
 internal sealed class WorkerReuse
 {
     private readonly ConcurrentBag<ChildProcess<TrialReport>> _released = [];
 
-    /// <summary>Returns what must be equal for two workers to use the same process.</summary>
+    /// <summary>Returns a key for the settings that are fixed when a process starts. A process is reused only for an equal key.</summary>
     public static object KeyOf(WorkerJob job, long memory, bool hasManyTrials) =>
         (job.Suite.Assembly, File.ReadAllText(job.Suite.Lab), job.RequiredSandbox, memory, hasManyTrials);
 
     /// <summary>Takes a process that another pool has released; null if there is none.</summary>
     public ChildProcess<TrialReport>? Take(object key) => KeptProcesses.Take(key, except: _released);
 
-    /// <summary>Ends a process that is still usable, or keeps it for another pool.</summary>
+    /// <summary>Keeps a process that is still usable for another pool, or ends it if reuse is switched off.</summary>
     public void Release(ChildProcess<TrialReport> process, object key)
     {
         if (KeptProcesses.IsOn) _released.Add(process);

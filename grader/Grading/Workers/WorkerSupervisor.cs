@@ -4,7 +4,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The owner of the workers of a <see cref="WorkerPool"/>.</summary>
+/// <summary>Starts, reuses and replaces the child processes (<i>workers</i>) in which a <see cref="WorkerPool"/> runs trials.</summary>
 /// <remarks>
 /// <para>A worker starts with its first trial, and is reused for later ones. If it dies, is killed at a limit of time or memory, or has a
 /// thread left over from its trial, the next trial gets a new process. The callers decide which trials run, and which are retried.</para>
