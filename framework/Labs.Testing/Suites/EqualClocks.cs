@@ -5,9 +5,8 @@ namespace Labs.Testing;
 /// <summary>Gives all nodes the same clock in some trials of a search, to expose ids and random seeds that a submission derives from the
 /// time.</summary>
 /// <remarks>
-/// <para>Each simulated clock normally has its own offset, so such values would almost never collide. A <i>search</i> is a scenario that
-/// generates a <i>plan</i> of random steps, or replays a saved plan. Equal clocks are a step of that plan, so that shrinking can remove
-/// them if a failure doesn't need them.</para>
+/// <para>Each simulated clock normally has its own offset, so such values would almost never collide. Equal clocks are a step of the
+/// search's <i>plan</i> (its list of steps), so that shrinking can remove them if a failure doesn't need them.</para>
 /// <para>Unlike other steps, this one can't wait until the plan runs: a scenario may start its nodes earlier, and their constructors can
 /// read the clock. So <see cref="Prepare"/> looks ahead to see whether the plan will have the step, and the step itself is only a
 /// marker.</para>

@@ -34,8 +34,8 @@ public sealed record Lab(
     /// <summary>The labs in <see cref="Models"/> that this course replaces with their model by default.</summary>
     public IReadOnlyList<string> WithModel { get; init; } = [];
 
-    /// <summary>The mean processor time of a trial with the reference solution, or null if the file doesn't say. The total time limit of a
-    /// grade grows with it.</summary>
+    /// <summary>The mean processor time of a trial with the reference solution, or null if the file doesn't say. A high value raises the
+    /// total time limit of a grade.</summary>
     public TimeSpan? TrialCost { get; init; }
 
     /// <summary>The ids of the lab's rules that cost points in this course, although by default breaking them only gives a

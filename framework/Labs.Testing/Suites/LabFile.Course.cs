@@ -2,9 +2,8 @@ using System.Text.Json;
 
 namespace Labs.Testing;
 
-/// <content>Parses <c>labs/course.json</c>, in which an instructor chooses which labs students get and which of their parts are due. The
-/// helpers and the style of errors are those for <c>lab.json</c>, in <c>LabFile.cs</c>. Names of labs and parts are checked against the lab
-/// folders beside the file, so parsing also reads the disk.</content>
+/// <content>Parses <c>labs/course.json</c>, in which an instructor chooses which labs students get and which of their parts are due. Names
+/// of labs and parts are checked against the lab folders beside the file, so parsing also reads the disk.</content>
 internal sealed partial class LabFile
 {
     private static readonly string[] CourseKeys = ["labs", "hints", "trialsOnPush", "withholdHidden", "dueParts"];

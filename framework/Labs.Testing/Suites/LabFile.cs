@@ -6,9 +6,9 @@ namespace Labs.Testing;
 /// <summary>Parses and validates a lab's settings file, <c>lab.json</c>, into a <see cref="Testing.Lab"/>.</summary>
 /// <remarks>
 /// <para>Instructors edit this file by hand, so missing, unknown and duplicate keys are errors, and each error names the line and the fix:
-/// <c>lab.json, line 9: scenarios[2].points is missing; add it.</c> A schema validator wouldn't give such messages, so this class walks the
-/// JSON itself. It throws a <see cref="LabException"/> at the first mistake. An instance parses one file.</para>
-/// <para>In all methods, <c>at</c> is a JSON path for error messages, such as <c>scenarios[2]</c>, and is empty for the root. A method that
+/// <c>lab.json, line 9: scenarios[2].points is missing; add it.</c> This class throws a <see cref="LabException"/> at the first mistake. An
+/// instance parses one file.</para>
+/// <para>The parameter <c>at</c> is a JSON path for error messages, such as <c>scenarios[2]</c>, and is empty for the root. A method that
 /// also takes a key's <c>name</c> is given the enclosing object and that object's path.</para>
 /// <para>A new key must be added to the <see cref="Check"/> call of its object, and to <c>grader/reference/lab-json.md</c>.</para>
 /// </remarks>

@@ -167,7 +167,7 @@ public sealed class Scenario
         var code = NamesSearch(method.Name) ? ScenarioCode.Search : ScenarioCode.Staged;
         return new Scenario(attribute, listed, InvokeAsync, code, groupSizes) { Owner = owner };
 
-        // The cluster is the lab's test harness, whose constructor sets up the nodes. Each trial gets a new cluster and a new test object.
+        // The constructor of the cluster (the lab's test harness) sets up the nodes. Each trial gets a new cluster and a new test object.
         async Task InvokeAsync(Trial trial)
         {
             object cluster = newCluster.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, [trial], culture: null);

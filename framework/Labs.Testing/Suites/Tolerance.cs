@@ -22,7 +22,7 @@ public readonly record struct Tolerance(int Failures, int Trials)
     public long Most(long trials) => trials * Failures / Trials;
 
     /// <summary>Returns how many trials of a randomized scenario may hit a limit before they have passed or failed: one in twenty, rounded
-    /// up, but never all. This allowance is separate from the tolerance for failures.</summary>
+    /// up, but never all.</summary>
     internal static long UncheckedMax(long trials) => trials > 1 ? (long)Math.Ceiling(trials / 20m) : 0;
 
     /// <summary>Parses a fraction such as <c>1/100</c>, which must be at least 0 and less than 1.</summary>

@@ -5,8 +5,8 @@ namespace Labs.Testing;
 /// <summary>Turns the way in which a run has ended into the verdict of its trial: passed, failed, or not checked (inconclusive).</summary>
 /// <remarks>
 /// <para>A trial fails if the submission has broken a rule that costs points. But a run can also be stopped by something that isn't held
-/// against the submission: by a rule that is only <i>advice</i>, or by certain limits in a <i>large</i> trial, which is a stress test with
-/// many operations or much data. Such a trial is not checked.</para>
+/// against the submission, for example by a rule that is only <i>advice</i>, or by certain limits in a <i>large</i> trial, which is a
+/// stress test with many operations or much data. Such a trial is not checked.</para>
 /// <para>The <see cref="UncheckedCause"/> then matters for the points. <see cref="VerdictRule"/> may tolerate a trial that hit a limit on
 /// work, but never one that was stopped by advice or by a lab's <i>budget</i> of messages or bytes.</para>
 /// <para>A change must keep this rule: a trial passes only if its scenario has run to its end, and all checks are decided. Otherwise a
