@@ -12,7 +12,7 @@ internal sealed class SuiteCode(SimulatedNode tester)
 
     private Kernel Kernel => tester.Kernel;
 
-    // An incarnation is a node's life from one start until its crash. The tester never crashes, so its incarnation is never null.
+    // The tester never crashes, so its incarnation is never null.
     private Incarnation Tester => tester.Live!;
 
     /// <summary>Runs the suite's code synchronously, with the tester as the current node. An exception ends the run, and doesn't reach the
@@ -46,8 +46,7 @@ internal sealed class SuiteCode(SimulatedNode tester)
     /// undecided.</param>
     public void EndRunBy(Exception error, bool isScenario = false)
     {
-        // The announcer tracks the scenario's phases. The report must name the phase in which the exception was thrown, although unwinding
-        // may have ended that phase by now.
+        // The report must name the scenario's phase in which the exception was thrown, although unwinding may have ended that phase by now.
         Kernel.Announcer?.EndBy(error);
         switch (error)
         {

@@ -65,8 +65,8 @@ public sealed partial record CodePlace(string File, int Line, string Method)
     [GeneratedRegex(@"\blabs[/\\][\w-]+[/\\](?:api|tests)(?:[/\\][^/\\]+){1,2}\z", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex LabFile();
 
+    // Matches a frame with a line number, such as '   at Toy.Server.Start(INode node) in /src/Server.cs:line 7'. Nine digits fit an int.
     [GeneratedRegex(@"^\s*at (?<method>[^\s(]+).*? in (?<file>.+):line (?<line>[0-9]{1,9})\s*$",
         RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    // Matches a frame with a line number, such as '   at Toy.Server.Start(INode node) in /src/Server.cs:line 7'. Nine digits fit an int.
     private static partial Regex Frame();
 }

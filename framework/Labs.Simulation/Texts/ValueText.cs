@@ -121,7 +121,7 @@ internal sealed class ValueText(bool mayRunCode)
             _text.Append(": ");
             Append(type.GetProperty("Value")!.GetValue(value), depth);
         }
-        // Use ToString. For OfData, only types that IsPlainData accepts get here, so IFormattable selects numbers and enums.
+        // For OfData, only types that IsPlainData accepts get here, so IFormattable selects numbers and enums.
         else if (mayRunCode ? HasCustomToString(type) : value is IFormattable)
         {
             _text.Append(value);

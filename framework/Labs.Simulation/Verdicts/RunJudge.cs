@@ -200,7 +200,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
         Stop(new RunEnd.Looped(failure));
     }
 
-    // Adds a failure and its context to the trace, and returns it. This doesn't end the run.
+    // Adds a failure and its context to the trace, without ending the run.
     private Failure RecordFailure(FailureKind kind, Violation violation, string details)
     {
         NoteAdvice(violation);

@@ -56,7 +56,7 @@ public static class FieldMarks
     /// <summary>Notes that a run which records fields has ended.</summary>
     internal static void EndRun() => Interlocked.Decrement(ref _recordingRuns);
 
-    // member is a field's name, or an item's key or index. Only writes have a file and a line.
+    // 'member' is a field's name, or an item's key or index. Only writes have a file and a line.
     private static void Add(UseKind kind, object? owner, object? member, string? file, int line)
     {
         // Skip static constructors. They run only once per process, so the record would depend on which trials have run before.

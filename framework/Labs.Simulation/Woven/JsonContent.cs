@@ -13,8 +13,7 @@ namespace Labs.Simulation;
 /// these expose the state of the process. For example, a task's <c>Id</c> depends on how many tasks came before it.</para>
 /// <para>The analyzer rule LABS006 checks the types that appear in the source, but in generic code the actual type is known only at run
 /// time. So Labs rewrites (<i>weaves</i>) a submission's compiled code to call this class first. It walks the type as the serializer would,
-/// and accepts only known scalars, collections, and the student's or the lab's own types that consist of these. Anything unknown is
-/// refused.</para>
+/// and accepts only known scalars, collections, and the student's or the lab's own types that consist of these.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class JsonContent

@@ -11,7 +11,7 @@ public static class RandomGuard
 {
     /// <summary>Checks the type of an object that is about to be created by its parameterless constructor.</summary>
     /// <typeparam name="T">The type to be created.</typeparam>
-    /// <exception cref="MessageException">The type is <see cref="Random"/>. The student sees the message as it is.</exception>
+    /// <exception cref="MessageException">The type is <see cref="Random"/>.</exception>
     public static void Check<T>()
         where T : allows ref struct
     {

@@ -6,7 +6,7 @@ namespace Labs.Simulation;
 /// failure report can cite those lines.</summary>
 /// <remarks>
 /// <para>Labs rewrites (<i>weaves</i>) a submission's compiled code to call these hooks, the <i>marks</i>. A stack trace wouldn't do: it
-/// lacks inlined methods, and a handler has already returned when its reply is sent. Each mark forwards to a recorder of the kernel.
+/// lacks inlined methods, and a handler has already returned when its reply is sent. Most marks forward to a recorder of the kernel.
 /// <c>Lines</c> and <c>Waits</c> exist in every traced run, and <c>Fields</c> only in some. An untraced run records nothing, and must still
 /// be the same run.</para>
 /// <para>Many marks only leave a <i>hint</i>, such as "line 50 is about to save", which the next effect or mark consumes. So their order
@@ -35,8 +35,8 @@ public static class SourceMarks
     internal static Kernel? Kernel { get; set; }
 
     /// <summary>Marks a line that is about to have a visible effect, such as sending, saving, printing or setting a timer.</summary>
-    /// <remarks><paramref name="method"/> contains the line. It links the line to the caller that <see cref="Calls"/> has
-    /// reported.</remarks>
+    /// <remarks><paramref name="method"/> names the method that contains the line. That name links the line to the caller that
+    /// <see cref="Calls"/> has reported.</remarks>
     public static void Acts(string file, int line, string method) => Kernel?.Lines!.Sources.AboutToAct(new SourceLine(file, line), method);
 
     /// <summary>Marks a line that is about to call <paramref name="method"/>, a helper that has an effect or creates a reply. The effect's
@@ -187,7 +187,8 @@ public static class SourceMarks
         return turn;
     }
 
-    // The weaver passes line 0 if it doesn't know the line. method contains the line, and serves to look up its caller; "" skips that.
+    // The weaver passes line 0 if it doesn't know the line. 'method' names the method that contains the line. It serves to look up that
+    // method's caller, and "" skips the lookup.
     private static Origin? OriginIfKnown(string file, int line, string method) =>
         line == 0 ? null : Kernel!.Lines!.Sources.OriginOf(new SourceLine(file, line), method);
 }

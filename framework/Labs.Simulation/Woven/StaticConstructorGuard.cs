@@ -5,8 +5,8 @@ namespace Labs.Simulation;
 /// <para>A static constructor, which includes the static field initializers, runs once per process, but a process runs many trials. That
 /// opens two leaks: cyclic initialization (see <see cref="Read"/>), and cached exceptions (see <see cref="Replace"/>).</para>
 /// <para>Labs rewrites (<i>weaves</i>) a submission's compiled code so that each static constructor becomes <c>Begin&lt;T&gt;(); try { body
-/// } catch (Exception e) { throw Replace(e); } End();</c> and each read of one of its static readonly fields is preceded by
-/// <see cref="Read"/>.</para>
+/// } catch (Exception e) { throw Replace(e); } End();</c> and each read of a static readonly field that the student has declared is
+/// preceded by <see cref="Read"/>.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class StaticConstructorGuard

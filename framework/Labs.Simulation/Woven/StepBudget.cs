@@ -7,9 +7,8 @@ namespace Labs.Simulation;
 /// <para>When Labs loads a submission, it rewrites the compiled code, which is called <i>weaving</i>. The classes of this folder receive
 /// the calls that weaving adds. They are public so that woven code can call them. The weaver is in <c>Labs.Testing</c>.</para>
 /// <para>Woven code calls this class at the start of nearly every method, and in each iteration of a loop. Each call is one <i>step</i>. A
-/// timeout would depend on the machine, but a number of steps doesn't. Each instant of virtual time gets a new budget of steps. Code that
-/// uses them up could catch an exception, so <c>KernelThread</c> <i>parks</i> its thread instead, which means that it blocks the
-/// thread.</para>
+/// timeout would depend on the machine, but a number of steps doesn't. Each instant of virtual time gets a new budget of steps. If the code
+/// uses them up, <c>KernelThread</c> <i>parks</i> (blocks) its thread, because the code could catch an exception.</para>
 /// <para>The state is thread-static, because each run has its own thread. The hooks are extremely hot, so they must stay small enough to be
 /// inlined, with the rare cases in separate methods.</para>
 /// </remarks>
