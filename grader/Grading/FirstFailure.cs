@@ -6,8 +6,7 @@ namespace Labs.Grader.Grading;
 /// <summary>Picks the failure to show a student while a grade is still running: the first that is certain to cost points.</summary>
 /// <remarks>
 /// <para>A scenario may tolerate a few timeouts, so not every failed trial qualifies. This class counts each scenario's results until one
-/// scenario has lost its points. It also defines an order of the trials that finds a failure soon (<see cref="SortKeyOf"/>).
-/// <see cref="EarlyFailureReport"/> connects it to the running grade.</para>
+/// scenario has lost its points. It also defines an order of the trials that finds a failure soon (<see cref="SortKeyOf"/>).</para>
 /// <para>The order, and so the chosen failure, depends on which seeds failed in earlier commands. The grade's result must not.</para>
 /// </remarks>
 internal sealed class FirstFailure

@@ -36,7 +36,7 @@ internal abstract record GradeSettings
     /// <summary>Returns the number of trials to run. A scenario that replays a saved plan (a fixed list of steps) always has one.</summary>
     public virtual int TrialsOf(Scenario scenario) => scenario.Plan is not null ? 1 : Trials ?? scenario.Trials;
 
-    /// <summary>Returns the seed of a trial, by its number from 0. A scenario's <c>SeedName</c> stays the same if it is renamed.</summary>
+    /// <summary>Returns the seed of a trial, by its number from 0.</summary>
     public ulong SeedOf(Scenario scenario, int trial) =>
         Secret?.SeedOf(scenario.SeedName, trial) ?? Seeds.Derive(BaseSeed, scenario.SeedName, trial);
 }

@@ -35,8 +35,8 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
     /// <param name="findSaved">Returns the result that an interrupted grade has saved for a repeat, or null.</param>
     public void Run(TrialTable graded, Action<int, TrialResult> onFinished, Func<TrialRequest, TrialResult?> findSaved)
     {
-        // Trials that ended at a limit of time or memory are left out, because no second run would match them. The repeat with the index i
-        // belongs to the graded trial with the index due[i].
+        // Trials that ended at a limit of time or memory are left out, because a second run may end at another point. The repeat with the
+        // index i belongs to the graded trial with the index due[i].
         int[] due =
         [
             .. Enumerable.Range(0, graded.Trials.Count)

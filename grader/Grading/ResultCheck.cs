@@ -35,8 +35,7 @@ internal sealed class ResultCheck(SavedResult saved, BuiltSuite suite, TextWrite
     public bool NeedsOtherRelease => !Release.HasSameTrials(_file.Framework);
 
     /// <summary>Checks that the file and the lab either both have the hidden scenarios, or both lack them.</summary>
-    /// <remarks>Hidden scenarios exist only in the instructor's course. The <i>handout</i>, which students get, knows only their
-    /// points.</remarks>
+    /// <remarks>The <i>handout</i>, which students get, normally lacks the hidden scenarios, and knows only their points.</remarks>
     /// <exception cref="InputException">Only one of them has the hidden scenarios.</exception>
     public void CheckHidden()
     {

@@ -4,9 +4,9 @@ using Labs.Reporting;
 namespace Labs.Grader.Grading;
 
 /// <summary>Lists the values in which a stored result file differs from today's rerun, for <c>grade --verify</c>.</summary>
-/// <remarks>Today's result is serialized, and the two are compared as JSON, so that no member can be forgotten. A new member of the file is
-/// therefore compared automatically. If it can differ between two correct grades, add it to <see cref="Ignored"/>. For example, a forged
-/// score gives the line <c>tests[2].score: 10 in the file, 0 now</c>, followed by the scenario's name.</remarks>
+/// <remarks>Today's result is serialized, and the two are compared as JSON, so that no member can be forgotten. For example, a forged score
+/// gives the line <c>tests[2].score: 10 in the file, 0 now</c>, followed by the scenario's name. If a new member can differ between two
+/// correct grades, add it to <see cref="Ignored"/>.</remarks>
 internal static class ResultComparison
 {
     // The JSON members that may differ between two correct grades. They are skipped at any depth of the file.

@@ -24,7 +24,7 @@ internal static class Scoring
         var tally = TrialTally.Of(trials.Select(trial => trial.Result));
         var verdict = VerdictRule.OfGrade(scenario).Judge(tally);
         TrialResult[] repeatable = [.. trials.Select(trial => trial.Result).Where(IsRepeatable)];
-        // A probe is an optional method by which a student's server shows its state. A wrong state in a passed trial is only advice.
+        // A wrong state that a server's probe has shown in a passed trial is only advice.
         var wrongState = trials.Select(trial => Advice.StateIn(trial.Result)).OfType<Violation>().FirstOrDefault();
         return new TestResult
         {
@@ -38,7 +38,7 @@ internal static class Scoring
             Failed = (int)tally.Failed,
             Inconclusive = (int)tally.NotChecked,
             // Only a few trials are listed, so the most useful come first: the failed trials, then the inconclusive ones, and last those
-            // that are inconclusive only because they reached a limit. (OrderBy puts false before true.)
+            // that are inconclusive only because they reached a limit.
             Failures =
             [
                 .. trials.Where(trial => trial.Result.Verdict != Verdict.Passed)
@@ -78,7 +78,6 @@ internal static class Scoring
     private static TrialFailure Describe(string scenario, int trial, TrialResult result, SuggestedCommands replay)
     {
         var failure = result.Run.Failure;
-        // This is the explanation of why the trial didn't pass: its text, the broken rule, and a link to the lab's README (See).
         var reason = ReasonWords.Of(result);
         return new TrialFailure
         {

@@ -57,8 +57,8 @@ internal sealed class SeedSecret
     }
 
     /// <summary>Returns the form of this secret with which a stored result was graded; null if the result has another secret.</summary>
-    /// <remarks>Releases before 1.2.0 didn't normalize the file, so a byte order mark and the kind of line ends were part of the key. That
-    /// form is tried second.</remarks>
+    /// <remarks>Releases before 1.2.0 didn't normalize the file, so a byte order mark and the kind of line ends were part of the
+    /// key.</remarks>
     /// <param name="setId">The <see cref="SetId"/> that the result has stored as its base seed.</param>
     public SeedSecret? For(ulong setId) =>
         new[] { this, new SeedSecret(Trim(_rawFile), _rawFile, _lab) }.FirstOrDefault(secret => secret.SetId == setId);
