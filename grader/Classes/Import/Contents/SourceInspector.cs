@@ -8,8 +8,8 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>There are two searches. <see cref="SubmissionLocator"/> finds the <i>default</i> sources, which any command would read from the
 /// upload. But the work may be elsewhere: Ana has left the skeleton (the starter code) in <c>raft/src</c>, and has put her solution into
-/// <c>final</c>. So <see cref="SourceFolders"/> also lists all folders that may hold work. Each folder that differs from the skeleton and
-/// from the versions found so far becomes another version.</para>
+/// <c>final</c>. So <see cref="SourceFolders"/> also lists all folders that may hold work. Up to a limit, each folder that differs from the
+/// skeleton and from the versions found so far becomes another version.</para>
 /// <para>A broken upload must not stop the grading of the class. So whatever can't be read is returned as a version, too, with the reason
 /// in its <see cref="Inspection.Refusal"/>.</para>
 /// </remarks>

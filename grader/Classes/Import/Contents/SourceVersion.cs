@@ -5,7 +5,7 @@ namespace Labs.Grader.Classes;
 
 /// <summary>One set of sources in a student's upload that may be the solution, or a placeholder for a part that can't be read.</summary>
 /// <remarks>An upload usually has one version, but a backup folder or a nested archive can add more. The base record has the hash and the
-/// contents or, for a placeholder, the reason in <see cref="Inspection.Refusal"/>. This record adds where the files were found.</remarks>
+/// contents or, for a placeholder, the reason in <see cref="Inspection.Refusal"/>.</remarks>
 /// <param name="Place">The folder or archive within the upload, as shown in messages; empty for the upload as a whole.</param>
 internal sealed record SourceVersion(string Place) : Inspection
 {

@@ -5,11 +5,11 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Keeps a copy of the sources of each attempt (what a student handed in at one time), so that it can still be graded
 /// later.</summary>
-/// <remarks>Most learning platforms export only a student's latest attempt, but an earlier attempt may deserve to count, for example
-/// because it was on time. Each copy is a folder named <c>NAME~HASH</c>, after the submission and the hash of its sources. Anyone can edit
-/// such a folder, so a copy is checked against the hash when it is read.</remarks>
+/// <remarks>The next download may have only a student's latest attempt, but an earlier attempt may deserve to count, for example because it
+/// was on time. Each copy is a folder named <c>NAME~HASH</c>, after the submission and the hash of its sources. Anyone can edit such a
+/// folder, so a copy is checked against the hash when it is read.</remarks>
 /// <param name="folder">The folder for the copies.</param>
-/// <param name="inspector">Finds and hashes the sources in a copy. If it is null, as in some tests, no copy can be read.</param>
+/// <param name="inspector">Finds and hashes the sources in a copy. If it is null, no copy can be read.</param>
 internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
 {
     private readonly ConcurrentDictionary<(string Submission, string Hash), Inspection?> _readAttempts = new();

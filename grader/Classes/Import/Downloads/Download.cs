@@ -29,7 +29,7 @@ internal sealed class Download : IDisposable
     /// <summary>The entries, sorted by name.</summary>
     public IReadOnlyList<ClassEntry> Entries { get; }
 
-    /// <summary>The files and folders that can't be submissions, such as hidden files and the results of other grading runs.</summary>
+    /// <summary>What can't be a submission, such as hidden files, the results of other batches, and files beside an export.</summary>
     public IReadOnlyList<LeftOut> LeftOut => _root.LeftOut;
 
     /// <summary>Opens a download, and skips any folder or archive that merely wraps the submissions.</summary>
@@ -43,8 +43,8 @@ internal sealed class Download : IDisposable
         if (download._root is not { Reader: SandboxedArchives, ArchivePath: { } classArchive }) return download;
 
         // The class was found in an archive inside the named folder. That archive might have been a student's, so it was listed in a
-        // sandbox, which can't read all kinds of files. It has turned out to be the class's, so start over and trust it, as if the
-        // instructor had named it.
+        // sandbox, with access only to its C# files and archives. It has turned out to be the class's, so start over and trust it, as if
+        // the instructor had named it.
         download.Dispose();
         return new Download(path, new ClassRootFinder(results, settings, trustedArchive: classArchive));
     }

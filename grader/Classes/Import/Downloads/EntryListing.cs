@@ -32,7 +32,6 @@ internal sealed record EntryListing(IReadOnlyList<ClassEntry> Entries, IReadOnly
             }
             else if (results.ContainsOnlyResults(entry.FullName))
             {
-                // Skip this run's own results folder silently, but mention the results of other runs.
                 if (!containsOwnResults) leftOut.Add(new LeftOut(entry.Name, "it contains the results of another batch"));
             }
             else if (containsOwnResults)

@@ -12,8 +12,7 @@ internal static class SubmissionNames
     private const int LengthMax = 80;
 
     /// <summary>Names the submissions, and sorts them by name.</summary>
-    /// <param name="submissions">For each submission, its attempts, the latest first. An attempt is the uploads that were handed in
-    /// together.</param>
+    /// <param name="submissions">For each submission, its attempts, the latest first.</param>
     public static IEnumerable<(string Name, IReadOnlyList<Upload[]> Attempts)> Of(
         IEnumerable<IReadOnlyList<Upload[]>> submissions, ResultsLayout results)
     {
@@ -41,7 +40,8 @@ internal static class SubmissionNames
             ? entryName
             : Sanitize(uploads[0].Submission);
 
-    // Returns a safe name unchanged. Any other name is cleaned up and gets a hash of the original, so that 'a?b' and 'a*b' stay distinct.
+    // Returns a name unchanged if it is already safe. Any other name is cleaned up and gets a hash of the original, so that 'a?b' and 'a*b'
+    // stay distinct.
     private static string Sanitize(string name)
     {
         string safe = string.Concat(name.Take(LengthMax).Select(character => IsAllowed(character) ? character : '_')).Trim();

@@ -42,7 +42,7 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         foreach (var (index, upload) in uploads.Index())
         {
             // Prefer the name that the student gave the file. A lone folder or archive without such a name is the copy itself, and so gets
-            // the empty name. If two uploads have the same name, the later one gets its index as a prefix.
+            // the empty name.
             string nameInCopy = upload.FileName ?? (uploads.Count == 1 && upload.Entry.IsContainer ? "" : upload.Entry.Name);
             if (!usedNames.Add(SafeName.OfPath(nameInCopy))) nameInCopy = $"{index}-{nameInCopy}";
             int entryPathLength = upload.Entry.Path.Full.Length;

@@ -88,7 +88,7 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
     private static IEnumerable<Claim> ClaimsOfGroup(ClassSubmission submission, IReadOnlyList<RosterStudent> group) =>
         group.Select(member => new Claim(submission, member, ClaimKind.Shared) { By = "group" });
 
-    // Steps 3 and 4 of the search. A match's Rows are the students who fit, and its By says what matched, such as "login".
+    // Steps 3 and 4 of the search.
     private PersonMatch<RosterStudent> FindLoosely(Person author)
     {
         var byParts = _partSearch.Find(author);
