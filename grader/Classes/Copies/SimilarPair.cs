@@ -1,17 +1,22 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Two submissions with common fingerprints.</summary>
-/// <param name="Shared">The number of common fingerprints.</param>
+/// <summary>Two submissions and how much code they share, for the plagiarism check <c>labs copies</c>.</summary>
+/// <remarks>Code is compared by its <see cref="Fingerprints"/>: hashes of short runs of tokens, which survive renaming and
+/// reformatting.</remarks>
+/// <param name="Shared">The number of fingerprints that both submissions have.</param>
 internal sealed record SimilarPair(ComparedSubmission First, ComparedSubmission Second, int Shared)
 {
-    // With fewer fingerprints, a high percentage could be chance.
-    private const int CountMin = 20;
+    // The smallest denominator of Percent. In a submission with fewer fingerprints, a few chance matches would give a high percentage.
+    private const int FingerprintsMin = 20;
 
-    /// <summary>The share of the smaller submission that is also in the other, in percent.</summary>
-    public int Percent => Shared * 100 / Math.Max(CountMin, Math.Min(First.Prints.Count, Second.Prints.Count));
+    /// <summary>The percentage of the smaller submission's fingerprints that also occur in the other submission.</summary>
+    public int Percent => Shared * 100 / Math.Max(FingerprintsMin, Math.Min(First.Prints.Count, Second.Prints.Count));
 
-    /// <summary>Compares all submissions with each other, and sorts the pairs by similarity.</summary>
-    /// <param name="solutions">The course's solutions. They resemble each other, so a submission is paired only with the nearest.</param>
+    /// <summary>Compares the submissions with each other and with the course's solutions, and lists the most similar pair first.</summary>
+    /// <remarks>Two submissions of the same team are not compared. Those from outside the class (<see cref="ComparedSubmission.IsKnown"/>)
+    /// are compared only with the class's submissions.</remarks>
+    /// <param name="solutions">The reference solution and its variants. They resemble each other, so each submission is paired only with
+    /// the most similar solution.</param>
     public static IReadOnlyList<SimilarPair> Among(
         IReadOnlyList<ComparedSubmission> submissions, IReadOnlyList<ComparedSubmission>? solutions = null) =>
     [
@@ -32,14 +37,15 @@ internal sealed record SimilarPair(ComparedSubmission First, ComparedSubmission 
         new(first, second, first.Prints.SharedWith(second.Prints).Count());
 }
 
-/// <summary>A submission with its fingerprints.</summary>
-/// <param name="Name">The display name.</param>
-/// <param name="Group">The group: submissions of the same group may be similar.</param>
+/// <summary>A submission, or one of the course's solutions, with the fingerprints by which it is compared.</summary>
+/// <param name="Name">The name that the report shows.</param>
+/// <param name="Group">Identifies the team, whose members may share code. A submission without a team has a group of its own.</param>
 internal sealed record ComparedSubmission(string Name, string Group, IReadOnlyList<SourceFile> Files, Fingerprints Prints)
 {
-    /// <summary>The name of the folder for its sources.</summary>
+    /// <summary>The name of the folder to which the sources are written if the instructor exports them.</summary>
     public string Folder { get; init; } = Name;
 
-    /// <summary>Whether it is only compared with others, such as a submission of last year.</summary>
+    /// <summary>Whether this is work from outside the class, such as last year's. It is not under suspicion, but may have been
+    /// copied.</summary>
     public bool IsKnown { get; init; }
 }

@@ -3,11 +3,19 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Reads the file for <c>labs course</c>: a table with a row for each lab, which names the lab's results folder.</summary>
-/// <remarks>Only the column <c>results</c> is needed. The optional ones are <c>weight</c>, <c>name</c> and <c>repeat</c>.</remarks>
+/// <summary>Reads the <i>course file</i>, the table in which the instructor lists the labs that <c>labs course</c> adds up to a
+/// total.</summary>
+/// <remarks>
+/// <para>Each row names the results folder of a <i>batch</i>, a run of <c>labs batch</c> that has graded one lab for the whole class. For
+/// example, <c>raft-b/results,9,Raft B</c> under the header <c>results,weight,name</c> says that a full score there adds 9 to the total.
+/// Only <c>results</c> is required. Without the column <c>weight</c>, each lab is worth its maximum points. The column <c>repeat</c> is for
+/// <see cref="RepeatedParts"/>.</para>
+/// <para>The table is written by hand, and a misread weight would silently change the totals. So an ambiguous weight is refused, not
+/// guessed.</para>
+/// </remarks>
 internal sealed class CourseFile
 {
-    /// <summary>The most labs of a course.</summary>
+    /// <summary>The maximum number of rows below the header.</summary>
     public const int LabsMax = 100;
 
     private readonly UserPath _path;
@@ -19,8 +27,9 @@ internal sealed class CourseFile
 
     private bool HasWeights => _columns.IndexOf("weight", "weights") is not null;
 
-    /// <summary>Reads the file, and the gradebook of each lab.</summary>
-    /// <param name="problems">Gets the problems of all lines. If a line can't be read at all, this method throws them.</param>
+    /// <summary>Reads the course file, and the gradebook (the table of scores) in each results folder that it names.</summary>
+    /// <param name="problems">Collects the problems of all rows. They are thrown here if a row yields no lab; otherwise the caller must
+    /// throw them.</param>
     /// <exception cref="InputException">The file or one of the gradebooks can't be read.</exception>
     public static IReadOnlyList<CourseLab> Read(UserPath path, CourseProblems problems)
     {
@@ -33,6 +42,8 @@ internal sealed class CourseFile
 
     private List<CourseLab> ReadLabs()
     {
+        // Refuse a table in which something would be overlooked, such as a lab above the header. The lambda tells a row that has only a
+        // results folder from a title.
         WrittenTable.Check(
             _path.Shown, _columns, ["results", "weight", "name", RepeatedParts.Column], cell => new ResultsFolder(FolderAt(cell)).HasBatch);
         TableRow[] rows = [.. _columns.Rows];
@@ -53,12 +64,14 @@ internal sealed class CourseFile
             labs.Add(lab);
         }
 
+        // Stop if a lab is missing, because the remaining checks need all labs.
         if (labs.Count < rows.Length) _problems.ThrowIfAny();
         if (HasWeights && labs.Sum(lab => lab.Weight) == 0) _problems.Add($"{_path}: all weights are 0; give at least one lab a weight");
         return labs;
     }
 
-    // Other columns may have remarks, but numbers in one may be the weights.
+    // Unknown columns are normally ignored, so that they can hold remarks. But if there is no column 'weight', numbers in an unknown column
+    // may be the weights under another heading.
     private void RefuseMisnamedWeights(TableRow[] rows)
     {
         foreach (var (index, heading) in _columns.Head.Cells.Index())
@@ -69,6 +82,7 @@ internal sealed class CourseFile
         }
     }
 
+    // A results folder's path is relative to the course file, and may have been written on Windows.
     private UserPath FolderAt(string cell) => _path.Change(file => Path.GetDirectoryName(file) ?? "").Combine(cell.Replace('\\', '/'));
 
     private CourseLab ReadLab(TableRow row)
@@ -78,7 +92,7 @@ internal sealed class CourseFile
         if (!results.HasBatch)
             throw Wrong(row, $"'{PlainText.Line(folder.Shown)}' has no results; name a folder that 'labs batch --out' wrote, as a path from this file");
 
-        using var held = new ResultsLock(folder, isShared: true);
+        using var resultsLock = new ResultsLock(folder, isShared: true);
         decimal? weight = HasWeights ? WeightIn(row) : null;
         string name = PlainText.Line(_columns.Cell(row, "name"));
         return LabGradebook.Read(results, name.Length > 0 ? name : results.Batches[0].Lab, weight, _problems) with
@@ -100,6 +114,7 @@ internal sealed class CourseFile
         if (SplitOffDecimals(row) is { } decimals)
             throw Wrong(row, $"the weight '{cell}' and the next cell '{decimals}' may be one number with a decimal comma; write it as in 12.5, or correct that cell");
 
+        // Next to '30%', the weight '0.2' may mean either 20% or 0.2%.
         bool hasPercentages = _columns.Rows.Any(other => _columns.Cell(other, "weight", "weights").EndsWith('%'));
         if (hasPercentages && weight is > 0 and < 1 && !cell.EndsWith('%'))
             throw Wrong(row, $"the weight '{PlainText.Line(cell)}' may be a share or a percentage, because other weights have a %; write all weights in the same way");
@@ -107,8 +122,9 @@ internal sealed class CourseFile
         return weight;
     }
 
-    // In 'lab1,12,5,', the 5 may belong to the weight. But a name or a remark may be a number, too. So digits after a whole weight
-    // count only under 'repeat', or if the row has more cells than the header. Zeros wouldn't change the weight.
+    // Returns the cell after the weight if it seems to hold the weight's decimals, split off by a decimal comma; otherwise null. In
+    // 'lab1,12,5,', the weight may be 12.5, but the 5 could also be a name or a remark. So the digits are suspicious only if they are under
+    // 'repeat', or if the row has more cells than the header. Zeros are harmless, because they wouldn't change the weight.
     private string? SplitOffDecimals(TableRow row)
     {
         if (_columns.Table.Separator != ',' || _columns.IndexOf("weight", "weights") is not { } column) return null;

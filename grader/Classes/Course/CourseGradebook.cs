@@ -3,14 +3,14 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Adds up each student's scores in several labs, for <c>labs course</c>.</summary>
+/// <summary>Computes each student's total for the whole course from the gradebooks of its labs, for <c>labs course</c>.</summary>
 /// <remarks>
-/// <para>It grades nothing. Each lab's batch has already calculated what a student would get with each number of <i>shared late days</i>,
-/// which are free days that can be spent on any lab. This class matches the students across the labs' gradebooks, spends those days, and
-/// adds up the weighted scores.</para>
-/// <para>A change must preserve this: a total is either right or left empty. If a student's score in one lab is not settled, that student
-/// gets no total. The same holds if a lab's gradebook has no line for the student, or if the LMS has another score. But a lab from which
-/// the student is excused is left out, and a line that says "no submission" counts as 0.</para>
+/// <para>Nothing is graded here. Each lab was graded by a <i>batch</i> (a run of <c>labs batch</c>), whose gradebook says what a student
+/// would get with each number of <i>shared late days</i>: penalty-free days that can be spent on any lab. This class matches the students
+/// across the gradebooks, spends their days where they help most, and adds up the weighted scores.</para>
+/// <para>A change must preserve this: a total is either right or left empty. A student gets no total if a lab's score still needs a
+/// decision by the instructor, if a lab's gradebook has no row for the student, or if the learning platform (LMS) has a different score.
+/// But a lab from which the student is excused is just left out, and "no submission" counts as 0.</para>
 /// </remarks>
 internal sealed class CourseGradebook
 {
@@ -28,17 +28,17 @@ internal sealed class CourseGradebook
         (_labs, _lateDays) = (labs, lateDays);
         _lms = gradeFile is null ? null : new LmsEntries(gradeFile, labs);
         Repeats = RepeatedParts.In(labs);
-        _lines = [.. Students().Select(Add).OrderBy(line => line.Name, StringComparer.OrdinalIgnoreCase)];
+        _lines = [.. MatchStudents().Select(Add).OrderBy(line => line.Name, StringComparer.OrdinalIgnoreCase)];
     }
 
-    /// <summary>The parts that the totals count more than once, on which the instructor has yet to decide.</summary>
+    /// <summary>The parts of labs that the totals count more than once, without the instructor having confirmed it.</summary>
     public IReadOnlyList<RepeatedParts> Repeats { get; }
 
-    /// <summary>The totals that are settled.</summary>
+    /// <summary>The totals of the students who have a total.</summary>
     public IReadOnlyList<FinalScore> Totals =>
         [.. _lines.Where(one => one.Total is not null).Select(one => new FinalScore(one.Member.Person, one.Total!.Value, one.MaxTotal))];
 
-    /// <summary>Lists what the instructor should know, one sentence each.</summary>
+    /// <summary>Lists the messages for the instructor: the weights, and then anything that needs attention.</summary>
     public IEnumerable<string> Notes() =>
     [
         $"{Count(_lines.Length, "student")} can have {PointsText.Write(_labs.Sum(lab => lab.Weight))} points: "
@@ -54,7 +54,7 @@ internal sealed class CourseGradebook
         .. _labs.SelectMany(QuestionsIn),
     ];
 
-    /// <summary>Writes the table, with one line for each student.</summary>
+    /// <summary>Returns the table of totals as CSV, with one line for each student.</summary>
     public string Write()
     {
         string[] head =
@@ -83,14 +83,18 @@ internal sealed class CourseGradebook
         ];
     }
 
-    private IEnumerable<string> QuestionsIn(CourseLab lab) => lab.Scores.Where(IsOpen)
+    private IEnumerable<string> QuestionsIn(CourseLab lab) => lab.Scores.Where(HasOpenQuestion)
         .Select(score => $"In {lab.Name}, {score.OpenQuestion} Then resume the batch in {lab.Results?.Folder}.")
         .Distinct();
 
-    private bool IsOpen(LabScore score) => score.OpenLateDays <= _lateDays;
+    // Late days can raise a question that the batch didn't need to ask, as when an unreadable late attempt could become the best attempt.
+    // The question matters only if students have enough late days. A null OpenLateDays compares as false.
+    private bool HasOpenQuestion(LabScore score) => score.OpenLateDays <= _lateDays;
 
-    private LabScore HoldIfOpen(LabScore score) => IsOpen(score) ? score with { Scores = [], Note = "unresolved with late days" } : score;
+    private LabScore WithholdIfOpen(LabScore score) =>
+        HasOpenQuestion(score) ? score with { Scores = [], Note = "unresolved with late days" } : score;
 
+    // The cells must be in the same order as the headings in Write.
     private string[] Cells(Line line) =>
     [
         line.Member.Numbers.Count > 0 ? line.Member.Numbers[0] : "",
@@ -99,14 +103,15 @@ internal sealed class CourseGradebook
         string.Join("; ", line.Labs.Zip(_labs).Where(lab => lab.First.Note.Length > 0)
             .Select(lab => $"{lab.Second.Name}: {lab.First.Note}").Concat(Repeats.Select(repeat => repeat.Note))),
         .. line.Labs.Zip(line.Days).SelectMany(lab => (string[])[Text(lab.First.With(lab.Second)), Text(lab.Second)]),
-        line.Total is null ? "" : $"{Text(line.Total)} = {string.Join(" + ", _labs.Select((_, i) => Term(line, i)).OfType<string>())}",
+        line.Total is null ? "" : $"{Text(line.Total)} = {string.Join(" + ", _labs.Select((_, i) => ArithmeticTerm(line, i)).OfType<string>())}",
     ];
 
-    private string? Term(Line line, int i)
+    // Lab i's term in the column 'arithmetic', such as '27/30 x 10 (raft)'; null if the student is excused from the lab.
+    private string? ArithmeticTerm(Line line, int i)
     {
-        var own = line.Labs[i];
-        if (own.IsExcused) return null;
-        string share = own.MaxScore > 0 ? $"{Text(own.With(line.Days[i]))}/{Text(own.MaxScore)}" : "0";
+        var score = line.Labs[i];
+        if (score.IsExcused) return null;
+        string share = score.MaxScore > 0 ? $"{Text(score.With(line.Days[i]))}/{Text(score.MaxScore)}" : "0";
         return $"{share} x {Text(_labs[i].Weight)} ({_labs[i].Name})";
     }
 
@@ -114,44 +119,50 @@ internal sealed class CourseGradebook
 
     private static string Text(decimal? number) => number is { } known ? PointsText.Write(PointsText.Round(known)) : "";
 
-    // Lines belong together if they share an id of the same kind. Names never count.
-    private List<LabScore?[]> Students()
+    // Returns an array for each student, indexed like _labs, with null where a gradebook has no row for the student. Rows belong to the
+    // same student if they share a login, an e-mail address or a student number. Names are never compared.
+    private List<LabScore?[]> MatchStudents()
     {
         var students = new List<LabScore?[]>();
-        var known = new Dictionary<string, LabScore?[]>(StringComparer.OrdinalIgnoreCase);
+        var studentById = new Dictionary<string, LabScore?[]>(StringComparer.OrdinalIgnoreCase);
         foreach (var (i, lab) in _labs.Index())
         {
             foreach (var score in lab.Scores)
             {
                 string[] keys = [.. score.Member.Person.Ids.Select(id => $"{id.KindInWords} {id.Value}")];
-                var found = keys.Where(known.ContainsKey).Select(key => known[key]).Distinct().ToList();
-                if (found.Count > 1 || found.Any(own => own[i] is not null || own.Any(other => Contradicts(other, score))))
+                var matches = keys.Where(studentById.ContainsKey).Select(key => studentById[key]).Distinct().ToList();
+                // The row is ambiguous if it matches several students, a student who already has a row in this lab, or a student whose
+                // other ids are different.
+                if (matches.Count > 1 || matches.Any(rows => rows[i] is not null || rows.Any(other => Contradicts(other, score))))
                 {
                     throw new InputException(
                         $"in the gradebook of {lab.Name}, it is not clear which student has the {string.Join(" and the ", keys)}; "
                         + "grade all labs with the same roster and --resume, which keeps the results");
                 }
 
-                var student = found.SingleOrDefault() ?? new LabScore?[_labs.Count];
-                if (found.Count == 0) students.Add(student);
+                var student = matches.SingleOrDefault() ?? new LabScore?[_labs.Count];
+                if (matches.Count == 0) students.Add(student);
                 student[i] = score;
-                foreach (string key in keys) known[key] = student;
+                foreach (string key in keys) studentById[key] = student;
             }
         }
 
         return students;
     }
 
-    // A login or an address may change during a course, but not both.
+    // Whether two rows differ in more than one kind of id. A login or an e-mail address may change during a course, but not both.
     private static bool Contradicts(LabScore? known, LabScore score) => known is not null
         && known.Member.Person.Ids
             .Count(id => score.Member.Person.IdOf(id.Kind)?.Equals(id.Value, StringComparison.OrdinalIgnoreCase) == false) > 1;
 
-    private Line Add(LabScore?[] found)
+    // Adds up one student's scores, given as in MatchStudents.
+    private Line Add(LabScore?[] scoresByLab)
     {
-        var withMostIds = found.OfType<LabScore>().Reverse().MaxBy(score => score.Member.Person.Ids.Count)!;
+        // Describe the student by the row with the most ids. Reverse makes the last lab win a tie.
+        var withMostIds = scoresByLab.OfType<LabScore>().Reverse().MaxBy(score => score.Member.Person.Ids.Count)!;
         var member = withMostIds.Member;
-        LabScore[] labs = [.. found.Select(own => own ?? new(member, Scores: [], MaxScore: 0, LabScore.Absent)).Select(HoldIfOpen)];
+        LabScore[] labs =
+            [.. scoresByLab.Select(score => score ?? new(member, Scores: [], MaxScore: 0, LabScore.Absent)).Select(WithholdIfOpen)];
         if (_lms is not null) labs = _lms.Apply(member.Person, withMostIds.Name, labs);
 
         IReadOnlyList<decimal>[] values = [.. labs.Zip(_labs, Weighted)];
@@ -162,30 +173,34 @@ internal sealed class CourseGradebook
         return new Line(member, withMostIds.Name, labs, days, isSettled ? total : null, max);
     }
 
-    // What a lab adds to the total with no late day, with one, and so on.
-    private static IReadOnlyList<decimal> Weighted(LabScore own, CourseLab lab)
+    // What a lab adds to the total with no late day, with one, and so on. It is never empty, as LateDays.Spend requires.
+    private static IReadOnlyList<decimal> Weighted(LabScore score, CourseLab lab)
     {
-        if (own.MaxScore <= 0 || own.Scores.Count == 0)
+        if (score.MaxScore <= 0 || score.Scores.Count == 0)
             return [0];
 
-        return [.. own.Scores.Select(points => points * lab.Weight / own.MaxScore)];
+        return [.. score.Scores.Select(points => points * lab.Weight / score.MaxScore)];
     }
 
+    // One student's line of the totals. Labs and Days (the late days spent) are indexed like _labs. Total is null if it could be wrong, or
+    // if the student is excused from all labs with a weight.
     private sealed record Line(
         RosterStudent Member, string Name, LabScore[] Labs, IReadOnlyList<int> Days, decimal? Total, decimal MaxTotal);
 }
 
-/// <summary>Spends the late days that a student has for the whole course.</summary>
-/// <remarks>Spending them in the order of the labs would be simpler, but then handing in later could give more points: a lab that is
-/// too late for any points leaves its days to a lab that is worth more.</remarks>
+/// <summary>Distributes a student's shared late days over the labs so that the total is as high as possible.</summary>
+/// <remarks>This is a knapsack problem, solved by dynamic programming. Spending the days in the order of the labs would be simpler, but
+/// then handing in later could give more points: a lab that is too late for any points leaves its days to a lab that is worth
+/// more.</remarks>
 internal static class LateDays
 {
-    /// <summary>Finds the days for each lab that give the highest total. Of equal totals, the one with the fewest days wins.</summary>
-    /// <param name="labs">For each lab, what it adds to the total with no late day, with one, and so on.</param>
-    /// <param name="days">The student's late days.</param>
+    /// <summary>Returns the number of days to spend on each lab. If several plans give the highest total, the plan with the fewest days
+    /// wins.</summary>
+    /// <param name="labs">For each lab, what it adds to the total with no late day, with one, and so on. No list may be empty.</param>
+    /// <param name="days">The number of late days available.</param>
     public static IReadOnlyList<int> Spend(IReadOnlyList<IReadOnlyList<decimal>> labs, int days)
     {
-        // The best plan for the labs so far, by the number of days that it uses.
+        // plans[n] is the best plan for the labs so far that spends exactly n days.
         List<Plan> plans = [new Plan(Total: 0, Spent: [])];
         foreach (var values in labs)
         {
@@ -196,14 +211,14 @@ internal static class LateDays
         return plans.MaxBy(plan => plan.Total)!.Spent;
     }
 
-    // Tries each way to divide some days between the earlier labs and the next one.
+    // Finds the best plan that spends exactly this many days, by trying each way to split them between the earlier labs and the next lab.
     private static Plan BestWith(int days, List<Plan> earlier, IReadOnlyList<decimal> next)
     {
         List<Plan> plans = [];
-        for (int here = 0; here < next.Count && here <= days; here++)
+        for (int daysForNext = 0; daysForNext < next.Count && daysForNext <= days; daysForNext++)
         {
-            if (earlier.ElementAtOrDefault(days - here) is { } before)
-                plans.Add(new Plan(before.Total + next[here], [.. before.Spent, here]));
+            if (earlier.ElementAtOrDefault(days - daysForNext) is { } before)
+                plans.Add(new Plan(before.Total + next[daysForNext], [.. before.Spent, daysForNext]));
         }
 
         return plans.MaxBy(plan => plan.Total)!;

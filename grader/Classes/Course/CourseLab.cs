@@ -2,39 +2,43 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>A lab of a course, with the scores from its gradebook. <see cref="CourseFile"/> reads these labs.</summary>
-/// <param name="Name">The heading of its column.</param>
-/// <param name="Weight">The share of the total that all its points are worth.</param>
-/// <param name="Scores">The rows of its gradebook that belong to a student.</param>
+/// <summary>One lab as it enters the course totals: its row in the instructor's <see cref="CourseFile"/>, and the students'
+/// scores.</summary>
+/// <remarks>The scores come from the gradebook that the lab's <i>batch</i> (its run of <c>labs batch</c>) wrote. A lab that is graded week
+/// by week has a batch, and thus a <see cref="CourseLab"/>, for each week.</remarks>
+/// <param name="Name">The lab's name in messages, and the heading of its column in the totals.</param>
+/// <param name="Weight">The points that a full score in this lab adds to the total.</param>
+/// <param name="Scores">The gradebook's rows that belong to a student.</param>
 internal sealed record CourseLab(string Name, decimal Weight, IReadOnlyList<LabScore> Scores)
 {
-    /// <summary>The folder that the scores are from; null if they were not read from one.</summary>
+    /// <summary>The batch's results folder; null if the scores were not read from a folder.</summary>
     public ResultsFolder? Results { get; init; }
 
-    /// <summary>The command that brings its gradebook up to date.</summary>
+    /// <summary>The command that brings the gradebook up to date.</summary>
     public string ResumeCommand => $"labs batch {ShellWord.Quote($"{Results?.Folder}")}";
 
-    /// <summary>The maximum points of its results; 0 if it has no result.</summary>
+    /// <summary>The lab's maximum points, before weighting; 0 if the gradebook has no result that shows them.</summary>
     public decimal MaxScore { get; init; }
 
-    /// <summary>The deadline of its batch; null if the batch had none, or if the deadline can't be read any more.</summary>
+    /// <summary>The batch's deadline and late penalties; null if the batch had none, or if they can't be read any more.</summary>
     public Deadline? Deadline { get; init; }
 
-    /// <summary>Its column in the grade file; null if there is no grade file, or no such column.</summary>
+    /// <summary>The lab's column in the grade file that was exported from the learning platform; null if there is no such file or
+    /// column.</summary>
     public GradeColumn? Column { get; init; }
 
-    /// <summary>The number of its line in the course file.</summary>
+    /// <summary>The lab's line in the course file, for messages.</summary>
     public int LineNumber { get; init; }
 
-    /// <summary>The parts for which its results give points; null if no result can be read.</summary>
+    /// <summary>The parts of the lab, such as A and B, for which the batch gave points; null if no result can be read.</summary>
     public IReadOnlyList<string>? Parts { get; init; }
 
-    /// <summary>Whether the course file confirms that it counts parts of an earlier line again.</summary>
+    /// <summary>Whether the instructor has confirmed that this row deliberately counts parts which an earlier row already counts.</summary>
     public bool IsRepeatMeant { get; init; }
 
-    /// <summary>The submissions whose authors are not settled.</summary>
+    /// <summary>The names of the submissions that count for nobody, because it is not clear whose they are.</summary>
     public IReadOnlyList<string> Unresolved { get; init; } = [];
 
-    /// <summary>What the instructor should know about its gradebook, one sentence each.</summary>
+    /// <summary>Messages for the instructor about this lab, such as a warning that its grades are incomplete.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 }

@@ -1,17 +1,19 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Collects all that keeps <c>labs course</c> from adding up, so that the instructor can mend it in one round.</summary>
+/// <summary>Collects the errors in the input of <c>labs course</c>, so that the instructor sees them all at once instead of one per
+/// run.</summary>
 internal sealed class CourseProblems
 {
     private readonly List<string> _messages = [];
 
-    /// <summary>Adds a problem, with its fix.</summary>
+    /// <summary>Records a problem, unless it is a duplicate. The message should also say how to fix the problem.</summary>
     public void Add(string message)
     {
         if (!_messages.Contains(message)) _messages.Add(message);
     }
 
-    /// <summary>Reads some input. If the input is refused, this adds the problem, and returns null.</summary>
+    /// <summary>Returns the result of <paramref name="read"/>. If that throws an <see cref="InputException"/>, records its message and
+    /// returns null.</summary>
     public T? Try<T>(Func<T?> read)
         where T : class
     {
@@ -26,7 +28,7 @@ internal sealed class CourseProblems
         }
     }
 
-    /// <exception cref="InputException">There are problems.</exception>
+    /// <summary>Throws a single <see cref="InputException"/> that lists all recorded problems, if there are any.</summary>
     public void ThrowIfAny()
     {
         if (_messages is [var only]) throw new InputException(only);

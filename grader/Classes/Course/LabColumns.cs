@@ -2,27 +2,38 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the column of each lab in the grade file of <c>labs course</c>.</summary>
-/// <remarks>A lab's column is the one that its batch has filled, or else the one with the lab's name in the course file. A similar name is
-/// not enough, because 'Raft homework' may be other work, and an excuse there must not excuse a student from the lab.</remarks>
+/// <summary>Finds each lab's column in the <i>grade file</i>, the table of scores exported from a learning platform such as
+/// Canvas.</summary>
+/// <remarks>
+/// <para>Staff may have changed a score or excused a student on the platform, so <c>labs course</c> checks these columns before it adds up
+/// the totals (see <see cref="LmsEntries"/>).</para>
+/// <para>A lab's column is the one that <c>labs batch</c> filled with the lab's scores, or else the one that has the lab's name from the
+/// instructor's <see cref="CourseFile"/>. A similar name is not enough, because 'Raft homework' may be other work, and an excuse there must
+/// not excuse a student from the lab.</para>
+/// </remarks>
 internal static class LabColumns
 {
-    /// <summary>Gives each lab its column. A lab without one gets a note, and is a problem if an excuse may be meant for it.</summary>
+    /// <summary>Returns the labs with their <see cref="CourseLab.Column"/> set. A lab whose column is not found gets a note
+    /// instead.</summary>
+    /// <param name="problems">Gets a problem if a lab has no column while an unmatched column excuses students. That column may be the
+    /// lab's, and its excuses would then be lost.</param>
+    /// <exception cref="InputException">A lab's column doesn't hold plain points.</exception>
     public static CourseLab[] Assign(IReadOnlyList<CourseLab> labs, GradeSheet sheet, UserPath gradeFile, CourseProblems problems)
     {
-        // A worksheet of Moodle has only one assignment, which is that of the total.
+        // A Moodle worksheet covers only one assignment, here the course total, so it has no columns for the labs.
         var columns = sheet is MoodleSheet ? [] : sheet.Assignments;
         CourseLab[] assigned = [.. labs.Select(lab => lab with { Column = ColumnOf(lab, columns) })];
         foreach (var column in assigned.Select(lab => lab.Column).OfType<GradeColumn>()) sheet.Check(gradeFile.Shown, column);
 
-        string unfound = string.Join(" or ", assigned.Where(lab => lab.Column is null).Select(lab => $"{lab.Name} (line {lab.LineNumber})"));
-        var withExcuses = columns.Except(assigned.Select(lab => lab.Column).OfType<GradeColumn>())
+        string unmatchedLabs =
+            string.Join(" or ", assigned.Where(lab => lab.Column is null).Select(lab => $"{lab.Name} (line {lab.LineNumber})"));
+        var unmatchedWithExcuses = columns.Except(assigned.Select(lab => lab.Column).OfType<GradeColumn>())
             .Where(column => sheet.Columns.Rows.Any(row => GradeSheet.IsExcused(row[column.Index])));
-        string headings = string.Join(", ", withExcuses.Select(column => $"'{PlainText.Line(column.Heading)}'"));
-        if (unfound.Length > 0 && headings.Length > 0)
+        string headings = string.Join(", ", unmatchedWithExcuses.Select(column => $"'{PlainText.Line(column.Heading)}'"));
+        if (unmatchedLabs.Length > 0 && headings.Length > 0)
         {
             problems.Add(
-                $"{gradeFile} excuses students in {headings}, and has no column named like {unfound}; in the course file, write the name of each "
+                $"{gradeFile} excuses students in {headings}, and has no column named like {unmatchedLabs}; in the course file, write the name of each "
                 + $"lab's assignment in a column 'name', or, if a lab has no assignment, delete those columns from {gradeFile}");
         }
 
@@ -35,9 +46,11 @@ internal static class LabColumns
 
     private static GradeColumn? ColumnOf(CourseLab lab, IReadOnlyList<GradeColumn> columns)
     {
-        string? filled = lab.Results is null ? null : BatchInputs.FilledColumnIn(lab.Results.Folder);
-        if (filled is not null && GradeColumn.Formerly(columns, filled) is { } same) return same;
+        string? filledHeading = lab.Results is null ? null : BatchInputs.FilledColumnIn(lab.Results.Folder);
+        // Formerly recognizes the column even if it has been renamed since.
+        if (filledHeading is not null && GradeColumn.Formerly(columns, filledHeading) is { } same) return same;
 
+        // Compare only letters and digits, ignoring case. If several columns match, none is chosen.
         string name = Names.Letters(lab.Name);
         var named = columns.Where(column => Names.Letters(column.Name) == name || Names.Letters(column.Heading) == name);
         return named.ToArray() is [var only] ? only : null;

@@ -3,7 +3,14 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Reads back the <see cref="Gradebook"/> that a batch has written, as one lab of a course.</summary>
+/// <summary>Reads one lab's scores from the <see cref="Gradebook"/> that <c>labs batch</c> wrote, so that <c>labs course</c> can add them
+/// to the course totals.</summary>
+/// <remarks>
+/// <para>The gradebook is a table with the class's scores. It lies in the batch's results folder, next to the detailed <i>result</i> of
+/// each submission. <see cref="LabScore"/> parses a single row. This class adds what concerns the whole lab, such as its maximum points and
+/// warnings for the instructor, and withholds <i>incomplete</i> grades, which were computed without the hidden scenarios.</para>
+/// <para>The folder may have been written by an older release of the grader, so newer columns and files may be missing.</para>
+/// </remarks>
 internal sealed class LabGradebook
 {
     private readonly ResultsFolder _results;
@@ -13,16 +20,17 @@ internal sealed class LabGradebook
     private LabGradebook(ResultsFolder results, UserPath path, NamedColumns columns) =>
         (_results, _path, _columns) = (results, path, columns);
 
-    // A line with a result has its maximum, even if it has no final score yet.
+    // Every row with a result shows the maximum points, even if it has no final score yet.
     private decimal MaxScore => _columns.Rows.Max(row => PointsText.Read(_columns.Cell(row, "max_score"))) ?? 0;
 
+    // Min skips the rows without a result, for which MissingPointsIn is null.
     private bool AreAllResultsIncomplete => _columns.Rows.Min(MissingPointsIn) > 0;
 
-    /// <summary>Reads the scores of a results folder.</summary>
+    /// <summary>Reads the gradebook in a results folder.</summary>
     /// <param name="name">The lab's name in the course.</param>
-    /// <param name="weight">The lab's weight; null for its maximum points.</param>
-    /// <param name="problems">Gets a problem if the gradebook is older than the files that it was calculated from.</param>
-    /// <exception cref="InputException">The gradebook is missing or damaged.</exception>
+    /// <param name="weight">What a full score adds to the total; null to use the lab's maximum points.</param>
+    /// <param name="problems">Gets a problem if a file from which the gradebook was calculated has changed since.</param>
+    /// <exception cref="InputException">The gradebook is missing, damaged, or too old to have scores with late days.</exception>
     public static CourseLab Read(ResultsFolder results, string name, decimal? weight, CourseProblems problems)
     {
         var path = results.Folder.Combine(ResultsLayout.GradebookName);
@@ -43,7 +51,7 @@ internal sealed class LabGradebook
         var withoutStudent = _columns.Rows.Where(row => !LabScore.HasStudent(_columns, row));
         LabScore[] scores = [.. withStudent.Select(ScoreIn)];
 
-        // The results of a batch are for the same parts, unless a later suite has added one. So one result serves as a sample.
+        // All results of a batch cover the same parts of the lab, unless a later suite has added a part. So one result serves as a sample.
         var sample = FirstReadableResult();
         return new CourseLab(name, weight ?? MaxScore, scores)
         {
@@ -61,12 +69,14 @@ internal sealed class LabGradebook
         if (scores.Any(score => score.Note == IncompleteGrade.Mark))
             yield return $"{name} has incomplete grades, which lack the hidden scenarios and are left out of the totals. {IncompleteGrade.Fix}";
 
+        // Coverage is set if only some of the lab was graded.
         if (sample?.Coverage is { } coverage)
             yield return $"The results of {name} cover {coverage.Describe(sample.MaxScore + sample.HiddenPoints)}.";
     }
 
     private IEnumerable<string> NotesAboutReleases(string name)
     {
+        // The releases of the grader that produced the results. Except also removes duplicates.
         string[] releases =
             [.. _columns.Rows.Select(row => PlainText.Line(_columns.Cell(row, "framework"))).Except([""]).Order(ReleaseOrder.OldestFirst)];
         var batches = _results.Batches;
@@ -80,7 +90,8 @@ internal sealed class LabGradebook
             yield return $"An earlier release wrote the gradebook of {name}, so it shows neither later changes nor excused students; 'labs batch --resume' renews it.";
     }
 
-    // Suites that differ only in their points count as one.
+    // Whether the tests changed while the batch was being graded. 'batches' has the settings for each release and suite that has run in
+    // this folder. Suites that differ only in their points count as the same suite.
     private bool HasResultsOfSeveralSuites(string release, IReadOnlyList<BatchSettings> batches)
     {
         var suites = _columns.Rows.Select(row => _columns.Cell(row, "suite_hash")).ToHashSet();
@@ -88,6 +99,7 @@ internal sealed class LabGradebook
         return !used.TrueForAll(settings => settings.HasSameReleaseAndCode(used[0]));
     }
 
+    // The results folder remembers the batch's --deadline, which is either the rules themselves or the path of a file with them.
     private Deadline? RememberedDeadline()
     {
         try
@@ -125,12 +137,14 @@ internal sealed class LabGradebook
         if (score.IsExcused)
             return score;
 
-        // A score without a result comes from an adjustment. It has the maximum of the lab's results.
+        // A row with a result says itself whether it is incomplete. A score without a result was set by the instructor. It takes its
+        // maximum from the lab's results, so it is incomplete if all of them are.
         bool isIncomplete = MissingPointsIn(row) is { } missing ? missing > 0 : score.MaxScore > 0 && AreAllResultsIncomplete;
         return isIncomplete ? score with { Scores = [], Note = IncompleteGrade.Mark } : score;
     }
 
-    // Null if the line has no result. Before release 1.5.0, only the result said that it lacks the hidden scenarios.
+    // The points of the hidden scenarios that were not run; null if the row has no result. Before release 1.5.0, the gradebook had no
+    // column for them, so they are read from the result.
     private decimal? MissingPointsIn(TableRow row) => _columns.IndexOf("missing_points") is null
         ? new SubmissionFolder(_results, _columns.Text(row, "student")).Find()?.HiddenPoints
         : PointsText.Read(_columns.Cell(row, "missing_points"));

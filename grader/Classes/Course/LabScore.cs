@@ -3,21 +3,30 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>A student's line in the gradebook of a lab.</summary>
-/// <param name="Scores">The final score without a shared late day, with one, and so on; none if the score is not settled.</param>
-/// <param name="MaxScore">The maximum points; 0 if the student has no score.</param>
-/// <param name="Note">Why the student has no final score, such as <see cref="GradeState.Excused"/>; empty if there is one.</param>
+/// <summary>One student's score in one lab, parsed from a row of the lab's <see cref="Gradebook"/> for the course totals.</summary>
+/// <remarks>
+/// <para>The score depends on how many <i>shared late days</i> (penalty-free days for the whole course) are spent on this lab. For example,
+/// work worth 30 points that is two days late at 10% a day has the <see cref="Scores"/> 24, 27 and 30.</para>
+/// <para>"No submission" has the single score 0. An excused student has no scores, and the total leaves the lab out. Any other student
+/// without scores gets no total.</para>
+/// </remarks>
+/// <param name="Scores">The final score, indexed by the number of late days spent. It ends where more days no longer help.</param>
+/// <param name="MaxScore">The maximum points; 0 if the row has no final score.</param>
+/// <param name="Note">Why there is no ordinary score, such as <see cref="GradeState.Excused"/>; otherwise empty. Code compares it with such
+/// constants, and the instructor sees it in the totals.</param>
 internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Scores, decimal MaxScore, string Note = "")
 {
-    /// <summary>The note on a student who has no line.</summary>
+    /// <summary>The <see cref="Note"/> for a student who has no row in the gradebook.</summary>
     public const string Absent = "not in the gradebook";
 
+    // The gradebook's columns that identify a student.
     private static readonly string[] Ids = ["login", "email", "id"];
 
-    /// <summary>Whether the student needn't do the lab, so that the total leaves it out.</summary>
+    /// <summary>Whether the student doesn't have to do the lab.</summary>
     public bool IsExcused => Note == GradeState.Excused;
 
-    /// <summary>Whether a mark in the LMS has excused a student whose work has points, which an untouched skeleton hasn't.</summary>
+    /// <summary>Whether the student was excused by a mark on the learning platform, such as N/A, and not by the instructor's adjustments,
+    /// although the submitted work has points. Untouched starter code has none.</summary>
     public bool HasWorkDespiteMark { get; init; }
 
     /// <summary>The student's name, or else an id.</summary>
@@ -27,26 +36,34 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
     /// <summary>The number of days by which the work is late, after any extension; null if its time is unknown.</summary>
     public decimal? DaysLate { get; init; }
 
-    /// <summary>Whether the instructor has set the score.</summary>
+    /// <summary>Whether the instructor has set the score by hand.</summary>
     public bool IsSet { get; init; }
 
-    /// <summary>The fewest shared late days with which the score is not settled; null for most.</summary>
+    /// <summary>The smallest number of late days at which the score depends on <see cref="OpenQuestion"/>; usually null.</summary>
     public decimal? OpenLateDays { get; init; }
 
-    /// <summary>What the instructor must decide before that many days can be spent.</summary>
+    /// <summary>A question for the instructor that matters only with enough late days, for example about a late attempt that can't be
+    /// opened.</summary>
     public string OpenQuestion { get; init; } = "";
 
-    /// <summary>Returns the final score with some shared late days; null if it is not settled.</summary>
+    /// <summary>Returns the score with this many late days, which must be an index into <see cref="Scores"/>; null if there are no
+    /// scores.</summary>
     public decimal? With(int lateDays) => Scores.Count > 0 ? Scores[lateDays] : null;
 
-    /// <summary>Whether a line belongs to a student. Without a roster, the submission's name stands for the student.</summary>
+    /// <summary>Whether a row belongs to a student, and not to a submission whose author is unresolved.</summary>
+    /// <remarks>A row without ids can still be a student's: if the lab was graded without a roster, the submission's name identifies the
+    /// student.</remarks>
     public static bool HasStudent(NamedColumns columns, TableRow row) =>
         Ids.Append("final_score").Any(name => columns.Cell(row, name).Length > 0) || StateOf(columns, row) != GradeState.Unresolved;
 
-    /// <summary>Reads a line.</summary>
-    /// <exception cref="InputException">A number is wrong.</exception>
+    /// <summary>Parses a row of the gradebook.</summary>
+    /// <param name="path">The gradebook's path, for messages.</param>
+    /// <param name="lab">The lab's own name, such as <c>raft</c>.</param>
+    /// <exception cref="InputException">A number is malformed or negative.</exception>
     public static LabScore Read(string path, string lab, NamedColumns columns, TableRow row)
     {
+        // The column 'student' holds the submission's name, which serves as the login if the row has no ids. Turn 'raft-ana' into 'ana', so
+        // that the student has the same login in every lab.
         string submission = Cell("student").StartsWith($"{lab}-", StringComparison.OrdinalIgnoreCase)
             ? Cell("student")[(lab.Length + 1)..]
             : Cell("student");
@@ -79,12 +96,12 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
             : throw new InputException($"{path}, line {row.Line}: '{text}' is not a number of points; 'labs batch --resume' writes the file again");
     }
 
-    // Releases up to 1.10.0 had no column for this. These are their words, so they must not follow changes of today's.
+    // Releases up to 1.10.0 had no column 'set_score'. The text below is what they wrote, so don't update it when today's wording changes.
     private static bool HasSetScore(NamedColumns columns, TableRow row) => columns.IndexOf("set_score") is null
         ? columns.Cell(row, "adjustments").StartsWith("set to ", StringComparison.Ordinal)
         : columns.Cell(row, "set_score").Length > 0;
 
-    // Release 1.2.0 had no column for the state. These are its words, so they must not follow changes of today's notes.
+    // Release 1.2.0 had no column 'state'. The notes below are what it wrote, so don't update them when today's wording changes.
     private static string StateOf(NamedColumns columns, TableRow row)
     {
         if (columns.IndexOf("state") is not null)

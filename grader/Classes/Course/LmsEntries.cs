@@ -2,9 +2,15 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Compares a student's scores with the entries in the labs' columns of the grade file.</summary>
-/// <remarks>After a lab's scores were uploaded, an assistant may excuse a student in the LMS, or enter another score there. An excuse
-/// counts. But of two different scores, only the instructor knows which is right, so the student gets no total until they agree.</remarks>
+/// <summary>Checks each student's lab scores against the entries in the learning platform (LMS), so that the course totals don't overlook a
+/// change that was made only there.</summary>
+/// <remarks>
+/// <para>After a lab's scores were uploaded, an assistant may excuse a student in the LMS, or enter another score. An excuse is accepted.
+/// But if two scores differ, only the instructor knows which is right. The score is then withheld, by emptying
+/// <see cref="LabScore.Scores"/>, so the student gets no total until both agree.</para>
+/// <para><see cref="Apply"/> collects its findings as a side effect, so call <see cref="Notes"/> after all students are done.</para>
+/// </remarks>
+/// <param name="file">The table of scores exported from the LMS.</param>
 internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
 {
     private readonly List<(string Topic, string Student)> _remarks = [];
@@ -12,18 +18,19 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
 
     private string Lms => file.Sheet.Platform;
 
-    /// <summary>Lists what the comparisons so far have found, and how to settle it, one message each.</summary>
+    /// <summary>Lists the findings so far, each with the students it concerns, and then says how to settle the contradictions.</summary>
     public IEnumerable<string> Notes() =>
     [
         .. _remarks.GroupBy(remark => remark.Topic, remark => remark.Student).SelectMany(same => NameList.Note(same.Key, same)),
         .. labs.Where(_contradicted.Contains).Select(HowToSettle),
     ];
 
-    /// <summary>Returns a student's scores as they count after the comparison.</summary>
-    /// <param name="name">The student's name in the notes.</param>
-    /// <param name="scores">The student's score in each lab.</param>
+    /// <summary>Returns a student's scores with the LMS's excuses applied, and with contradicted scores withheld.</summary>
+    /// <param name="name">The student's name, for the notes.</param>
+    /// <param name="scores">The student's score in each lab, in the order of the labs.</param>
     public LabScore[] Apply(Person student, string name, LabScore[] scores)
     {
+        // If the match is not certain, these rows may belong to another student.
         var (rows, isCertain) = file.RowsOf(student);
         return [.. labs.Zip(scores, Compare)];
 
@@ -33,42 +40,46 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
             string[] cells = [.. rows.Select(row => PlainText.Line(row[column.Index]).Trim())];
             if (isCertain && cells.Any(cell => Excuses(cell, score))) return Excuse(lab, score, name);
 
-            // A gradebook from before release 1.19.0 takes N/A for an excuse, whatever the student has handed in.
+            // Before release 1.19.0, a gradebook took N/A for an excuse even if the student had handed in work. Such a gradebook must be
+            // rewritten. Changing the note ends the excuse, and so leaves the student without a total.
             if (score.HasWorkDespiteMark && cells.Any(GradeSheet.IsUnassigned))
             {
                 _remarks.Add(($"No total until you run \"{lab.ResumeCommand}\", because N/A doesn't excuse a student with work", name));
                 return score with { Note = "work despite N/A" };
             }
 
-            // The old entries in the totals' own column are about to be replaced.
-            bool getsTotals = PlainText.Line(column.Heading) == file.Heading;
+            // There is nothing to compare if the column is about to be overwritten with the totals, or if there is no score yet.
+            bool isTotalsColumn = PlainText.Line(column.Heading) == file.Heading;
             bool isSettled = score.Scores.Count > 0 || score.IsExcused;
-            if (getsTotals || !isSettled) return score;
+            if (isTotalsColumn || !isSettled) return score;
             if (cells.Any(GradeSheet.IsUnassigned) && !score.IsExcused)
                 _remarks.Add(($"The column '{HeadingOf(lab)}' has N/A for these students, but their work for {lab.Name} counts", name));
 
-            // Several weeks of a lab may have filled the same column. An excuse is left here if the row may be another student's.
-            var sharing = labs.Zip(scores).Where(other => other.First.Column == column);
-            string? differing = cells.FirstOrDefault(cell => cell.Any(char.IsDigit)
-                ? !sharing.Any(other => Agrees(cell, other.First, other.Second))
+            // A cell contradicts the score in two cases. It has a number that matches none of the labs which use this column (the weeks of
+            // a lab may share a column). Or it has an excuse that was not applied above, because the row may be another student's.
+            var labsInColumn = labs.Zip(scores).Where(other => other.First.Column == column);
+            string? contradictingCell = cells.FirstOrDefault(cell => cell.Any(char.IsDigit)
+                ? !labsInColumn.Any(other => Agrees(cell, other.First, other.Second))
                 : Excuses(cell, score) && score is { IsExcused: false, IsSet: false });
-            return differing is null ? score : Hold(lab, score, differing, name);
+            return contradictingCell is null ? score : Withhold(lab, score, contradictingCell, name);
         }
     }
 
     private static string HeadingOf(CourseLab lab) => PlainText.Line(lab.Column!.Heading);
 
-    // Canvas also writes N/A for a student who has another section's assignment. So N/A excuses only if there certainly is no work.
+    // Whether a cell excuses the student. Marks such as EX always do. But Canvas also writes N/A for a student who has another section's
+    // copy of the assignment, so N/A is an excuse only if the student certainly handed in nothing.
     private static bool Excuses(string cell, LabScore score) =>
         GradeSheet.IsUnassigned(cell) ? score.Note == GradeState.NoSubmission : GradeSheet.IsExcused(cell);
 
-    // The LMS's points for one point of the lab. As in an upload, nothing is scaled if a maximum is unknown.
+    // The number of LMS points per point of the lab. As when scores are uploaded, nothing is scaled if either maximum is unknown.
     private static decimal ScaleOf(CourseLab lab, LabScore score) =>
         PointsText.Read(lab.Column!.Possible) is > 0 and var possible && MaxOf(lab, score) > 0 ? possible / MaxOf(lab, score) : 1;
 
     private static decimal MaxOf(CourseLab lab, LabScore score) => score.MaxScore > 0 ? score.MaxScore : lab.MaxScore;
 
-    // Both sides have two decimals, and either number may have been calculated from the other. So they may differ by one rounding.
+    // Compares the cell with the score without shared late days, which is the score that was uploaded. Both have two decimals, and either
+    // may have been calculated from the other. So allow one rounding error, just over 0.005, on the coarser of the two scales.
     private static bool Agrees(string cell, CourseLab lab, LabScore score)
     {
         decimal scale = ScaleOf(lab, score);
@@ -76,6 +87,7 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
             && Math.Abs(entered - (ours * scale)) <= 0.0051m * Math.Max(1, scale);
     }
 
+    // Applies an excuse from the LMS, unless the instructor has set the score by hand.
     private LabScore Excuse(CourseLab lab, LabScore score, string name)
     {
         string topic = $"Excused from {lab.Name} by the column '{HeadingOf(lab)}'";
@@ -83,16 +95,17 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
         return score.IsSet ? score : new(score.Member, Scores: [], MaxScore: 0, GradeState.Excused);
     }
 
-    private LabScore Hold(CourseLab lab, LabScore score, string cell, string name)
+    private LabScore Withhold(CourseLab lab, LabScore score, string cell, string name)
     {
         string max = PointsText.Write(MaxOf(lab, score));
-        string theirs = PointsText.Read(cell) is { } entered
+        string lmsSide = PointsText.Read(cell) is { } entered
             ? $"{cell} in {Lms} is {PointsText.Write(PointsText.Round(entered / ScaleOf(lab, score)))} of {max} points"
             : $"{Lms} has '{cell}'";
-        string both = $"{theirs}, but Labs has {(score.Note.Length > 0 ? $"'{score.Note}'" : PointsText.Write(score.Scores[0]))}";
-        _remarks.Add(($"No total, because the column '{HeadingOf(lab)}' contradicts the gradebook of {lab.Name}", $"{name} ({both})"));
+        string contradiction =
+            $"{lmsSide}, but Labs has {(score.Note.Length > 0 ? $"'{score.Note}'" : PointsText.Write(score.Scores[0]))}";
+        _remarks.Add(($"No total, because the column '{HeadingOf(lab)}' contradicts the gradebook of {lab.Name}", $"{name} ({contradiction})"));
         _contradicted.Add(lab);
-        return score with { Scores = [], Note = both };
+        return score with { Scores = [], Note = contradiction };
     }
 
     private string HowToSettle(CourseLab lab) =>

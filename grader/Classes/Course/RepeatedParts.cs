@@ -2,11 +2,16 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Parts of a lab that a line of the course file counts again, although an earlier line has them.</summary>
-/// <param name="Parts">The parts that both have; none if that is unknown.</param>
+/// <summary>A finding that two lines of the instructor's <see cref="CourseFile"/> count the same parts of a lab towards the
+/// total.</summary>
+/// <remarks>A long lab is often graded week by week, with a line for each week. If week 1 graded part A, and week 2 graded parts A and B,
+/// then part A counts twice. That may be intended, so it causes only a warning, and the totals are not changed.</remarks>
+/// <param name="Parts">The parts that both lines count. It is empty if the parts of either line are unknown, so that they may
+/// overlap.</param>
 internal sealed record RepeatedParts(CourseLab Earlier, CourseLab Later, IReadOnlyList<string> Parts)
 {
-    /// <summary>The heading of the column in which the instructor confirms that a line counts a part again.</summary>
+    /// <summary>The heading of the course file's column in which the instructor confirms a repetition, and so silences the
+    /// warning.</summary>
     public const string Column = "repeat";
 
     /// <summary>The remark for the column <c>note</c> of the totals.</summary>
@@ -14,22 +19,24 @@ internal sealed record RepeatedParts(CourseLab Earlier, CourseLab Later, IReadOn
 
     private string What => Parts.Count == 0 ? "may count a part" : $"counts {PlainText.Line(Coverage.NameOf(Parts))}";
 
-    /// <summary>Finds the repetitions that the instructor has not confirmed. Each names the first line that has the parts.</summary>
+    /// <summary>Finds the repetitions that the instructor has not confirmed. Lines with the weight 0 are ignored.</summary>
     public static IReadOnlyList<RepeatedParts> In(IReadOnlyList<CourseLab> labs)
     {
         List<RepeatedParts> found = [];
+        // Group by the lab that was graded, such as 'raft', because the instructor gives each week's line a different name.
         foreach (var lines in labs.Where(line => line is { Weight: > 0, Results: not null }).GroupBy(line => line.Results!.Batches[0].Lab))
         {
             foreach (var (index, line) in lines.Index())
             {
-                if (!line.IsRepeatMeant) found.AddRange(Of(line, lines.Take(index)));
+                if (!line.IsRepeatMeant) found.AddRange(RepeatsIn(line, lines.Take(index)));
             }
         }
 
         return found;
     }
 
-    /// <summary>Returns the warning, with the choices that the instructor has; none if nothing is repeated.</summary>
+    /// <summary>Returns the lines of the warning, which end with the instructor's options; empty if nothing is repeated.</summary>
+    /// <param name="course">The path of the course file.</param>
     public static IEnumerable<string> Warning(IReadOnlyList<RepeatedParts> repeats, UserPath course)
     {
         if (repeats.Count == 0) yield break;
@@ -40,13 +47,14 @@ internal sealed record RepeatedParts(CourseLab Earlier, CourseLab Later, IReadOn
         yield return $"If a line is meant to count a part again, write yes there, in a column '{Column}'.";
     }
 
-    private static IEnumerable<RepeatedParts> Of(CourseLab line, IEnumerable<CourseLab> before)
+    // Compares a line with the earlier lines of the same lab. Each repeated part is reported only against the first line that counts it.
+    private static IEnumerable<RepeatedParts> RepeatsIn(CourseLab line, IEnumerable<CourseLab> earlierLines)
     {
-        IReadOnlyList<string> left = line.Parts ?? [];
-        foreach (var earlier in before)
+        IReadOnlyList<string> unreported = line.Parts ?? [];
+        foreach (var earlier in earlierLines)
         {
-            string[] both = [.. left.Intersect(earlier.Parts ?? [])];
-            left = [.. left.Except(both)];
+            string[] both = [.. unreported.Intersect(earlier.Parts ?? [])];
+            unreported = [.. unreported.Except(both)];
             if (both.Length > 0 || line.Parts is null || earlier.Parts is null) yield return new RepeatedParts(earlier, line, both);
         }
     }

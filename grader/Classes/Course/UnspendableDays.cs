@@ -1,24 +1,29 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the labs on which a student can't spend any shared late day.</summary>
-/// <remarks>A late day removes one day's penalty, but doesn't move the last day on which work gets points. So with the rule '0 days', a
-/// late student gets 0 and keeps all late days, although the instructor may have meant "no late work, except with late days".</remarks>
+/// <summary>Warns the instructor if a lab's deadline makes the course's <i>shared late days</i>, the penalty-free days that a student can
+/// spend on any lab, useless.</summary>
+/// <remarks>A late day removes one day's penalty, but doesn't move the cutoff (<see cref="Deadline.DaysMax"/>), the last day on which work
+/// gets any points. So with the cutoff '0 days', a late student gets 0 and keeps all late days, although the instructor may have meant "no
+/// late work, except with late days".</remarks>
 internal static class UnspendableDays
 {
     private const string Fix = "to give no points once a student's late days are used up, write '100% a day' in the lab's --deadline, "
         + "in place of a last day such as '0 days', and resume its batch";
 
-    /// <summary>Adds a problem if last days block the late days, and no other lab can take any.</summary>
+    /// <summary>Adds a problem if the late days can't be spent anywhere: some labs' cutoffs block them, and no other lab can use
+    /// them.</summary>
+    /// <param name="lateDays">The number of shared late days that each student has.</param>
     public static void Check(IReadOnlyList<CourseLab> labs, int lateDays, CourseProblems problems)
     {
         var blocked = labs.Where(IsBlocked).ToList();
-        if (lateDays == 0 || blocked.Count == 0 || labs.Except(blocked).Any(MayTakeDays)) return;
+        if (lateDays == 0 || blocked.Count == 0 || labs.Except(blocked).Any(MayUseLateDays)) return;
         problems.Add(
             $"--late-days is {lateDays}, but no late day can ever be spent, because late days don't move the last day with points of "
             + $"{string.Join(" or ", blocked.Select(lab => lab.Name))}; {Fix}; to grant no late days, add --late-days 0");
     }
 
-    /// <summary>Names the labs that take no late days, and the students who miss a lab's last day by no more than their days.</summary>
+    /// <summary>Names the labs that block late days, and the students whose late days would have covered their delay, but for the
+    /// cutoff.</summary>
     public static IEnumerable<string> Notes(IReadOnlyList<CourseLab> labs, int lateDays)
     {
         if (lateDays == 0) return [];
@@ -26,6 +31,7 @@ internal static class UnspendableDays
             from lab in labs
             from score in lab.Scores
             where lab.Deadline is { } deadline && score.DaysLate > deadline.DaysMax && score.DaysLate <= deadline.FreeDays + lateDays
+            // Skip scores that the instructor has set by hand, and those that late days do raise, which have several entries.
             where score is { IsSet: false, Scores.Count: 1 }
             select $"{score.Name} in {lab.Name}";
         string[] notes =
@@ -36,9 +42,11 @@ internal static class UnspendableDays
         return notes.Length == 0 ? [] : [.. notes, $"Late days don't move a lab's last day; {Fix}."];
     }
 
+    // Whether the lab has a cutoff, and no day before the cutoff has a penalty that a late day could remove.
     private static bool IsBlocked(CourseLab lab) =>
         lab.Deadline is { DaysMax: { } lastDay } deadline && (deadline.Cost.Amount == 0 || lastDay <= deadline.FreeDays);
 
     // If a lab's deadline is unknown, its gradebook still shows whether late days raise a score.
-    private static bool MayTakeDays(CourseLab lab) => lab.Deadline?.Cost.Amount > 0 || lab.Scores.Any(score => score.Scores.Count > 1);
+    private static bool MayUseLateDays(CourseLab lab) =>
+        lab.Deadline?.Cost.Amount > 0 || lab.Scores.Any(score => score.Scores.Count > 1);
 }

@@ -4,35 +4,37 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>A class as it was read: the submissions in its download, and the students that they count for.</summary>
+/// <summary>The first step in grading a whole class: finds the submissions in the instructor's download, and works out whose they
+/// are.</summary>
 /// <remarks>
-/// <para>The <i>download</i> is the archive or folder with all submissions, usually from a learning platform. <c>Downloads</c> lists and
-/// unpacks it, <c>Platforms</c> knows how each platform names its files, <c>Clones</c> reads Git repositories, <c>Contents</c> finds
-/// the lab's sources, and <c>Versions</c> makes versions of them. Then <c>Matching</c> decides whose work each submission is
-/// (<see cref="Authorship"/>). To support another platform, derive from <see cref="Platform"/>, add the class to
-/// <see cref="Platform.All"/>, and describe the platform in <c>grader/reference/downloads.md</c>.</para>
-/// <para>The types form a chain:</para>
+/// <para>The <i>download</i> is the archive or folder with everyone's work, usually from a learning platform such as Canvas. Its contents
+/// pass through these types:</para>
 /// <list type="number">
 /// <item>A <see cref="ClassEntry"/> is a file or a folder at the top of the <see cref="Download"/>, such as
 /// <c>riveraana_11_2210_lab.zip</c>.</item>
-/// <item>A <see cref="Platform"/> reads its name, and makes it an <see cref="Upload"/>, which has authors and perhaps a time.</item>
-/// <item>The uploads that were handed in together are an attempt (<see cref="Attempts"/>).</item>
-/// <item>An attempt has a <see cref="SourceVersion"/> for each folder that may be the work, usually one.</item>
-/// <item>With a label and the attempt's time, each becomes a <see cref="SubmittedVersion"/>. Those of all attempts of a student or group
-/// form a <see cref="ClassSubmission"/>.</item>
-/// <item>A <see cref="Claim"/> ties a submission to a student of the roster.</item>
+/// <item>A <see cref="Platform"/> parses the entry's name into an <see cref="Upload"/>, which has authors and perhaps a time.</item>
+/// <item>The uploads that were handed in together form an <i>attempt</i> (<see cref="Attempts"/>).</item>
+/// <item>An attempt has a <see cref="SourceVersion"/> for each folder that may hold the student's work, usually just one.</item>
+/// <item>Given a label and the attempt's time, each of these becomes a <see cref="SubmittedVersion"/>. The versions from all attempts of a
+/// student or group form a <see cref="ClassSubmission"/>.</item>
+/// <item>A <see cref="Claim"/> ties a submission to a student on the roster. <see cref="Authorship"/> holds the outcome.</item>
 /// </list>
-/// <para>The import grades nothing, so it only lists the candidates. <see cref="VersionChoice"/> decides which of them counts.</para>
+/// <para>The import grades nothing, so it only lists the versions that may count. <see cref="VersionChoice"/> picks one later.</para>
 /// <para>A change must preserve this: a final score is either right or left empty. So all ids, names, groups and times are collected before
 /// anything is decided, and a contradiction becomes a question for the instructor, whose answers are the <see cref="Decisions"/>.
 /// <c>TruthTests</c> checks this on generated classes whose right scores are known.</para>
+/// <para>The code is in the subfolders: <c>Downloads</c> lists and unpacks the download, <c>Platforms</c> parses each platform's file
+/// names, <c>Clones</c> reads Git repositories, <c>Contents</c> finds the lab's sources, <c>Versions</c> builds the versions, and
+/// <c>Matching</c> finds their authors. To support another platform, derive from <see cref="Platform"/>, add the class to
+/// <see cref="Platform.All"/>, and describe the platform in <c>grader/reference/downloads.md</c>.</para>
 /// </remarks>
 internal sealed record ClassImport(ImportSettings Settings, ClassListing Listing, Authorship Authorship)
 {
     /// <summary>The submissions to grade, sorted by name.</summary>
     public IReadOnlyList<ClassSubmission> Submissions => Authorship.Submissions;
 
-    /// <summary>Reads a class, without writing anything.</summary>
+    /// <summary>Reads the download at <paramref name="path"/>. Nothing is written: the copies that grading needs are only
+    /// planned.</summary>
     /// <exception cref="InputException">The download can't be read, or a decision names an unknown student.</exception>
     public static ClassImport Read(UserPath path, ResultsLayout results, ImportSettings settings)
     {
@@ -41,10 +43,10 @@ internal sealed record ClassImport(ImportSettings Settings, ClassListing Listing
             settings, listing, new Authorship(settings.Roster, listing.Submissions, settings.Decisions, settings.HasTeams));
     }
 
-    /// <summary>Says how the download and the rosters were read, one sentence each.</summary>
+    /// <summary>Lists sentences that tell the instructor how the download, the rosters and the decisions were interpreted.</summary>
     public IEnumerable<string> Facts() => Settings.Roster.Facts.Prepend(Listing.Fact).Concat(Settings.Decisions.Facts);
 
-    /// <summary>Lists what the instructor should check, apart from the open questions, one sentence each.</summary>
+    /// <summary>Lists what the instructor should check, such as skipped files. Questions that need an answer are not included.</summary>
     public IEnumerable<string> Warnings() =>
     [
         .. Listing.LeftOut.Concat(Settings.Roster.LeftOut).Where(item => !item.IsRoutine)
@@ -55,39 +57,42 @@ internal sealed record ClassImport(ImportSettings Settings, ClassListing Listing
     ];
 }
 
-/// <summary>All that is known about a class before its download is read.</summary>
+/// <summary>The inputs of an import besides the download itself: the options, the roster, and what earlier runs have recorded.</summary>
 internal sealed record ImportSettings
 {
     /// <summary>The lab's name, which the names of repositories often contain.</summary>
     public string Lab { get; init; } = "";
 
-    /// <summary>Opens the submissions. All commands set it; tests leave it null to know submissions only by their names.</summary>
+    /// <summary>Finds and reads the lab's sources in a submission. It is null only in tests that need just the submissions'
+    /// names.</summary>
     public SourceInspector? Inspector { get; init; }
 
     /// <summary>Whether the roster's groups are teams that share a submission; null if <c>--teams</c> isn't given.</summary>
     public bool? HasTeams { get; init; }
 
-    /// <summary>The students; their ids settle names that can be read in several ways.</summary>
+    /// <summary>The students of the class. Their ids also help to parse ambiguous file names.</summary>
     public Roster Roster { get; init; } = Roster.None;
 
+    /// <summary>The instructor's answers in <c>decisions.csv</c>.</summary>
     public Decisions Decisions { get; init; } = Decisions.None;
 
-    /// <summary>The names of the submissions that the results folder has seen, the oldest first.</summary>
+    /// <summary>The submission names that earlier runs have recorded in the results folder, the oldest first.</summary>
     public IReadOnlyList<EarlierName> EarlierNames { get; init; } = [];
 
-    /// <summary>Finds the target of a submission's time override, as <see cref="OverrideTargetFinder.FindUnlessDefault"/> does.</summary>
+    /// <summary>Finds the attempt to which a submission time that the instructor has entered by hand applies.</summary>
+    /// <remarks>It takes the submission's name and its versions' hashes. See
+    /// <see cref="OverrideTargetFinder.FindUnlessDefault"/>.</remarks>
     public Func<string, IReadOnlyList<string>, OverrideTarget?> FindOverrideTarget { get; init; } = (_, _) => null;
 
-    /// <summary>The platform that the download is from; null to decide by its names.</summary>
+    /// <summary>The platform that the download is from; null to detect it from the file names.</summary>
     public Platform? Platform { get; init; }
 
-    /// <summary>The encoding of the names in a zip archive, if they are not Unicode; null for none.</summary>
+    /// <summary>The encoding of file names in zip archives that don't use Unicode; null if none was specified.</summary>
     public Encoding? Encoding { get; init; }
 
-    /// <summary>Cancels the reading.</summary>
     public CancellationToken Cancel { get; init; }
 
-    /// <summary>Adds what is needed to open the submissions of a lab.</summary>
+    /// <summary>Returns a copy with the <see cref="Lab"/> and the <see cref="Inspector"/> for the given lab.</summary>
     /// <inheritdoc cref="SourceInspector"/>
     public ImportSettings For(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference) => this with
     {

@@ -2,8 +2,12 @@ using System.Collections.Concurrent;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Turns the commits of a clone into versions, so that one that is not checked out can be graded, too.</summary>
-/// <param name="copyPrefix">With <c>submissions/ana</c>, a commit's copy is <c>submissions/ana~3f2a91c</c>.</param>
+/// <summary>Turns the commits of a student's Git clone into gradable versions, so that a commit that is not checked out can count, such as
+/// the last one before the deadline.</summary>
+/// <remarks>Commits with the same graded files form one <see cref="Snapshot"/>, which its earliest commit represents. Reading a commit's
+/// files means running Git, so that is a separate step (<see cref="Open"/>), and its results are cached.</remarks>
+/// <param name="copyPrefix">Where a commit's files are copied for grading: <c>submissions/ana</c> gives
+/// <c>submissions/ana~3f2a91c</c>.</param>
 /// <param name="read">Reads the sources of a commit from Git.</param>
 internal sealed class CloneCommits(CloneHistory history, CommitDecisions decisions, UserPath copyPrefix, Func<GitCommit, Inspection> read)
 {
@@ -15,14 +19,15 @@ internal sealed class CloneCommits(CloneHistory history, CommitDecisions decisio
     /// <summary>The instructor's decisions about the commits.</summary>
     public CommitDecisions Decisions => decisions;
 
-    /// <summary>Makes the version of a commit.</summary>
-    /// <param name="checkedOut">The clone's own version. The time of an upload applies to all its commits.</param>
-    /// <param name="sources">The result of <see cref="Open"/>; null if only the time is needed.</param>
+    /// <summary>Builds the version for a snapshot, without reading any files.</summary>
+    /// <param name="checkedOut">The version for the clone's checked-out sources, from which the facts about the upload are copied.</param>
+    /// <param name="sources">The result of <see cref="Open"/>; null if only the submission time is needed.</param>
     public SubmittedVersion VersionOf(Snapshot snapshot, SubmittedVersion checkedOut, Inspection? sources = null)
     {
         var commit = snapshot.First;
-        // If the clone was uploaded, its upload time applies to all its commits, and so does an override of that time. Otherwise, the
-        // clone's override goes only to the commit that CommitDecisions.TargetOf picks.
+        // An override is a submission time that the instructor has entered by hand. If the clone was uploaded to a learning platform, the
+        // upload's time applies to all its commits, and so does an override of that time. Otherwise each commit has its own date, and the
+        // clone's override goes only to the commit that it was meant for.
         bool getsOverride = checkedOut.IsTimedByDownload || decisions.TargetOf(checkedOut.TimeOverride) == snapshot;
         return new SubmittedVersion($"commit {commit.ShortId}", copyPrefix.Change(path => $"{path}~{commit.ShortId}"), sources)
         {
@@ -35,7 +40,7 @@ internal sealed class CloneCommits(CloneHistory history, CommitDecisions decisio
         };
     }
 
-    /// <summary>Returns the sources of a commit. They are read only once.</summary>
+    /// <summary>Returns the sources of a snapshot, which are read from Git on first use.</summary>
     public Inspection Open(Snapshot snapshot) => _opened.GetOrAdd(snapshot, Read);
 
     private Inspection Read(Snapshot snapshot)
@@ -43,12 +48,14 @@ internal sealed class CloneCommits(CloneHistory history, CommitDecisions decisio
         var commit = snapshot.First;
         if (commit == GitCommit.Missing)
         {
-            // The commits that a shallow clone lacks are taken to have no work if its oldest ones have none.
+            // This placeholder stands for the commits that a shallow clone lacks. Assume that they contain no work if the oldest known
+            // commits contain none.
             bool mayHaveWork = history.OldestIfShallow.Any(oldest => Open(oldest).MayHaveWork);
             return new Inspection { Refusal = "the clone lacks its older commits", IsEmpty = !mayHaveWork };
         }
 
-        // Each change of a lower lab is a new snapshot, so hundreds of them may have the same skeleton of this lab.
+        // Every change to a lab that this lab builds on makes a new snapshot. So hundreds of snapshots may have the same untouched skeleton
+        // (starter code) for this lab. They contain no work on this lab, so read only one of them, and reuse the result.
         string labFingerprint = commit.LabFingerprint ?? commit.Id;
         var sources = _skeletonByLabFingerprint.GetValueOrDefault(labFingerprint) ?? read(commit);
         if (sources.IsUnchanged) _skeletonByLabFingerprint[labFingerprint] = sources;

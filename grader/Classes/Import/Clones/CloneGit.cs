@@ -5,21 +5,26 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Runs Git on a student's clone.</summary>
-/// <remarks>Git doesn't use the clone's settings, because they could start programs.</remarks>
+/// <summary>Runs Git commands on a student's clone without trusting the clone's configuration.</summary>
+/// <remarks>A student controls <c>.git/config</c>, and some Git settings start programs. So Git is never pointed at the clone's own
+/// <c>.git</c>. Its <c>GIT_DIR</c> is a scratch folder with a copy of the clone's references and a minimal configuration, while the objects
+/// and the working tree are read in place. A change must not let the student's settings take effect.</remarks>
 internal sealed class CloneGit
 {
-    private const int FilesMax = 10_000;
-    private const int BytesMax = 16 * 1024 * 1024;
+    // Limits on what is taken from the clone's '.git': the number of reference files, and the size of each file.
+    private const int ReferenceFilesMax = 10_000;
+    private const int FileBytesMax = 16 * 1024 * 1024;
+
+    // The file name for the copy of the clone's 'config'. Git doesn't load a file of this name, but FindUpstream can query it.
     private const string SettingsCopy = "settings";
 
     private readonly string _folder;
     private readonly string _scratch;
     private readonly string _objects;
 
-    /// <summary>Opens a clone.</summary>
-    /// <param name="folder">The clone, which has a folder or a file <c>.git</c>.</param>
-    /// <param name="scratch">An empty folder for a copy of the clone's references.</param>
+    /// <summary>Sets up the scratch repository for a clone.</summary>
+    /// <param name="folder">The root of the clone, which contains a folder or a file named <c>.git</c>.</param>
+    /// <param name="scratch">An empty folder, which the caller must delete afterwards.</param>
     /// <exception cref="IOException">The clone can't be read.</exception>
     public CloneGit(string folder, string scratch)
     {
@@ -31,8 +36,11 @@ internal sealed class CloneGit
     /// <summary>Whether the clone lacks its older commits.</summary>
     public bool IsShallow => File.Exists(Path.Combine(_scratch, "shallow"));
 
-    /// <summary>Runs a command, and returns the words of each line that it prints.</summary>
-    /// <exception cref="IOException">The command took too long, or failed although it must not.</exception>
+    /// <summary>Runs a Git command, and returns its nonempty lines of output, each split at spaces and tabs.</summary>
+    /// <param name="arguments">The arguments after <c>git</c>.</param>
+    /// <param name="input">The text for the command's standard input.</param>
+    /// <param name="mayFail">Whether to ignore a nonzero exit code.</param>
+    /// <exception cref="IOException">The command timed out, or it failed and <paramref name="mayFail"/> is false.</exception>
     public string[][] Run(string[] arguments, string input = "", bool mayFail = false)
     {
         string[] lines = Encoding.UTF8.GetString(OutputOf(arguments, input, mayFail))
@@ -40,7 +48,7 @@ internal sealed class CloneGit
         return [.. lines.Select(line => line.Split(' ', '\t'))];
     }
 
-    /// <summary>Returns the full name of the branch that the checked-out one pulls from; null if there is none.</summary>
+    /// <summary>Returns the upstream of the checked-out branch, such as <c>refs/remotes/origin/main</c>; null if there is none.</summary>
     public string? FindUpstream()
     {
         if (Run(["symbolic-ref", "--quiet", "--short", "HEAD"], mayFail: true) is not [[var branch]]) return null;
@@ -53,7 +61,10 @@ internal sealed class CloneGit
         }
     }
 
-    /// <summary>Lists commits, the latest first. The list ends at the first one without a readable date.</summary>
+    /// <summary>Runs <c>git log</c>, and returns up to <paramref name="count"/> commits, the latest first, but no parent before its
+    /// children.</summary>
+    /// <remarks>A damaged history gives a shorter list instead of an error. The list also ends before the first commit with an unusable
+    /// date.</remarks>
     public List<GitCommit> Log(int count, string[] arguments)
     {
         List<GitCommit> commits = [];
@@ -69,7 +80,7 @@ internal sealed class CloneGit
         return commits;
     }
 
-    /// <summary>Runs a command, and returns what it prints.</summary>
+    /// <summary>Runs a Git command, and returns its raw standard output.</summary>
     /// <inheritdoc cref="Run"/>
     public byte[] OutputOf(string[] arguments, string input = "", bool mayFail = false)
     {
@@ -82,9 +93,11 @@ internal sealed class CloneGit
         };
         start.Environment["GIT_DIR"] = _scratch;
         start.Environment["GIT_OBJECT_DIRECTORY"] = _objects;
+        // Keep Git from going to the network for objects that a partial clone lacks.
         start.Environment["GIT_NO_LAZY_FETCH"] = "1";
         using var process = Process.Start(start)!;
         using var printed = new MemoryStream();
+        // Serve all three pipes concurrently, so that Git can't block on a full pipe. The error text is discarded.
         var output = process.StandardOutput.BaseStream.CopyToAsync(printed);
         var error = process.StandardError.ReadToEndAsync();
         var written = WriteAsync(process.StandardInput, input);
@@ -92,57 +105,61 @@ internal sealed class CloneGit
         if (!hasEnded) process.Kill();
         Task.WaitAll(output, error);
         written.GetAwaiter().GetResult();
-        // A comparison that failed would seem to have found no difference.
+        // A failure must not pass for empty output, or a comparison that failed would seem to have found no difference.
         if (!hasEnded || (!mayFail && process.ExitCode != 0)) throw new IOException($"git {arguments[0]} failed");
         return printed.ToArray();
     }
 
-    // A long input fills the pipe, and the time limit must apply while it waits.
+    // Writes the input and closes the pipe. A long input can fill the pipe, so this is asynchronous, and the time limit applies meanwhile.
     private static async Task WriteAsync(StreamWriter pipe, string input)
     {
         await using (pipe) await pipe.WriteAsync(input).ConfigureAwait(false);
     }
 
-    // Counting late days needs room after a date.
+    // A student can give a commit any date. The year 9999 is rejected, because counting late days from there could overflow.
     private static DateTimeOffset? TimeOf(string text) =>
         DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var at) && at.Year < DateTime.MaxValue.Year ? at : null;
 
-    // Makes a repository with the clone's references and formats, but with no other setting. Returns the folder of the objects.
+    // Turns the scratch folder into a repository with the clone's references. Its configuration keeps only the clone's hash algorithm and
+    // reference format. Returns the path of the clone's object folder.
     private static string CopyReferences(string folder, string scratch)
     {
-        // In a submodule or a worktree, '.git' is a file that names the folder, and a worktree shares most of that with another.
-        string own = Path.GetFullPath(Path.Combine(folder, ".git"));
-        if (File.Exists(own))
-            own = Path.GetFullPath(Text(own).Replace("gitdir:", "", StringComparison.Ordinal).Trim(), Path.GetFullPath(folder));
-        string shared = Path.GetFullPath(Text(Path.Combine(own, "commondir")).Trim(), own);
-        bool isReftable = Directory.Exists(Path.Combine(shared, "reftable"));
-        // The shared table has the commit of another worktree.
-        if (isReftable && File.Exists(Path.Combine(own, "commondir"))) throw new IOException();
+        // Usually '.git' is the Git folder. In a submodule or a linked worktree, it is a file with the text 'gitdir: PATH'. A worktree has
+        // its own HEAD, but shares the rest with the repository that its file 'commondir' names. Without that file, both folders are the
+        // same.
+        string gitDir = Path.GetFullPath(Path.Combine(folder, ".git"));
+        if (File.Exists(gitDir))
+            gitDir = Path.GetFullPath(Text(gitDir).Replace("gitdir:", "", StringComparison.Ordinal).Trim(), Path.GetFullPath(folder));
+        string commonDir = Path.GetFullPath(Text(Path.Combine(gitDir, "commondir")).Trim(), gitDir);
+        bool isReftable = Directory.Exists(Path.Combine(commonDir, "reftable"));
+        // The reftable format stores HEAD in the table, so copying the shared table would give the commit of another worktree.
+        if (isReftable && File.Exists(Path.Combine(gitDir, "commondir"))) throw new IOException();
         Directory.CreateDirectory(Path.Combine(scratch, "refs"));
-        var files = ((string[])["refs/heads", "refs/remotes", "reftable"]).Select(name => Path.Combine(shared, name))
+        var files = ((string[])["refs/heads", "refs/remotes", "reftable"]).Select(name => Path.Combine(commonDir, name))
             .Where(Directory.Exists)
-            .SelectMany(Folders.FilesWithoutLinks).Take(FilesMax)
-            .Concat([Path.Combine(shared, "packed-refs"), Path.Combine(shared, "shallow")]);
-        foreach (string file in files) Copy(file, Path.Combine(scratch, Path.GetRelativePath(shared, file)));
-        Copy(Path.Combine(own, "HEAD"), Path.Combine(scratch, "HEAD"));
-        string settings = Text(Path.Combine(shared, "config"));
+            .SelectMany(Folders.FilesWithoutLinks).Take(ReferenceFilesMax)
+            .Concat([Path.Combine(commonDir, "packed-refs"), Path.Combine(commonDir, "shallow")]);
+        foreach (string file in files) Copy(file, Path.Combine(scratch, Path.GetRelativePath(commonDir, file)));
+        Copy(Path.Combine(gitDir, "HEAD"), Path.Combine(scratch, "HEAD"));
+        string settings = Text(Path.Combine(commonDir, "config"));
         File.WriteAllText(Path.Combine(scratch, SettingsCopy), settings);
         File.WriteAllText(
             Path.Combine(scratch, "config"),
             "[core]\nrepositoryformatversion = 1\n[extensions]\n"
             + (settings.Contains("objectformat = sha256", StringComparison.OrdinalIgnoreCase) ? "objectformat = sha256\n" : "")
             + (isReftable ? "refstorage = reftable\n" : ""));
-        return Path.Combine(shared, "objects");
+        return Path.Combine(commonDir, "objects");
     }
 
-    // A link or a pipe could lead anywhere, or block forever.
-    private static bool IsPlain(string path) => new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 and < BytesMax };
+    // Only regular files are read, because a link could lead anywhere, and a named pipe could block forever. A pipe has the length 0.
+    private static bool IsSafeToRead(string path) =>
+        new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 and < FileBytesMax };
 
-    private static string Text(string path) => IsPlain(path) ? File.ReadAllText(path) : "";
+    private static string Text(string path) => IsSafeToRead(path) ? File.ReadAllText(path) : "";
 
     private static void Copy(string from, string to)
     {
-        if (!IsPlain(from)) return;
+        if (!IsSafeToRead(from)) return;
         Directory.CreateDirectory(Path.GetDirectoryName(to)!);
         File.WriteAllBytes(to, File.ReadAllBytes(from));
     }

@@ -1,16 +1,19 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>The different sources that a clone has had, their times, and how they follow each other.</summary>
+/// <summary>Reduces the commits of a student's Git clone to the distinct states of the graded files, so that the grader can date the work
+/// and find other versions that may count.</summary>
 /// <remarks>
-/// <para>Commits with the same graded files form one <see cref="Snapshot"/>, which has the date of the earliest. For example, Ana commits
-/// her solution on Monday, and starts the next lab on Tuesday. On Wednesday she changes the solution, and on Thursday she undoes that.
-/// These four commits are two snapshots, and the checked-out one is from Monday.</para>
-/// <para>Other branches are read, too. They may have later work, or the same sources before a squash merged them as one commit.</para>
+/// <para>Commits with the same graded files (the <i>sources</i>) have the same fingerprint, and form one <see cref="Snapshot"/>, which has
+/// the date of the earliest of them. For example, Ana commits her solution on Monday, and starts the next lab on Tuesday. On Wednesday she
+/// changes the solution, and on Thursday she undoes that. These four commits are two snapshots, and the checked-out one is from
+/// Monday.</para>
+/// <para>The <i>checked-out history</i> is HEAD and its ancestors. Other branches are included, too. They may have later work, or an
+/// earlier date for sources that were then squash-merged.</para>
 /// </remarks>
 internal sealed class CloneHistory
 {
-    // The checked-out commit is first, then its history, and then the other branches. In each part, a commit comes before its parents.
-    // Only GitCommit.Missing, which counts as part of the checked-out history, comes last.
+    // The order matters: HEAD, then its ancestors, and then the commits of other branches. In each part, a commit comes before its parents.
+    // The exception is GitCommit.Missing, the placeholder for unread ancestors of HEAD, which comes last. Every parent is in the list.
     private readonly List<GitCommit> _commits;
     private readonly Dictionary<string, GitCommit> _byId;
     private readonly ILookup<string, GitCommit> _byFingerprint;
@@ -26,19 +29,20 @@ internal sealed class CloneHistory
         _snapshotByFingerprint = _byFingerprint.ToDictionary(group => group.Key, group => NewSnapshot([.. group], latestChanges));
     }
 
-    /// <summary>The sources of the checked-out commit.</summary>
+    /// <summary>The snapshot of the checked-out commit.</summary>
     public Snapshot Head => SnapshotOf(_commits[0]);
 
-    /// <summary>The sources of all commits, even of those that lack the lab.</summary>
+    /// <summary>The snapshots of all commits, even of those without files of the lab.</summary>
     public IEnumerable<Snapshot> AllSnapshots => _commits.Select(SnapshotOf).Distinct();
 
-    /// <summary>All sources that the lab has had, the latest first.</summary>
-    /// <remarks>The commit before the lab's folder appeared is among them, because the lab may have been moved.</remarks>
+    /// <summary>The snapshots that have files of the lab: first the checked-out history from HEAD backwards, and then the other
+    /// branches.</summary>
+    /// <remarks>The commit just before the lab's folder appeared is included, because it may have the lab in another folder.</remarks>
     public IEnumerable<Snapshot> SnapshotsOfLab => _commits.Where(commit => commit.HasLab)
         .SelectMany(commit => ParentsOf(commit).Prepend(commit)).Select(SnapshotOf).Distinct();
 
-    /// <summary>The sources of the oldest commits that were read, if the clone is shallow or its history is too long to read; otherwise
-    /// none.</summary>
+    /// <summary>The snapshots at which the known history is cut off, because the clone is shallow or has too many commits to read; usually
+    /// empty.</summary>
     public IEnumerable<Snapshot> OldestIfShallow => _commits.Where(commit => commit.IsCut).Select(SnapshotOf);
 
     private IEnumerable<GitCommit> CommitsOfOtherBranches => _commits.Where(commit => !commit.IsInHeadHistory);
@@ -47,58 +51,62 @@ internal sealed class CloneHistory
     private IEnumerable<Snapshot> UnmergedTips => _commits.ExceptBy(_commits.SelectMany(commit => commit.Parents), commit => commit.Id)
         .Select(SnapshotOf).Where(snapshot => !snapshot.IsInHeadHistory);
 
-    /// <summary>Finds the sources of a commit by the start of its id; null unless exactly one commit fits.</summary>
+    /// <summary>Finds the snapshot of a commit by a prefix of the commit's id; null unless exactly one commit matches.</summary>
     public Snapshot? Find(string id)
     {
         var found = _commits.FindAll(commit => commit.Id.StartsWith(id, StringComparison.OrdinalIgnoreCase));
         return found is [var only] ? SnapshotOf(only) : null;
     }
 
-    /// <summary>Lists the sources that a snapshot has directly replaced in the checked-out history.</summary>
+    /// <summary>Lists the snapshots that directly precede the given snapshot in the checked-out history.</summary>
     public IEnumerable<Snapshot> Before(Snapshot later) => _byFingerprint[later.Fingerprint]
         .Where(commit => commit.IsInHeadHistory && commit.HasLab).SelectMany(ParentsOf).Select(SnapshotOf).Except([later]);
 
-    /// <summary>Lists the last sources of each period, such as a late day, and the latest sources of each unmerged branch.</summary>
-    /// <remarks>A commit is the last of its period if one of its children is in another period. So of two commits before the deadline and
-    /// one after it, the second is listed. The checked-out history and the other branches are examined separately.</remarks>
-    /// <param name="periodOf">Returns the period of a time.</param>
-    /// <param name="timeOf">Returns the time that counts for some sources, which the instructor may have overridden.</param>
+    /// <summary>Lists the last snapshot of each period, and the snapshot at the tip of each unmerged branch.</summary>
+    /// <remarks>A period is a span with the same late penalty, such as one late day. A commit is the last of its period if one of its
+    /// children is in another period. So of two commits before the deadline and one after it, the second is listed. The checked-out history
+    /// and the other branches are examined separately.</remarks>
+    /// <param name="periodOf">Returns the period that a time falls into.</param>
+    /// <param name="timeOf">Returns the submission time that counts for a snapshot, which the instructor may have overridden.</param>
     public IEnumerable<Snapshot> LastOfEachPeriod<TPeriod>(Func<DateTimeOffset, TPeriod> periodOf, Func<Snapshot, DateTimeOffset> timeOf)
     {
         var periodsById = _byId.Values.ToDictionary(commit => commit.Id, PeriodsOf);
         var periodEnds =
             from child in _commits
             from parent in ParentsOf(child)
-            let isSameLine = child.IsInHeadHistory == parent.IsInHeadHistory
-            where isSameLine && !periodsById[child.Id].Equals(periodsById[parent.Id])
+            let areInSamePart = child.IsInHeadHistory == parent.IsInHeadHistory
+            where areInSamePart && !periodsById[child.Id].Equals(periodsById[parent.Id])
             select parent;
         return periodEnds.Select(SnapshotOf).Union(UnmergedTips);
 
-        // A rebase or a squash gives a commit a later date than its work has, so a difference in any of its times ends a period.
+        // A rebase or a squash makes a commit's date later than the work in it. So a period ends wherever any of the three times crosses
+        // into another period: the committer date, the author date, or the time that counts.
         (TPeriod Committed, TPeriod Written, TPeriod Counted) PeriodsOf(GitCommit commit) =>
             (periodOf(commit.At), periodOf(commit.WrittenAt), periodOf(timeOf(SnapshotOf(commit))));
     }
 
-    /// <summary>Lists the commits of other branches that are later work on the lab, the latest first.</summary>
+    /// <summary>Lists the commits on unmerged branches that change the lab and are not older than the checked-out sources, the latest
+    /// first.</summary>
     public IEnumerable<GitCommit> LaterWork()
     {
-        // A commit comes before its parents, so one pass finds all commits that a squash includes.
+        // A squash-merged branch still looks unmerged to Git, so skip the commit whose sources were merged, and all its ancestors. A commit
+        // comes before its parents, so one pass finds them all.
         HashSet<string> squashed = [];
         foreach (var commit in CommitsOfOtherBranches)
         {
             bool isWork = ChangesLab(commit);
-            if (squashed.Contains(commit.Id) || (isWork && IsTakenOver(commit)))
+            if (squashed.Contains(commit.Id) || (isWork && IsSquashMerged(commit)))
                 squashed.UnionWith(commit.Parents);
             else if (isWork && !IsAbandoned(commit))
                 yield return commit;
         }
     }
 
-    /// <summary>Whether a commit is missing from the checked-out history, and has other sources of the lab.</summary>
+    /// <summary>Whether a commit is outside the checked-out history, and has sources of the lab that differ from HEAD's.</summary>
     public bool HasOtherWork(string id) =>
         _byId.GetValueOrDefault(id) is { IsInHeadHistory: false, HasLab: true } commit && SnapshotOf(commit) != Head;
 
-    /// <summary>Lists the sources that a merge of a branch would bring, the latest first.</summary>
+    /// <summary>Lists the snapshots that merging a branch would bring in, the latest first. A snapshot may occur more than once.</summary>
     public IEnumerable<Snapshot> OnlyOn(Branch branch)
     {
         HashSet<string> reached = [branch.Tip];
@@ -110,18 +118,20 @@ internal sealed class CloneHistory
         }
     }
 
-    /// <summary>Returns the sources of a commit.</summary>
     public Snapshot SnapshotOf(GitCommit commit) => _snapshotByFingerprint[commit.Fingerprint];
 
+    // A snapshot is dated by its first commit, but Git's dates can be wrong. Returns another plausible time for the snapshot, or null if
+    // there is no reason for doubt. 'latestChange' is the date of the latest change to the lab in that commit or its ancestors.
     private static OtherTime? DoubtAbout(GitCommit first, DateTimeOffset latestChange)
     {
+        // The sources may already have been in the missing commits, so they could be of any age.
         if (first.IsCut)
         {
             return new OtherTime(
                 DateTimeOffset.UnixEpoch, "the clone is shallow, so its sources may be older; run 'git fetch --unshallow' in it");
         }
 
-        // A commit can't be older than one that it builds on.
+        // A commit can't really be older than its ancestors.
         if (latestChange > first.At)
             return new OtherTime(latestChange, $"that commit builds on one of {Moment.Write(latestChange)}");
 
@@ -138,14 +148,15 @@ internal sealed class CloneHistory
 
     private bool ChangesLab(GitCommit commit) => commit.HasLab && IntroducesSources(commit);
 
-    // Whether the checked-out history contains a branch's sources, as after a squash merge. This holds even if the student has reverted the
-    // squash since. The restored sources then have their old date, so the branch would wrongly look like later work.
-    private bool IsTakenOver(GitCommit ofBranch) =>
-        SnapshotOf(ofBranch) == Head
-        || _byFingerprint[ofBranch.Fingerprint].Any(commit => commit.IsInHeadHistory && commit.At > ofBranch.At);
+    // Whether the checked-out history contains the sources of a branch's commit, as after a squash merge. The second condition covers a
+    // squash that the student has reverted since. HEAD's sources then have their old date again, so the branch would wrongly look like
+    // later work.
+    private bool IsSquashMerged(GitCommit branchCommit) =>
+        SnapshotOf(branchCommit) == Head
+        || _byFingerprint[branchCommit.Fingerprint].Any(commit => commit.IsInHeadHistory && commit.At > branchCommit.At);
 
-    // An older branch is usually one that was abandoned.
-    private bool IsAbandoned(GitCommit ofBranch) => Head.First.HasLab && ofBranch.At < Head.First.At;
+    // A branch's commit that is older than the checked-out sources was usually abandoned.
+    private bool IsAbandoned(GitCommit branchCommit) => Head.First.HasLab && branchCommit.At < Head.First.At;
 
     private Snapshot NewSnapshot(List<GitCommit> withSameSources, Dictionary<string, DateTimeOffset> latestChanges)
     {
@@ -155,12 +166,13 @@ internal sealed class CloneHistory
         return new Snapshot(first, DoubtAbout(first, latestChanges[first.Id]), Branch: isInHeadHistory ? null : first.Branch);
     }
 
-    // For each commit, the date of the latest change of the lab that it includes.
+    // Maps each commit's id to the latest date on which that commit or one of its ancestors changed the lab.
     private Dictionary<string, DateTimeOffset> LatestChanges()
     {
         Dictionary<string, DateTimeOffset> latest = [];
 
-        // Other branches build on the checked-out history, so it comes first. The sort is stable, and keeps parents before children.
+        // Parents must be visited before their children. Reversing gives that order within each part of _commits, and the stable sort puts
+        // the checked-out history first, because the other branches build on it.
         var parentsFirst = Enumerable.Reverse(_commits).OrderBy(commit => !commit.IsInHeadHistory);
         foreach (var commit in parentsFirst)
         {

@@ -1,9 +1,13 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>The rows of <c>decisions.csv</c> that are about the commits of one clone.</summary>
-/// <remarks>In the clone <c>ana</c>, the row <c>ana~3f2a91c</c> is about the sources of that commit, and so about all commits of its
-/// snapshot. The row <c>ana~uncommitted</c> is about files that are not committed. These have no snapshot, so null stands for them, as in
-/// <see cref="CloneState.Snapshot"/>.</remarks>
+/// <summary>Matches the instructor's decisions to the commits of one student's Git clone.</summary>
+/// <remarks>
+/// <para>A <i>decision</i> is a row of <c>decisions.csv</c>. It can say that a commit 'counts', or override its submission time. For the
+/// clone <c>ana</c>, the row <c>ana~3f2a91c</c> names a commit. The row applies to that commit's whole <see cref="Snapshot"/>: all commits
+/// with the same graded files.</para>
+/// <para>The row <c>ana~uncommitted</c> applies to files that are not committed. These have no snapshot, so a null snapshot stands for them
+/// throughout this class, as in <see cref="CloneState.Snapshot"/>.</para>
+/// </remarks>
 internal sealed class CommitDecisions
 {
     private const string Uncommitted = "uncommitted";
@@ -11,7 +15,8 @@ internal sealed class CommitDecisions
     private readonly string _rowPrefix;
     private readonly ILookup<Snapshot?, Decision> _bySnapshot;
 
-    /// <summary>Picks the decisions about a clone from those of the class. An id must fit exactly one commit.</summary>
+    /// <summary>Selects this clone's rows from the decisions for the whole class. A row whose id matches no commit, or several, is
+    /// skipped.</summary>
     public CommitDecisions(string cloneName, CloneHistory history, Decisions decisions)
     {
         _rowPrefix = $"{cloneName}~";
@@ -25,19 +30,20 @@ internal sealed class CommitDecisions
         _bySnapshot = rows.ToLookup(row => (Snapshot?)row.Snapshot, row => row.Decision);
     }
 
-    /// <summary>The snapshots that have a row, and null if the uncommitted files have one.</summary>
+    /// <summary>The snapshots that have a decision. This includes null if the uncommitted files have a decision.</summary>
     public IEnumerable<Snapshot?> DecidedSnapshots => _bySnapshot.Select(rows => rows.Key);
 
     /// <summary>Lists the decisions about a snapshot, or about the uncommitted files.</summary>
     public IEnumerable<Decision> About(Snapshot? snapshot) => _bySnapshot[snapshot];
 
-    /// <summary>Whether a decision is one of these.</summary>
+    /// <summary>Whether a decision is about one of this clone's commits, or about its uncommitted files.</summary>
     public bool Contains(Decision decision) => _bySnapshot.Any(rows => rows.Contains(decision));
 
-    /// <summary>Finds the snapshot that a time override for the whole clone is meant for; null if there is no override, or if no commit's
-    /// row shows it.</summary>
-    /// <remarks>A snapshot whose row repeats the time comes before one whose row says 'counts'. If there are several, the one whose date is
-    /// closest to the override's time wins.</remarks>
+    /// <summary>Finds the snapshot that the instructor meant when entering a time for the whole clone, in a row such as
+    /// <c>ana</c>.</summary>
+    /// <remarks>The best evidence is a commit's row with the same time, and the next best is a commit's row that chooses it, as with
+    /// 'counts'. Among equally good snapshots, the one whose date is closest to the entered time wins.</remarks>
+    /// <returns>The snapshot; null if no time was entered, or if there is no such row.</returns>
     public Snapshot? TargetOf(Moment? timeOverride)
     {
         if (timeOverride is null) return null;
@@ -48,7 +54,7 @@ internal sealed class CommitDecisions
             ?? nearestFirst.Find(snapshot => About(snapshot).Any(decision => decision.IsChoice));
     }
 
-    /// <summary>Returns a state with the name of its row, and with the decisions about it.</summary>
+    /// <summary>Returns a copy of the state with its row name, such as <c>ana~3f2a91c</c>, and its decisions filled in.</summary>
     public CloneState AddTo(CloneState state) => state with
     {
         Name = _rowPrefix + (state.Snapshot?.First.ShortId ?? Uncommitted),

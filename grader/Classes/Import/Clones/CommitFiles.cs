@@ -4,22 +4,28 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Reads the C# files of a commit, many in one process.</summary>
-/// <param name="paths">The files that will probably be opened. The others are read only if one of them is opened.</param>
-/// <param name="skeleton">The lab's skeleton. A partial clone may lack these files, but their ids show what they contain.</param>
+/// <summary>Reads the C# files of a commit straight from a student's Git clone, so that the commit can be graded without checking it
+/// out.</summary>
+/// <remarks>Contents are loaded lazily, in two groups: the files in the graded folders, and all others. Opening any file loads its whole
+/// group with a single Git process, so the other files usually cost nothing.</remarks>
+/// <param name="skeleton">The lab's starter code. A partial clone may lack a file's content, but if the file's blob id is that of a
+/// skeleton file, the content is known anyway.</param>
 internal sealed class CommitFiles(CloneGit git, GradedPaths paths, IReadOnlyList<SourceFile> skeleton)
 {
-    private const int BytesMax = 64 * 1024 * 1024;
+    // The limit on the total size of one group of files.
+    private const int GroupBytesMax = 64 * 1024 * 1024;
+
+    // Git's file mode for a symbolic link.
     private const string LinkMode = "120000";
 
-    /// <summary>Lists the files of a commit.</summary>
+    /// <summary>Lists the C# files of a commit, without loading their contents yet.</summary>
     /// <exception cref="IOException">Git can't read the commit.</exception>
     public IEnumerable<SourceEntry> In(GitCommit commit)
     {
         foreach (var blobs in BlobsIn(commit).GroupBy(IsGraded))
         {
             var contents = new Lazy<Dictionary<string, byte[]>>(() => Read(blobs));
-            // An entry without a length would never be opened.
+            // If the clone lacks a blob, its length is unknown. Claim 1 byte, because an entry with the length 0 would never be opened.
             foreach (var blob in blobs)
                 yield return new SourceEntry(blob.Path, blob.Length ?? 1, blob.IsLink, () => Open(blob, contents.Value));
         }
@@ -29,21 +35,24 @@ internal sealed class CommitFiles(CloneGit git, GradedPaths paths, IReadOnlyList
 
     private IEnumerable<Blob> BlobsIn(GitCommit commit)
     {
+        // Each entry is 'MODE TYPE ID SIZE', a tab, and the path. SIZE is not a number if the clone lacks the blob.
         foreach (string line in Encoding.UTF8.GetString(git.OutputOf(["ls-tree", "-r", "-l", "-z", commit.Id])).Split('\0'))
         {
-            if (line.Split('\t', 2) is not [var facts, var path] || !path.EndsWith(".cs", StringComparison.OrdinalIgnoreCase)) continue;
-            if (facts.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var mode, "blob", var id, var size]) continue;
+            if (line.Split('\t', 2) is not [var metadata, var path] || !path.EndsWith(".cs", StringComparison.OrdinalIgnoreCase)) continue;
+            if (metadata.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var mode, "blob", var id, var size]) continue;
             bool isPresent = long.TryParse(size, CultureInfo.InvariantCulture, out long length);
             yield return new Blob(path, id, isPresent ? length : null, IsLink: mode == LinkMode);
         }
     }
 
+    // Returns the contents by blob id. Blobs that are too large are left out, and so are missing blobs, whose null length fails the test.
     private Dictionary<string, byte[]> Read(IEnumerable<Blob> blobs)
     {
         var wanted = blobs.Where(blob => blob.Length <= SubmissionSources.FileBytesMax).DistinctBy(blob => blob.Id).ToList();
-        if (wanted.Sum(blob => blob.Length) > BytesMax) throw new IOException($"its C# files have more than {BytesMax:N0} bytes");
+        if (wanted.Sum(blob => blob.Length) > GroupBytesMax)
+            throw new IOException($"its C# files have more than {GroupBytesMax:N0} bytes");
 
-        // Git prints a header, the content and a line feed for each blob.
+        // For each id on its input, Git prints the line 'ID blob LENGTH', the content, and a line feed.
         ReadOnlySpan<byte> rest = git.OutputOf(["cat-file", "--batch"], string.Concat(wanted.Select(blob => $"{blob.Id}\n")));
         Dictionary<string, byte[]> contents = [];
         foreach (var blob in wanted)
