@@ -8,37 +8,44 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Prints the progress of a search, and what it has covered.</summary>
+/// <summary>Prints the progress of <c>labs search</c> and then how much it has covered, so that a student can judge what a search without a
+/// failure is worth.</summary>
+/// <remarks>A <see cref="RandomSearch"/> is summed up by its number of trials. An <see cref="ExhaustiveSearch"/> takes a few fixed
+/// situations, its <i>starts</i>, and tries all runs with no fault, then all with one fault, and so on. Its summary must claim no more than
+/// was tried. The failure itself is printed elsewhere.</remarks>
 internal sealed partial class SearchReport(IAnsiConsole console)
 {
     private static readonly TimeSpan StatusPeriod = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LinePeriod = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan PipedLinePeriod = TimeSpan.FromSeconds(15);
 
-    private readonly Stopwatch _watch = Stopwatch.StartNew();
+    private readonly Stopwatch _stopwatch = Stopwatch.StartNew();
 
-    private string Elapsed => $"{_watch.Elapsed.TotalSeconds:N0} s";
+    private string Elapsed => $"{_stopwatch.Elapsed.TotalSeconds:N0} s";
 
-    /// <summary>Shows the progress of a search: in one changing line on a terminal, and in a line now and then anywhere else.</summary>
-    /// <param name="progress">Describes the progress.</param>
-    /// <param name="search">The search, which gets the action to call after each trial.</param>
+    /// <summary>Runs a search and shows its progress: as one changing line on a terminal, or as an occasional new line in a pipe or
+    /// file.</summary>
+    /// <param name="progress">Describes the progress so far.</param>
+    /// <param name="search">Runs the search, and calls the given action after each trial.</param>
     public FoundFailure? Watch(Func<string> progress, Func<Action, FoundFailure?> search)
     {
-        var shown = TimeSpan.Zero;
+        var lastShownAt = TimeSpan.Zero;
         return console.Profile.Capabilities.Interactive
-            ? console.Status().Start("Starting workers", status => search(() => Every(StatusPeriod, text => status.Status = text)))
-            : search(() => Every(LinePeriod, Print));
+            ? console.Status().Start("Starting workers", status => search(() => ShowIfDue(StatusPeriod, text => status.Status = text)))
+            : search(() => ShowIfDue(PipedLinePeriod, Print));
 
-        void Every(TimeSpan period, Action<string> show)
+        void ShowIfDue(TimeSpan period, Action<string> show)
         {
-            if (_watch.Elapsed - shown < period) return;
-            shown = _watch.Elapsed;
+            if (_stopwatch.Elapsed - lastShownAt < period) return;
+            lastShownAt = _stopwatch.Elapsed;
             show($"{Elapsed}: {progress()}");
         }
     }
 
-    /// <summary>Prints how far a random search came.</summary>
+    /// <summary>Prints how many trials a random search has passed, and why it ended.</summary>
+    /// <param name="found">The trial that ended the search; null if the time ran out or the user stopped it.</param>
     public void Print(RandomSearch search, FoundFailure? found)
     {
+        // All scenarios need code that is not written yet, so there is no coverage to report.
         if (search.InGrade == 0) return;
         PrintUnwritten(search.Unwritten);
         if (search.NotChecked > 0) Print($"{Count(search.NotChecked, "trial")} could not be checked.");
@@ -52,7 +59,8 @@ internal sealed partial class SearchReport(IAnsiConsole console)
         });
     }
 
-    /// <summary>Prints what an exhaustive search has covered.</summary>
+    /// <summary>Prints the runs that an exhaustive search has passed from each start, the kinds of fault it has listed, and its
+    /// conclusion.</summary>
     public void Print(ExhaustiveSearch search, FoundFailure? found)
     {
         if (search.Starts.Count == 0) return;
@@ -63,6 +71,7 @@ internal sealed partial class SearchReport(IAnsiConsole console)
             Print($"{starts.Key.Title} (part {starts.Key.Part}):");
             foreach (var start in starts)
             {
+                // Passed is indexed by the number of faults. Skip the single run without faults.
                 var runs = start.Passed.Index().Skip(1).Select(level => $"{level.Item:N0} with {Count(level.Index, "fault")}");
                 Print($"  {start.Step}");
                 if (start.Passed.Count > 1) Print($"    {Count(start.Points, "point")}; runs that passed: {string.Join(", ", runs)}");
@@ -70,16 +79,18 @@ internal sealed partial class SearchReport(IAnsiConsole console)
         }
 
         Print("");
-        var faults = search.Choices.Select(choice => Address().Replace(new PlanStep(0, choice).Action, "the node"))
+        // A choice is a fault at a specific moment. Drop the moment and the node's address, so that each kind of fault is listed once.
+        var faults = search.Choices.Select(choice => NodeAddress().Replace(new PlanStep(0, choice).Action, "the node"))
             .Distinct().Order(StringComparer.Ordinal);
         if (search.Choices.Count > 0) Print($"The faults, at most one at each point: {PlainText.Line(string.Join("; ", faults), 2000)}.");
         Print("A point is the arrival of a message, or the moment after an effect, such as a save. Repeated heartbeats are not points.");
-        Print(Covered(search, found));
+        Print(Conclusion(search, found));
     }
 
     public void Print(string line) => console.Print(line);
 
-    private string Covered(ExhaustiveSearch search, FoundFailure? found)
+    // search.Faults is the number of faults that the search had reached when it ended. Only the runs with fewer faults are fully covered.
+    private string Conclusion(ExhaustiveSearch search, FoundFailure? found)
     {
         long runs = search.Starts.Sum(start => start.Passed.Take(search.Faults).Sum());
         string covered = search.Faults == 0
@@ -98,10 +109,12 @@ internal sealed partial class SearchReport(IAnsiConsole console)
 
     private void PrintUnwritten(IReadOnlyList<Scenario> scenarios)
     {
+        // Scenarios with Needs belong to an optional part, which gets a single line instead of one per scenario.
         var names = scenarios.Select(one => one.Needs is null ? $"{one.Title} (part {one.Part})" : $"Part {one.Part}");
         foreach (string name in names.Distinct()) Print($"{name} was left out: its code is not written yet.");
     }
 
+    // Matches an address such as "raft/0".
     [GeneratedRegex(@"[\w-]+/\d+", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Address();
+    private static partial Regex NodeAddress();
 }

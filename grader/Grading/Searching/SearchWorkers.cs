@@ -2,9 +2,13 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Runs the trials of a search in several workers, until the first one that doesn't pass.</summary>
-/// <param name="jobs">The number of workers, which doesn't affect the failure that is found.</param>
-/// <param name="isLong">Whether the search is worth workers that start more slowly, but run faster.</param>
+/// <summary>Runs the trials of <c>labs search</c> in parallel worker processes, until a result ends the search.</summary>
+/// <remarks>The failure that is found must not depend on the number of workers or on their speed. So trials are numbered as they are handed
+/// out. After a failure, no more are handed out, but those under way are finished, and the failure with the lowest number wins.</remarks>
+/// <param name="job">The compiled submission and the lab's suite.</param>
+/// <param name="jobs">The number of workers.</param>
+/// <param name="isLong">Whether the search is long enough to pay for workers that start more slowly, but run faster.</param>
+/// <param name="end">Canceled when the time is up, or when the user stops the search.</param>
 internal sealed class SearchWorkers(WorkerJob job, int jobs, bool isLong, CancellationToken end) : IDisposable
 {
     private readonly WorkerPool _pool = new(jobs, WorkerLimits.Default, isLong);
@@ -12,14 +16,15 @@ internal sealed class SearchWorkers(WorkerJob job, int jobs, bool isLong, Cancel
     /// <summary>Whether the time is up, or the user has stopped the search.</summary>
     public bool HasEnded => end.IsCancellationRequested;
 
-    /// <summary>Runs the items of a sequence, which may be endless.</summary>
-    /// <param name="isFine">Notes a result, and returns whether the search goes on. Only one thread at a time calls it.</param>
-    /// <returns>The first item of the sequence that is not fine, with its result; null if there was none.</returns>
+    /// <summary>Runs one trial for each item of a sequence, which may be endless.</summary>
+    /// <param name="isFine">Records a result, and returns whether the search may continue. Results arrive in any order. One lock covers
+    /// these calls and the enumeration of the items, so the two can share state.</param>
+    /// <returns>The earliest item of the sequence that was not fine, with its result; null if there was none.</returns>
     public (T Item, TrialResult Result)? Run<T>(IEnumerable<T> items, Func<T, TrialRequest> requestOf, Func<T, TrialResult, bool> isFine)
     {
-        var turn = new Lock();
-        using var next = items.GetEnumerator();
-        (long Number, T Item, TrialResult Result)? first = null;
+        var gate = new Lock();
+        using var enumerator = items.GetEnumerator();
+        (long Number, T Item, TrialResult Result)? earliestFailure = null;
         long taken = 0;
         try
         {
@@ -27,31 +32,34 @@ internal sealed class SearchWorkers(WorkerJob job, int jobs, bool isLong, Cancel
         }
         catch (OperationCanceledException) when (HasEnded)
         {
-            // What was run so far is the result.
+            // This is a normal end of a search. Return what has been found so far.
         }
 
-        return first is var (_, item, result) ? (item, result) : null;
+        return earliestFailure is var (_, item, result) ? (item, result) : null;
 
         void Work(int workerIndex, CancellationToken stop)
         {
-            while (Take() is var (number, one))
+            while (TakeNext() is var (number, current))
             {
-                var ran = _pool.RunWithRetry(workerIndex, job, requestOf(one), stop);
-                lock (turn)
+                var currentResult = _pool.RunWithRetry(workerIndex, job, requestOf(current), stop);
+                lock (gate)
                 {
-                    if (!isFine(one, ran) && !(first?.Number < number)) first = (number, one, ran);
+                    // Keep this failure unless an earlier item has failed. A comparison with null is false, hence the negation.
+                    if (!isFine(current, currentResult) && !(earliestFailure?.Number < number))
+                        earliestFailure = (number, current, currentResult);
                 }
             }
         }
 
-        (long, T)? Take()
+        (long, T)? TakeNext()
         {
-            lock (turn) return first is null && !HasEnded && next.MoveNext() ? (taken++, next.Current) : null;
+            lock (gate) return earliestFailure is null && !HasEnded && enumerator.MoveNext() ? (taken++, enumerator.Current) : null;
         }
     }
 
     public void Dispose() => _pool.Dispose();
 }
 
-/// <summary>The run that has ended a search, because it didn't pass.</summary>
+/// <summary>The run that ended a search because it failed or was inconclusive. <paramref name="Attempt"/> is the input that repeats
+/// it.</summary>
 internal sealed record FoundFailure(Scenario Scenario, Attempt Attempt, TrialResult Result);

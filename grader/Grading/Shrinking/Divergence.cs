@@ -3,22 +3,32 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Finds out who is to blame if the saved form of a shrunk run gives another run.</summary>
-/// <remarks>The two runs had different input: the second had only the deviations that happened in the first. So the submission is to blame
-/// only if one of them differs from its own repetition.</remarks>
+/// <summary>Decides who is to blame if a shrunk run doesn't repeat when it is replayed: a nondeterministic submission, or Labs.</summary>
+/// <remarks>
+/// <para>Shrinking finds a small failing run by allowing only some of a trial's faults and delays. Not all that are allowed need happen,
+/// and the saved form of the run lists only those that did. Replaying the saved form should give the same trace hash.</para>
+/// <para>If the hashes differ, that alone proves nothing against the submission, because the two runs had different inputs. So each run is
+/// repeated with its own input, and the submission is blamed only if a run differs from its own repetition.</para>
+/// </remarks>
 internal static class Divergence
 {
     private const int Repetitions = 3;
 
-    /// <summary>Whether two runs with the same input differ.</summary>
-    /// <param name="found">The shrunk run.</param>
-    /// <param name="saved">The run of its saved form.</param>
+    /// <summary>Returns whether the submission has proved to be nondeterministic. Returns false if the replay matches the shrunk
+    /// run.</summary>
+    /// <remarks>A run whose worker process was killed or died has no hash to compare, so it never counts as a difference.</remarks>
+    /// <param name="found">The shrunk run. Its <c>Tried</c> is the input that was actually run, and its <c>Attempt</c> is the saved
+    /// form.</param>
+    /// <param name="saved">The result of replaying the saved form.</param>
     /// <param name="run">Runs an attempt in a new process.</param>
-    /// <exception cref="GraderException">The runs differ, although each of them can be repeated.</exception>
+    /// <exception cref="GraderException">The two runs differ, but each is repeatable. That is a bug in Labs or in the lab's
+    /// tests.</exception>
     public static bool IsOfSubmission(Finding found, TrialResult saved, Func<Attempt, TrialResult> run)
     {
         if (KilledOrDied.Is(saved) || saved.Run.TraceHash == found.Result.Run.TraceHash) return false;
         if (Enumerable.Range(0, Repetitions).Any(_ => Differs(found.Attempt, saved) || Differs(found.Tried, found.Result))) return true;
+        // A randomized scenario is saved as a plan, a list of steps in text form. WrongStep is the number of a step that the replay
+        // couldn't parse.
         string why = saved.Run.Search is { WrongStep: > 0 and int step }
             ? $"step {step} of its plan can't be read back"
             : "replaying its faults gives a different run";

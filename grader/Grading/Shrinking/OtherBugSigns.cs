@@ -2,26 +2,32 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Finds the signs that a shrunk run shows another bug than the trial did. Two bugs often break the same rule.</summary>
+/// <summary>Warns the student if shrinking may have drifted from the bug of the original trial to a different bug.</summary>
+/// <remarks>Shrinking accepts any smaller run that breaks the same rule, but two bugs often break the same rule. There are two signs of a
+/// drift: the shrunk run needs none of the trial's faults, or the trial <i>stalled</i> (failed for lack of progress) at a source line that
+/// plays no role in the shrunk run.</remarks>
 internal static class OtherBugSigns
 {
-    /// <summary>Returns a warning and an empty line if the shrunk run may show another bug. Otherwise returns no lines.</summary>
+    /// <summary>Returns the lines of the warning, followed by an empty line. Returns no lines if there is no sign of another bug.</summary>
     /// <param name="before">The trial before it was shrunk.</param>
     /// <param name="after">The shrunk run.</param>
-    /// <param name="original">The explanation of the trial; null unless it stalled.</param>
-    /// <param name="shrunk">The explanation of the shrunk run; null unless it stalled.</param>
+    /// <param name="original">The explanation of the trial's stall; null if there is none.</param>
+    /// <param name="shrunk">The explanation of the shrunk run's stall; null if there is none.</param>
     public static IReadOnlyList<string> Of(Finding before, Finding after, Stall? original, Stall? shrunk)
     {
         List<string> lines = [];
         if (HasFaults(before) && !HasFaults(after))
             lines.Add("This run has none of the trial's faults, although the scenario's name or the message may mention them.");
-        if (original?.Clues.LastOrDefault(clue => clue.Source is not null) is { Source: { } line } end
+        // The clues form a chain: what was late, what that was waiting for, and so on. So the last clue with a source line is where the
+        // trial was stuck. Warn unless that line occurs anywhere in the shrunk run's chain.
+        if (original?.Clues.LastOrDefault(clue => clue.Source is not null) is { Source: { } line } lastClue
             && shrunk?.Clues.Any(clue => clue.Source == line) != true)
-            lines.Add($"The trial was stuck at another line, {line}: {end.Text}.");
+            lines.Add($"The trial was stuck at another line, {line}: {lastClue.Text}.");
         return lines.Count == 0 ? [] : [.. lines, "So this may be another bug. After you have fixed it, run the scenario again.", ""];
     }
 
-    // Delays and orders vary in every scenario, so no scenario is about them.
+    // Keys lists everything that shrinking can remove. Clients' operations are not faults. Neither are delays, jitter and the order of
+    // events (the last two are "lasting"): these vary in every scenario, so no scenario is about them.
     private static bool HasFaults(Finding finding) =>
         finding.Keys.Any(key => !DeviationKinds.IsOperation(key) && !DeviationKinds.IsLasting(key) && DeviationKinds.Of(key) != "delay");
 }

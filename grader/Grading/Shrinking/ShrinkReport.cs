@@ -7,16 +7,24 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Prints how a failing trial is shrunk, and the events of the shortest run.</summary>
+/// <summary>Prints the progress and the result of shrinking, which removes from a failing trial all that its failure doesn't
+/// need.</summary>
+/// <remarks>
+/// <para>The result says how much smaller the run has become, and then tells the run's <i>story</i>: its events in plain sentences. A
+/// <see cref="Finding"/> is one failing run. If its scenario generates random steps, its size is given in steps, and otherwise in faults
+/// and delays.</para>
+/// <para>Text from a run may come from the submission, so it goes through <c>PlainText.Line</c> before it is printed.</para>
+/// </remarks>
 internal sealed class ShrinkReport(IAnsiConsole console)
 {
-    private const int LineMax = 2000;
+    private const int LineLengthMax = 2000;
 
-    /// <summary>Whether the evidence follows the story. It needn't if a whole report follows.</summary>
+    /// <summary>Whether the story is followed by the body of the failure report. Turn it off if the whole report will be printed
+    /// afterwards.</summary>
     public bool ShowsEvidence { get; init; } = true;
 
-    /// <summary>Runs a search, and shows its progress.</summary>
-    /// <param name="run">The search, which gets the action to call for each smaller run.</param>
+    /// <summary>Runs the shrinking, while a spinner shows the size of the smallest run so far.</summary>
+    /// <param name="run">Does the shrinking. It calls the given action with each smaller run and the number of attempts so far.</param>
     public ShrinkResult Watch(Scenario scenario, ulong seed, Func<Action<Finding, int>, ShrinkResult> run)
     {
         Print($"Shrinking {scenario.Name}, seed {Seeds.Format(seed)}.");
@@ -24,22 +32,27 @@ internal sealed class ShrinkReport(IAnsiConsole console)
             show($"{Faults(best)}{(best.Operations > 0 ? $", {Count(best.Operations, "operation")}" : "")} after {Count(attempts, "run")}")));
     }
 
+    /// <summary>Prints the result of shrinking.</summary>
+    /// <param name="shown">The explanation of the smallest run.</param>
     public void Print(Scenario scenario, ShrinkResult run, ShownFailure shown)
     {
         var shrinker = run.Shrinker;
         var (before, after) = (shrinker.Original!, shrinker.Best);
+        // Prefer the traced replay, because only that has events.
         var smallest = shown.Run ?? after.Result;
+        // If the comparison throws, Guarded returns null, so that the rest is still printed.
         var warnings = shown.Guarded("comparison with the trial", () =>
             OtherBugSigns.Of(before, after, run.Stalled is null ? null : Stall.In(run.Stalled.Run), Stall.In(smallest.Run)));
         Print("");
         Print($"{Summary(before, after)}. Shrinking took {Count(shrinker.Attempts, "run")} and {run.Elapsed.TotalSeconds:0.0} s.");
         if (run.CutShort is { } reason) Print(reason);
+        // The trial failed for lack of progress, but there was no time left to trace it for the comparison above.
         if (before.Failure.Kind == FailureKind.Liveness && run.Stalled is null)
             Print("This run was not compared with the trial, so it may be stuck for another reason.");
         Print("");
         Print($"{scenario.Title}:");
-        foreach (string line in Story.Lasting(smallest.Run)) Print($"     All along, {PlainText.Line(line, LineMax)}.");
-        foreach (string line in Story.Of(smallest.Run)) Print(shown.Report.PathFor(PlainText.Line(line, LineMax)));
+        foreach (string line in Story.Lasting(smallest.Run)) Print($"     All along, {PlainText.Line(line, LineLengthMax)}.");
+        foreach (string line in Story.Of(smallest.Run)) Print(shown.Report.PathFor(PlainText.Line(line, LineLengthMax)));
         if (ShowsEvidence)
         {
             Print("");
@@ -48,7 +61,7 @@ internal sealed class ShrinkReport(IAnsiConsole console)
 
         Print("");
         foreach (string line in warnings ?? [])
-            Print(shown.Report.PathFor(PlainText.Line(line, LineMax)));
+            Print(shown.Report.PathFor(PlainText.Line(line, LineLengthMax)));
         if (run.IsNondeterministic) Print("Two runs with the same seed and the same faults differed: the submission is not deterministic.");
     }
 
@@ -59,12 +72,15 @@ internal sealed class ShrinkReport(IAnsiConsole console)
         Print($"  {replay}");
     }
 
-    /// <summary>Prints the path of the run's picture; null if there is none.</summary>
+    /// <summary>Prints where to find the run's picture, an HTML diagram.</summary>
+    /// <param name="path">Null if the picture could not be made.</param>
     public void PrintPicture(string? path) => Print(path is null
         ? "The picture could not be made. A debugger now runs the shrunk trial."
         : $"To see it as a picture, open {path} in a browser. A debugger now runs it, too.");
 
-    /// <summary>Prints another failure that the search found.</summary>
+    /// <summary>Prints a different failure that turned up during shrinking.</summary>
+    /// <param name="replay">The command that repeats it.</param>
+    /// <param name="pathFor">Rewrites the source paths in a text, so that they can be opened from the terminal.</param>
     public void PrintOther(Finding other, string path, string replay, Func<string, string> pathFor)
     {
         string reason = pathFor(PlainText.Line(other.Failure.Reason));
@@ -74,6 +90,7 @@ internal sealed class ShrinkReport(IAnsiConsole console)
         Print($"  {replay}");
     }
 
+    // For example: "Smaller run: 2 faults or delays instead of 140, 3 operations instead of 60".
     private static string Summary(Finding before, Finding after)
     {
         List<string> parts = [];

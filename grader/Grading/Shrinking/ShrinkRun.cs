@@ -4,46 +4,57 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Shrinks a failing trial, with several workers.</summary>
-/// <remarks>First a <see cref="Shrinker"/> searches for the smallest run that still fails. Then a few more runs confirm and explain
-/// it.</remarks>
+/// <summary>Reduces a failing trial to the few faults and operations that its failure needs, and collects the runs that a report needs to
+/// explain it.</summary>
+/// <remarks>
+/// <para>The algorithm is in <see cref="Shrinker"/>. It proposes <i>attempts</i>: reruns of the seed with a <i>schedule</i>, which lists
+/// the faults and delays that may still happen. This class runs the attempts in worker processes, under a time limit.</para>
+/// <para>It then traces the smallest failing run in a new process, and checks that the run repeats. If time remains, it also traces runs
+/// for comparison: the original trial if that <i>stalled</i> (failed for lack of progress), and a run that passes with one fault
+/// fewer.</para>
+/// </remarks>
+/// <param name="job">The compiled submission and the lab's suite.</param>
 /// <param name="jobs">The number of attempts that run at the same time, which doesn't affect the result.</param>
-/// <param name="timeLimit">The time limit of the search, and of the runs with which its result is compared.</param>
+/// <param name="timeLimit">The time for the search and the runs for comparison together. The trace of the smallest run is made even after
+/// this time.</param>
 internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, TimeSpan timeLimit)
 {
     private const int PassingTriesMax = 5;
 
-    // The rest of the time is for the runs with which the result is compared.
+    // The search's share of the time limit. The rest is reserved for the runs for comparison.
     private const double FractionForSearch = 0.8;
 
     /// <summary>Searches for the smallest run that still fails.</summary>
     /// <param name="progressed">Called for each smaller run, with the number of attempts so far.</param>
-    /// <param name="cancel">Ends the search; the smallest run so far is the result.</param>
-    /// <param name="check">A further check of the failing trial's result.</param>
+    /// <param name="cancel">Ends the search early. The smallest run so far is then the result.</param>
+    /// <param name="check">An extra check of the original trial's result, which may throw to reject it.</param>
     /// <exception cref="InputException">The trial does not fail, or its kind of failure can't be shrunk.</exception>
-    /// <exception cref="GraderException">The list of a run's faults doesn't repeat the run.</exception>
+    /// <exception cref="GraderException">Replaying the smallest run's faults gives a different run, because of a bug in Labs
+    /// or in the suite.</exception>
     public ShrinkResult Run(Attempt failing, Action<Finding, int> progressed, CancellationToken cancel, Action<TrialResult>? check = null)
     {
-        var watch = Stopwatch.StartNew();
+        var stopwatch = Stopwatch.StartNew();
         using var deadlines = new Deadlines(timeLimit, cancel);
         using var pool = new WorkerPool(jobs, WorkerLimits.Default);
-        // A trial without a schedule draws its own faults. It has failed at its limited size, so its smaller plans need no second run at
-        // full size.
-        bool isDrawn = failing.Schedule.Keys is null;
-        var shrinker = CreateShrinker(attempts => RunAttempts(pool, attempts, mayCutPlanShort: isDrawn, deadlines), progressed);
+        // Without a list of keys, the trial draws its faults from the seed. Otherwise it replays a saved list, such as a plan of steps. A
+        // saved plan that passes with a long step cut short is normally run again at full size. A drawn trial has failed under the usual
+        // limits, so the smaller plans derived from it can skip that second run.
+        bool drawsOwnFaults = failing.Schedule.Keys is null;
+        var shrinker = CreateShrinker(attempts => RunAttempts(pool, attempts, mayCutPlanShort: drawsOwnFaults, deadlines), progressed);
 
-        var first = shrinker.Run(failing);
-        check?.Invoke(first);
-        Check(first, isDrawn ? $"the trial with seed {Seeds.Format(failing.Seed)}" : "the plan");
-        string? cutShort = DescribeEnd(shrinker, deadlines.OfSearch.IsCancellationRequested, cancel.IsCancellationRequested);
+        // This call does the whole search, but returns the result of the unshrunk trial.
+        var original = shrinker.Run(failing);
+        check?.Invoke(original);
+        Check(original, drawsOwnFaults ? $"the trial with seed {Seeds.Format(failing.Seed)}" : "the plan");
+        string? cutShort = DescribeEarlyEnd(shrinker, deadlines.OfSearch.IsCancellationRequested, cancel.IsCancellationRequested);
 
         var traced = TraceInNewProcess(pool, shrinker.Best.Attempt);
         bool isNondeterministic = Divergence.IsOfSubmission(
             shrinker.Best, traced, attempt => pool.RunAlone(job, TrialRequest.For(scenario, attempt), cancel));
         bool hasStalled = shrinker.Original!.Failure.Kind == FailureKind.Liveness;
-        var stalled = hasStalled ? TraceInTime(pool, failing, deadlines.OfAll) : null;
+        var stalled = hasStalled ? TraceBeforeDeadline(pool, failing, deadlines.OfAll) : null;
         var passing = FindPassing(pool, shrinker.Best.Attempt, traced, deadlines.OfAll);
-        return new ShrinkResult(shrinker, traced, passing, stalled, isNondeterministic, cutShort, watch.Elapsed);
+        return new ShrinkResult(shrinker, traced, passing, stalled, isNondeterministic, cutShort, stopwatch.Elapsed);
     }
 
     private static Shrinker CreateShrinker(Func<IEnumerable<Attempt>, IEnumerable<TrialResult>> run, Action<Finding, int> progressed)
@@ -56,18 +67,20 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
 
     private IEnumerable<TrialResult> RunAttempts(WorkerPool pool, IEnumerable<Attempt> attempts, bool mayCutPlanShort, Deadlines deadlines)
     {
-        // In optimized code, the exceptions of different lines can have the same stack trace.
+        // The shrinker tells exceptions apart by their stack traces. In optimized code, different lines can give the same stack trace, so
+        // ask for exact lines.
         var requests = attempts
             .Select(attempt => TrialRequest.For(scenario, attempt) with { MayCutPlanShort = mayCutPlanShort, NeedsExactLines = true });
         foreach (var result in pool.RunInOrder(job, requests, deadlines.OfSearch))
         {
-            // The first attempt is the trial itself. The time limit starts after it, however long the worker takes to start.
+            // The first attempt is the original trial. Start the clock only after it, so that a slow start of the worker can't use up the
+            // time.
             deadlines.StartOnce();
             yield return result;
         }
     }
 
-    // Only another process can show that the submission is not deterministic. A disposed pool starts new workers.
+    // Some nondeterminism shows only in another process. Disposing of the pool ends its workers, and the pool starts new ones on demand.
     private TrialResult TraceInNewProcess(WorkerPool pool, Attempt smallest)
     {
         var request = TrialRequest.For(scenario, smallest, keepTrace: true) with { KeepFields = true };
@@ -77,30 +90,31 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     }
 
     // Returns null if the time is up.
-    private TrialResult? TraceInTime(WorkerPool pool, Attempt attempt, CancellationToken deadline) =>
+    private TrialResult? TraceBeforeDeadline(WorkerPool pool, Attempt attempt, CancellationToken deadline) =>
         pool.RunInOrder(job, [TrialRequest.For(scenario, attempt, keepTrace: true)], deadline).FirstOrDefault();
 
-    // Looks for one fault without which the smallest run passes, so that a report can compare the two runs.
+    // Looks for one fault without which the smallest run passes, so that a report can compare the two runs. Returns null if none is found.
     private PassingRun? FindPassing(WorkerPool pool, Attempt smallest, TrialResult traced, CancellationToken deadline)
     {
         var schedule = smallest.Schedule;
         foreach (var omitted in PassingRun.Candidates(traced.Run).Take(PassingTriesMax))
         {
             var attempt = smallest with { Schedule = schedule with { Keys = [.. schedule.Keys!.Where(key => key != omitted.Key)] } };
-            if (TraceInTime(pool, attempt, deadline) is not { } result) return null;
+            if (TraceBeforeDeadline(pool, attempt, deadline) is not { } result) return null;
             if (result.Verdict == Verdict.Passed) return new PassingRun(omitted.Text, result);
         }
 
         return null;
     }
 
-    private static string? DescribeEnd(Shrinker shrinker, bool isEnded, bool isByUser) => (isEnded, isByUser) switch
+    private static string? DescribeEarlyEnd(Shrinker shrinker, bool isEnded, bool isByUser) => (isEnded, isByUser) switch
     {
         (_, true) => "You stopped the search; a longer one may find a smaller run.",
         (true, _) => "The search reached its time limit; a longer --time-limit may find a smaller run.",
         _ => shrinker.IsSpent ? $"The search stopped at its limit of {shrinker.Attempts:N0} runs." : null,
     };
 
+    // Throws unless the original trial has a failure that can be shrunk. "name" is what the message calls the trial.
     private static void Check(TrialResult first, string name)
     {
         if (KilledOrDied.Is(first))
@@ -109,7 +123,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         if (first.Run.Failure is null) throw new InputException($"{name} is inconclusive: {first.Run.Inconclusive}");
     }
 
-    // Both tokens are also canceled if the user stops the command.
+    // OfSearch expires first, and OfAll at the full time limit. Both are also canceled if the user stops the command.
     private sealed class Deadlines(TimeSpan limit, CancellationToken cancel) : IDisposable
     {
         private readonly CancellationTokenSource _all = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -138,9 +152,9 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
 
 /// <summary>What a <see cref="ShrinkRun"/> has found.</summary>
 /// <param name="Shrinker">The finished search, with the original run and the smallest one.</param>
-/// <param name="Traced">The smallest run, traced.</param>
+/// <param name="Traced">The replay of the smallest run, with its events.</param>
 /// <param name="Passing">A run that passes with one fault fewer; null if none was found.</param>
-/// <param name="Stalled">The trial before it was shrunk, traced; null unless it stalled and the time was enough.</param>
+/// <param name="Stalled">The original trial with its events; null if it didn't stall, or if there was no time to trace it.</param>
 /// <param name="IsNondeterministic">Whether two runs with the same seed and the same schedule have differed.</param>
 /// <param name="CutShort">The reason why the search ended early, for the user; null if it didn't.</param>
 internal sealed record ShrinkResult(
@@ -152,7 +166,8 @@ internal sealed record ShrinkResult(
     string? CutShort,
     TimeSpan Elapsed)
 {
-    /// <summary>Explains the smallest failing run.</summary>
+    /// <summary>Builds the failure report of the smallest run.</summary>
+    /// <param name="place">Supplies the paths and the suggested commands that suit the report's reader.</param>
     public ShownFailure Show(Scenario scenario, ReportPlace place)
     {
         var origin = new RunOrigin(Shrinker.Best.Attempt) { ShrunkFrom = Shrinker.Original!.Result.Run.TraceHash, Passing = Passing };

@@ -5,12 +5,16 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Saves shrunk runs: the run of a search as a plan, and any other as a schedule.</summary>
+/// <summary>Names and writes the files in which shrunk runs are saved, so that a student can replay them.</summary>
+/// <remarks>There are two formats. A <i>schedule</i> is a JSON file that lists the faults and delays of a run. A <i>plan</i> is an editable
+/// text file that lists the steps which a <i>search</i> (a randomized scenario) has generated. A search is saved as a plan unless the
+/// file's name ends in <c>.json</c>. Any other scenario is saved as a schedule.</remarks>
+/// <param name="replay">Writes command lines that select the same lab and submission again.</param>
 internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, SuggestedCommands replay)
 {
     private const string ScheduleExtension = ".json";
 
-    /// <summary>Returns the file for a run if the user names none.</summary>
+    /// <summary>Returns the path to use if the user names no file, and creates its folder.</summary>
     public UserPath DefaultPath(ulong seed)
     {
         string folder = Path.Combine(catalog.Root, ".labs");
@@ -18,10 +22,11 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, Suggest
         string extension = scenario.IsSearch ? PlanFile.Extension : ScheduleExtension;
         string full = Path.Combine(folder, $"{replay.Lab}-{scenario.Name}-{Seeds.Format(seed)}{extension}");
         string relative = Path.GetRelativePath(catalog.Here, full);
+        // Show the path relative to the current folder if the file is below it, and otherwise in full.
         return new UserPath(relative.StartsWith("..", StringComparison.Ordinal) ? full : relative, full);
     }
 
-    /// <summary>Returns the file for another failure, beside that of the first one.</summary>
+    /// <summary>Returns the path for a second failure that turned up during shrinking: <c>x.json</c> becomes <c>x.other.json</c>.</summary>
     public UserPath Beside(UserPath first) =>
         first.Change(path => Path.ChangeExtension(path, $".other{(IsPlan(path) ? PlanFile.Extension : ScheduleExtension)}"));
 
@@ -30,8 +35,8 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, Suggest
         ? replay.InTerminal(catalog).Plan(path.Shown)
         : replay.InTerminal(catalog).For(scenario.Name, finding.Attempt.Seed, path.Shown);
 
-    /// <summary>Saves a run.</summary>
-    /// <param name="traced">The same run, traced, because its events describe its faults; null if there is none.</param>
+    /// <summary>Writes a run to a file, in the format that the scenario and the path call for.</summary>
+    /// <param name="traced">A replay of the same run with its events, which are used to describe the faults; null if there is none.</param>
     public void Save(Finding finding, UserPath path, TrialResult? traced = null)
     {
         finding = finding with { Result = traced ?? finding.Result };
@@ -42,7 +47,8 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, Suggest
             return;
         }
 
-        // A plan may be handed out later. The submission's path may name its author, and so may the plan's own path.
+        // The plan's header has the command that runs it, and an instructor may hand the plan out later. If a submission's folder was
+        // given, its path and the plan's own path may name the author, so leave both out.
         string command = replay.Submission is null ? replay.Plan(path.Shown) : (replay with { Submission = null }).Plan("FILE");
         string text = new PlanFile(replay.Lab, scenario.Name, finding.Attempt).Write(
             $"This plan failed: {PlainText.Line(finding.Failure.Reason)}",

@@ -3,20 +3,20 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The order in which a course wants its labs to be solved.</summary>
+/// <summary>Finds the order in which students should solve the labs, from the links on the course's overview page.</summary>
 internal static class CourseOrder
 {
-    /// <summary>Lists the labs in the order in which <c>labs/README.md</c> links to them. All others follow by name.</summary>
+    /// <summary>Lists the labs in the order in which <c>labs/README.md</c> links to them. Labs without a link follow, by name.</summary>
     public static IReadOnlyList<string> Of(LabCatalog catalog)
     {
         string page = Read(Path.Combine(catalog.LabsFolder, "README.md"));
-        return [.. catalog.Labs().OrderBy(lab => PlaceIn(page, lab))];
+        return [.. catalog.Labs().OrderBy(lab => OffsetOfLink(page, lab))];
     }
 
-    private static int PlaceIn(string page, string lab)
+    private static int OffsetOfLink(string page, string lab)
     {
-        int place = page.IndexOf($"]({lab}/README.md)", StringComparison.Ordinal);
-        return place < 0 ? int.MaxValue : place;
+        int offset = page.IndexOf($"]({lab}/README.md)", StringComparison.Ordinal);
+        return offset < 0 ? int.MaxValue : offset;
     }
 
     private static string Read(string path)
@@ -27,7 +27,7 @@ internal static class CourseOrder
         }
         catch (InputException)
         {
-            // The status is useful in any order.
+            // An unreadable page only loses the order, which is no reason to fail the command.
             return "";
         }
     }

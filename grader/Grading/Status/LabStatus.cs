@@ -4,7 +4,14 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>A student's progress in one lab: the points, a line for each <see cref="PartStatus"/>, and the command to run next.</summary>
+/// <summary>Writes one lab's section of <c>labs status</c>: the student's points, a line for each part, and the command to run
+/// next.</summary>
+/// <remarks>
+/// <para>Nothing is compiled or run. Everything comes from results that <c>labs grade</c>, <c>labs watch</c> and <c>dotnet test</c> have
+/// stored, which <see cref="PartStatus"/> merges for each part.</para>
+/// <para>A <i>model</i> is a fake that replaces the student's solution of an earlier lab, such as Raft. The course decides which models a
+/// grade uses by default (<c>Lab.WithModel</c>). A student may choose others, and the status and the suggested command then say so.</para>
+/// </remarks>
 internal sealed class LabStatus
 {
     private readonly Lab _lab;
@@ -17,7 +24,8 @@ internal sealed class LabStatus
         _lab = lab;
         _staleness = new Staleness(catalog, lab);
         _parts = [.. lab.Parts.Select(part => PartStatus.Read(catalog, lab, part, _staleness))];
-        // Students grade the skeleton first, and may then use only watch or dotnet test for weeks. Those 0 points must not stay on top.
+        // Students often grade the skeleton (the starter code) first, and then use only watch or dotnet test for weeks. Once there are such
+        // results, drop that grade, so that its 0 points don't remain the lab's headline.
         bool hasLaterResults = _parts.Any(status => status.Watched is not null || status.Tested is not null);
         if (hasLaterResults) _parts = [.. _parts.Select(status => status.WithoutGradeOfSkeleton())];
         IsBegun = Skeleton.IsBegun(Path.Combine(catalog.DefaultSubmission, lab.Name)) == true || hasLaterResults || Grades.Any();
@@ -48,10 +56,10 @@ internal sealed class LabStatus
             yield return $"  {part.Name}  {part.Title.PadRight(width)}  {description.Of(status)}{models}{hidden}".TrimEnd();
         }
 
-        yield return $"  next: {NextInDotnetTest() ?? WatchOfFailure() ?? NextWithoutFailure()}";
+        yield return $"  next: {NextInDotnetTest() ?? NextAfterFailure() ?? NextWithoutFailure()}";
     }
 
-    // A part that was not graded has not lost its points.
+    // Ungraded parts must not look like lost points. So a partly graded lab gets its score out of the graded parts' points only.
     private string Total()
     {
         if (!Grades.Any() && Score == 0) return "not graded yet";
@@ -74,45 +82,50 @@ internal sealed class LabStatus
 
     private string DescribeModels(string[] models)
     {
-        if (IsAsInCourse(models)) return "";
+        if (AreCourseDefault(models)) return "";
         return models.Length == 0 ? ", without a model" : $", on the model of {string.Join(" and ", models)}";
     }
 
-    // A student who uses dotnet test stays with it until each part has passed, and then grades. Returns null for other students.
+    // A student who uses dotnet test is sent to the first required part that hasn't passed, and to a grade once all have passed. Returns
+    // null if no part shows a result of dotnet test.
     private string? NextInDotnetTest()
     {
         if (_parts.Select(status => status.Tested).OfType<TestedPart>().LastOrDefault() is not { } last) return null;
-        var open = Array.Find(_parts, status => last.RequiredParts.Contains(status.Part.Name) && !status.HasPassed());
-        return open is null ? CommandsOn(last.Models).Grade() : new TestCommandLine(_lab, last.Models).ForPart(open.Part.Name);
+        var unfinished = Array.Find(_parts, status => last.RequiredParts.Contains(status.Part.Name) && !status.HasPassed());
+        return unfinished is null
+            ? CommandsWithModels(last.Models).Grade()
+            : new TestCommandLine(_lab, last.Models).ForPart(unfinished.Part.Name);
     }
 
-    // Watch comes next if it has found a failure, or if the first part that has lost points was graded with today's sources.
-    private string? WatchOfFailure()
+    // Suggests watch if watch has found a failure, or if the first part that lost points was graded with the current sources, so that its
+    // failure still stands. Otherwise returns null.
+    private string? NextAfterFailure()
     {
         var failed = Array.Find(_parts, status => status.Watched?.Outcome is WatchOutcome.Failed or WatchOutcome.Unwritten);
-        if (failed?.Watched is { } watched) return CommandsOn(_staleness.ExistingModels(watched.Models)).Watch();
-        var lost = Array.Find(_parts, status => status.Grade is { } graded && graded.Score < graded.MaxScore);
-        if (lost?.Grade is not { } grade || !_staleness.HasSameSources(grade)) return null;
-        return $"{CommandsOn(_staleness.ExistingModels(grade.Models)).Watch()} --part {lost.Part.Name}";
+        if (failed?.Watched is { } watched) return CommandsWithModels(_staleness.ExistingModels(watched.Models)).Watch();
+        var firstWithLostPoints = Array.Find(_parts, status => status.Grade is { } graded && graded.Score < graded.MaxScore);
+        if (firstWithLostPoints?.Grade is not { } grade || !_staleness.HasSameSources(grade)) return null;
+        return $"{CommandsWithModels(_staleness.ExistingModels(grade.Models)).Watch()} --part {firstWithLostPoints.Part.Name}";
     }
 
-    // A student stays with the chosen models until they give all points. Then comes the grade that counts, and then a hunt for rare bugs.
+    // Suggests a grade with the student's chosen models until that gives all points. Then it suggests the grade that counts, with the
+    // course's default models. Once that also gives all points, it suggests new seeds, to look for rare bugs.
     private string NextWithoutFailure()
     {
         bool hasAllPoints = Score == MaxScore && !_parts.Any(status => status.HasStalePoints());
-        string[]? chosenModels = _parts.Select(status => status.Models).FirstOrDefault(models => !IsAsInCourse(models));
-        if (chosenModels is not null && !hasAllPoints) return CommandsOn(chosenModels).Grade();
-        if (chosenModels is not null || !hasAllPoints) return CommandsOn(_lab.WithModel).Grade();
+        string[]? chosenModels = _parts.Select(status => status.Models).FirstOrDefault(models => !AreCourseDefault(models));
+        if (chosenModels is not null && !hasAllPoints) return CommandsWithModels(chosenModels).Grade();
+        if (chosenModels is not null || !hasAllPoints) return CommandsWithModels(_lab.WithModel).Grade();
         return _lab.Scenarios.Any(scenario => scenario.Name.StartsWith("Search_", StringComparison.Ordinal))
             ? $"{ShellWord.Launcher} search {Name}"
             : $"{ShellWord.Launcher} grade {Name} --seed random";
     }
 
-    private SuggestedCommands CommandsOn(IReadOnlyList<string> models)
+    private SuggestedCommands CommandsWithModels(IReadOnlyList<string> models)
     {
         var commands = new SuggestedCommands(Name, null, []);
-        return IsAsInCourse(models) ? commands : commands.WithModels(_lab, models);
+        return AreCourseDefault(models) ? commands : commands.WithModels(_lab, models);
     }
 
-    private bool IsAsInCourse(IReadOnlyList<string> models) => models.ToHashSet().SetEquals(_lab.WithModel);
+    private bool AreCourseDefault(IReadOnlyList<string> models) => models.ToHashSet().SetEquals(_lab.WithModel);
 }

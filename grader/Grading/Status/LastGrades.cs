@@ -4,11 +4,16 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>The last grade of each part of a student's own labs, as result files <c>.labs/LAB/part-A.json</c>.</summary>
+/// <summary>Stores the last grade of each part of a student's own labs, so that <c>labs status</c> can show it without running
+/// anything.</summary>
+/// <remarks>Each part has its own result file, such as <c>.labs/LAB/part-A.json</c>, because parts can be graded separately. Storing a
+/// grade deletes the part's results from <c>labs watch</c> and <c>dotnet test</c>. <see cref="PartStatus"/> relies on this: any such result
+/// that exists is newer than the grade.</remarks>
 internal sealed class LastGrades(LabCatalog catalog)
 {
-    /// <summary>Stores each part of which all scenarios were graded. A file that can't be written is not an error.</summary>
-    /// <remarks>A pass with a chosen seed or with fewer trials doesn't replace a failure of the same sources.</remarks>
+    /// <summary>Stores the result of each part whose scenarios were all graded. A file that can't be written is not an error.</summary>
+    /// <remarks>A pass with a non-default seed or with fewer trials may simply have missed a bug. So a part is not stored if one of its
+    /// scenarios has such a <i>weak pass</i>, but is known to fail with the same sources.</remarks>
     public void Keep(BuiltSuite built, LabResult result)
     {
         var suite = built.Suite;
@@ -20,11 +25,11 @@ internal sealed class LastGrades(LabCatalog catalog)
             if (weakPasses.Intersect(KnownFailures(suite.Lab, part.Key, result)).Any()) continue;
             string path = PathOf(result.Lab, part.Key);
             int hidden = suite.Lab.Parts.First(listed => listed.Name == part.Key).HiddenPoints;
-            var ofPart = result with { Tests = [.. part], HiddenPoints = hidden, Coverage = built.CoverageOf(scenarios) };
+            var partResult = result with { Tests = [.. part], HiddenPoints = hidden, Coverage = built.CoverageOf(scenarios) };
             try
             {
                 OutputFile.CreateFolder(Path.GetDirectoryName(path)!);
-                OutputFile.Write(path, stream => ResultFile.Write(stream, ofPart));
+                OutputFile.Write(path, stream => ResultFile.Write(stream, partResult));
                 new WatchRecords(catalog, suite.Lab.Name).Forget(part.Key);
                 new LastTestRuns(catalog.Root, result.Lab).Forget(part.Key);
             }
@@ -49,6 +54,7 @@ internal sealed class LastGrades(LabCatalog catalog)
         }
     }
 
+    // A test is "open" if it hasn't passed, unless it is optional and its code is not written yet.
     private static bool IsWeakPass(TestResult test, Suite suite, LabResult result)
     {
         bool isSeedChosen = result.BaseSeed != Seeds.OfLab(result.Lab);
@@ -56,11 +62,12 @@ internal sealed class LastGrades(LabCatalog catalog)
         return !test.IsOpen && (isSeedChosen || hasFewTrials);
     }
 
-    // Lists the scenarios that the sources of a result have failed in this release: in a grade, in watch, or in dotnet test.
+    // Lists the scenarios that are known to fail with the same sources and releases as this result, from the stored results of the last
+    // grade, of watch, and of dotnet test.
     private List<string> KnownFailures(Lab lab, string part, LabResult result)
     {
         List<string> failed = [];
-        if (Find(lab.Name, part) is { } grade && SubjectOf(grade) == SubjectOf(result))
+        if (Find(lab.Name, part) is { } grade && VersionsOf(grade) == VersionsOf(result))
             failed.AddRange(grade.Tests.Where(test => test.IsOpen).Select(test => test.Name));
 
         var records = new WatchRecords(catalog, lab.Name);
@@ -73,7 +80,7 @@ internal sealed class LastGrades(LabCatalog catalog)
         return failed;
     }
 
-    private static (string?, string?, string?) SubjectOf(LabResult result) =>
+    private static (string?, string?, string?) VersionsOf(LabResult result) =>
         (result.SubmissionHash, result.Framework, result.CourseRelease);
 
     private string PathOf(string lab, string part) => Path.Combine(catalog.Root, ".labs", lab, $"part-{part}.json");

@@ -4,13 +4,16 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>What is known about one part of a lab, from three commands: the last grade, <c>watch</c>, and <c>dotnet test</c>.</summary>
+/// <summary>Merges the stored results of <c>labs grade</c>, <c>labs watch</c> and <c>dotnet test</c> for one part of a lab into what
+/// <c>labs status</c> should show.</summary>
 /// <remarks>
-/// <para>Each command stores its result for each part, without a time. Their order follows from which files exist: a grade deletes the
-/// other two (<see cref="LastGrades.Keep"/>), and <c>watch</c> usually deletes that of <c>dotnet test</c>
-/// (<see cref="WatchRecords.Keep"/>). So the grade counts as the oldest, and <c>dotnet test</c> as the latest.</para>
-/// <para><see cref="Read"/> applies the results in that order, and drops each one that is not <i>news</i>. For example, if <c>watch</c> has
-/// passed one trial of each scenario, that says nothing new about sources that were graded.</para>
+/// <para>The stored results have no timestamps. Their order follows from which files exist: a grade deletes the other two results
+/// (<see cref="LastGrades.Keep"/>), and <c>watch</c> usually deletes the result of <c>dotnet test</c> (<see cref="WatchRecords.Keep"/>). So
+/// the grade counts as the oldest, and <c>dotnet test</c> as the latest.</para>
+/// <para><see cref="Read"/> applies the results in that order, and ignores any that adds no information. For example, <c>watch</c> first
+/// runs one trial of each scenario, and only then all trials of a grade. A pass of that single trial says nothing new about sources that
+/// were already graded.</para>
+/// <para>A result is <i>stale</i> if the sources or the lab have changed since. A stale result keeps its points.</para>
 /// </remarks>
 internal sealed record PartStatus(LabPart Part, Staleness Staleness)
 {
@@ -21,19 +24,22 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
     /// edit.</summary>
     public WatchRecord? WatchedPass { get; private init; }
 
-    /// <summary>What <c>watch</c> has found last, which may be that pass; null if nothing, or nothing new.</summary>
+    /// <summary>The latest result of <c>watch</c>, which may be <see cref="WatchedPass"/>; null if there is none that adds
+    /// information.</summary>
     public WatchRecord? Watched { get; private init; }
 
-    /// <summary>What <c>dotnet test</c> has found; null if nothing, or nothing new. It never gives points.</summary>
+    /// <summary>The result of <c>dotnet test</c>, which never gives points; null if there is none that adds information.</summary>
     public TestedPart? Tested { get; private init; }
 
-    /// <summary>The points that the part has got, either in <c>watch</c> or in the grade. At most one of them has any.</summary>
+    /// <summary>The part's points. They come from <see cref="WatchedPass"/> or from <see cref="Grade"/>, which are never both
+    /// set.</summary>
     public int Score => (WatchedPass?.Points ?? 0) + (Grade?.Score ?? 0);
 
-    /// <summary>The points that the part could have got; 0 if it was not graded.</summary>
+    /// <summary>The maximum that <see cref="Score"/> could have reached; 0 if the part was not graded.</summary>
     public int GradedPoints => Grade?.MaxScore ?? WatchedPass?.Points ?? 0;
 
-    /// <summary>The models that <c>watch</c> has used, or else the grade, or else those of the course.</summary>
+    /// <summary>The earlier labs that were replaced by models (fakes) in <c>watch</c>, or else in the grade, or else by the course's
+    /// default.</summary>
     public string[] Models => Staleness.ExistingModels(Watched?.Models ?? Grade?.Models);
 
     public static PartStatus Read(LabCatalog catalog, Lab lab, LabPart part, Staleness staleness)
@@ -46,7 +52,8 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
             .AfterTests(TestedPart.Find(catalog, lab, part.Name));
     }
 
-    /// <summary>Drops the grade if nothing passed because the part was not written yet, and the sources have changed since.</summary>
+    /// <summary>Drops an outdated grade of the starter code: nothing passed, code was missing, and the sources have changed
+    /// since.</summary>
     public PartStatus WithoutGradeOfSkeleton()
     {
         if (Grade is null || Staleness.HasSameSources(Grade)) return this;
@@ -63,7 +70,8 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
         return Grade is not null && Grade.Score == Grade.MaxScore;
     }
 
-    /// <summary>Whether a grade today may give other points than <see cref="Score"/>.</summary>
+    /// <summary>Whether a new grade might differ from <see cref="Score"/>, because the points are stale or were earned with too few
+    /// trials.</summary>
     public bool HasStalePoints() =>
         (Grade is { MaxScore: not 0 } && (Staleness.IsStale(Grade) || Staleness.HasFewTrials(Grade)))
         || (WatchedPass is { Points: > 0 } && Staleness.IsStale(WatchedPass));
@@ -72,25 +80,29 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
     {
         if (watched is null) return this;
         if (watched.Outcome == WatchOutcome.AllTrials) return this with { Grade = null, WatchedPass = watched, Watched = watched };
-        return IsNews(watched) ? this with { Watched = watched } : this;
+        return AddsInformation(watched) ? this with { Watched = watched } : this;
     }
 
-    private PartStatus AfterTests(TestedPart? tested) => tested is not null && IsNews(tested) ? this with { Tested = tested } : this;
+    private PartStatus AfterTests(TestedPart? tested) =>
+        tested is not null && AddsInformation(tested) ? this with { Tested = tested } : this;
 
-    private bool IsNews(WatchRecord watched)
+    // For any outcome but AllTrials. The record adds information if it is about other sources than the result that gave the points, or if
+    // it is a failure and that result shows none. After a pass in watch, another release also counts as a difference.
+    private bool AddsInformation(WatchRecord watched)
     {
         bool hasFailed = watched.Outcome is not WatchOutcome.OneTrial;
         if (WatchedPass is { } pass) return hasFailed || (watched.SourceHash, watched.Release) != (pass.SourceHash, pass.Release);
         if (Grade is null || watched.SourceHash != Grade.SubmissionHash) return true;
-        bool hasGradeLeftWork = Grade.Tests.Any(test => test.IsOpen);
-        return hasFailed && !hasGradeLeftWork;
+        bool gradeShowsFailure = Grade.Tests.Any(test => test.IsOpen);
+        return hasFailed && !gradeShowsFailure;
     }
 
-    // A failure of today's sources is always news. Any other result is news only if the one before it is missing, stale or had few trials.
-    private bool IsNews(TestedPart tested)
+    // A failure of the current sources always adds information. Any other result does so only if the previous result is missing, is stale,
+    // or passed with too few trials. To improve on a current grade with too few trials, dotnet test must have passed them all.
+    private bool AddsInformation(TestedPart tested)
     {
-        bool failsToday = tested is { Outcome.HasFailed: true, Change: null };
-        if (failsToday) return true;
+        bool failsWithCurrentSources = tested is { Outcome.HasFailed: true, Change: null };
+        if (failsWithCurrentSources) return true;
         if (Watched is not null) return Watched.Outcome == WatchOutcome.OneTrial || Staleness.IsStale(Watched);
         if (Grade is null || Staleness.IsStale(Grade)) return true;
         bool hasPassedFewTrials = Grade.Score == Grade.MaxScore && Staleness.HasFewTrials(Grade);

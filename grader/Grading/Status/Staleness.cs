@@ -4,13 +4,20 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Tells whether a stored result still holds for today's sources and today's lab.</summary>
+/// <summary>Tells whether a stored result is out of date, so that <c>labs status</c> doesn't present old points as current.</summary>
+/// <remarks>
+/// <para>A result stores a hash of the student's sources, and the releases of Labs and of the course. This class compares them with the
+/// current ones.</para>
+/// <para>The hash also covers the earlier labs that this lab builds on, except those that were replaced by a <i>model</i> (a fake). So the
+/// current hash must be computed with the same models as the stored result. Hashes are cached, so an instance doesn't notice later
+/// edits.</para>
+/// </remarks>
 internal sealed class Staleness(LabCatalog catalog, Lab lab)
 {
-    private readonly WatchRecords _records = new(catalog, lab.Name);
+    private readonly WatchRecords _watchRecords = new(catalog, lab.Name);
     private readonly Dictionary<string, string> _hashesByModels = [];
 
-    /// <summary>Says why a grade today may give other points; null if it won't.</summary>
+    /// <summary>Says in a few words why a new grade might give different points; null if the stored grade still holds.</summary>
     public string? ReasonFor(LabResult grade)
     {
         if (!HasSameSources(grade)) return "sources changed since";
@@ -18,11 +25,11 @@ internal sealed class Staleness(LabCatalog catalog, Lab lab)
         return HasFewTrials(grade) ? "with fewer trials than a grade" : null;
     }
 
-    /// <summary>Says why <c>watch</c> may find something else today; null if it won't.</summary>
+    /// <summary>Says in a few words why <c>watch</c> might now give a different result; null if the record still holds.</summary>
     public string? ReasonFor(WatchRecord watched)
     {
-        if (watched.SourceHash != SourceHashOn(ExistingModels(watched.Models))) return "sources changed since";
-        return watched.Release != _records.Release ? "lab updated since" : null;
+        if (watched.SourceHash != CurrentSourceHash(ExistingModels(watched.Models))) return "sources changed since";
+        return watched.Release != _watchRecords.Release ? "lab updated since" : null;
     }
 
     /// <summary>Whether the sources or the lab have changed since a grade.</summary>
@@ -31,23 +38,24 @@ internal sealed class Staleness(LabCatalog catalog, Lab lab)
     /// <summary>Whether the sources or the lab have changed since <c>watch</c> ran.</summary>
     public bool IsStale(WatchRecord watched) => ReasonFor(watched) is not null;
 
-    /// <summary>Whether a scenario has got points with fewer trials than the lab gives it.</summary>
-    public bool HasFewTrials(LabResult grade) => grade.Tests.Any(test => test.Score > 0 && test.Trials < Listed(test)?.Trials);
+    /// <summary>Whether a scenario earned points with fewer trials than a full grade runs.</summary>
+    public bool HasFewTrials(LabResult grade) =>
+        grade.Tests.Any(test => test.Score > 0 && test.Trials < CurrentScenarioOf(test)?.Trials);
 
-    /// <summary>Whether a grade is of today's sources.</summary>
-    public bool HasSameSources(LabResult grade) => grade.SubmissionHash == SourceHashOn(ExistingModels(grade.Models));
+    /// <summary>Whether a grade was made from the current sources.</summary>
+    public bool HasSameSources(LabResult grade) => grade.SubmissionHash == CurrentSourceHash(ExistingModels(grade.Models));
 
     /// <summary>Whether Labs, the course, or the points of a graded scenario have changed since a grade.</summary>
     public bool IsBeforeUpdate(LabResult grade) =>
         grade.Framework != Release.Current
         || grade.CourseRelease != CourseRelease.Of(catalog.Root)
-        || grade.Tests.Any(test => Listed(test)?.Points != test.Points);
+        || grade.Tests.Any(test => CurrentScenarioOf(test)?.Points != test.Points);
 
-    /// <summary>Returns a stored result's models, without those that an update has removed. Null stands for those of the course.</summary>
+    /// <summary>Returns a stored result's models, without any that an update of the lab has removed.</summary>
+    /// <param name="stored">The stored models; null for the course's default.</param>
     public string[] ExistingModels(IReadOnlyList<string>? stored) => [.. lab.Models.Intersect(stored ?? lab.WithModel)];
 
-    // The hash doesn't include the sources of a lab that a model replaces.
-    private string SourceHashOn(IReadOnlyList<string> models)
+    private string CurrentSourceHash(IReadOnlyList<string> models)
     {
         string key = string.Join(' ', models);
         if (!_hashesByModels.ContainsKey(key))
@@ -55,5 +63,6 @@ internal sealed class Staleness(LabCatalog catalog, Lab lab)
         return _hashesByModels[key];
     }
 
-    private LabScenario? Listed(TestResult test) => lab.Scenarios.FirstOrDefault(scenario => scenario.Name == test.Name);
+    // Returns null if the lab no longer has that scenario.
+    private LabScenario? CurrentScenarioOf(TestResult test) => lab.Scenarios.FirstOrDefault(scenario => scenario.Name == test.Name);
 }

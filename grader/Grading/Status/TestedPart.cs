@@ -3,22 +3,27 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>What <c>dotnet test</c> has found in a part since its last grade.</summary>
-/// <param name="Change">What has changed since that run; null if nothing has.</param>
+/// <summary>The stored result of <c>dotnet test</c> for one part of a lab, compared with the current sources for <c>labs
+/// status</c>.</summary>
+/// <remarks>A grade deletes the stored result, so this result is always newer than the part's last grade.</remarks>
+/// <param name="Models">The earlier labs that were replaced by models (fakes) in that run.</param>
+/// <param name="Change">What has changed since that run, in words for the student; null if the result is still current.</param>
 internal sealed record TestedPart(PartOutcome Outcome, string[] Models, string? Change)
 {
-    /// <summary>The lab's parts that give points.</summary>
+    /// <summary>The names of all parts of the lab that give points.</summary>
     public required IReadOnlyList<string> RequiredParts { get; init; }
 
+    /// <summary>The names of the scenarios that failed.</summary>
     public required IReadOnlyList<string> Failed { get; init; }
 
-    /// <summary>Whether today's sources have passed all scenarios, with as many trials as in a grade.</summary>
+    /// <summary>Whether the current sources have passed all scenarios, with as many trials as in a grade.</summary>
     public bool IsDone => Change is null && Outcome is { HasPassed: true, HasFewTrials: false };
 
-    /// <summary>Reads the last runs of a part; returns null if there are none.</summary>
+    /// <summary>Reads the stored result of a part; returns null if there is none.</summary>
     public static TestedPart? Find(LabCatalog catalog, Lab lab, string part)
     {
         if (new LastTestRuns(catalog.Root, lab.Name).Find(part) is not { } run) return null;
+        // An update of the lab may have removed a model since the run.
         string[] models = [.. lab.Models.Intersect(run.Sources.Models)];
         var outcome = new PartOutcome(part, run.Scenarios, [.. run.Outcomes.Values]);
         return new TestedPart(outcome, models, ChangeBetween(run.Sources, TestedSources.Read(catalog.Root, lab, models)))
@@ -36,6 +41,7 @@ internal sealed record TestedPart(PartOutcome Outcome, string[] Models, string? 
         return Outcome is { HasFewTrials: true, HasFailed: false } ? $"{found}, with fewer trials than a grade" : found;
     }
 
+    // "now" is null if a file can't be read, which counts as a change.
     private static string? ChangeBetween(TestedSources tested, TestedSources? now)
     {
         if (now is null || now.SourceHash != tested.SourceHash) return "sources changed since";

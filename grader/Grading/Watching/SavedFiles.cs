@@ -3,9 +3,13 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Detects when a submission's files or the student's own tests are saved.</summary>
-/// <remarks>The files' times are checked 25 times a second, because file system events get lost on network drives and in containers, and
-/// depend on the editor.</remarks>
+/// <summary>Detects when the student saves a source file or one of their own tests, so that <c>labs watch</c> can run again.</summary>
+/// <remarks>
+/// <para>It polls, because file system events get lost on network drives and in containers, and depend on the editor. Each poll computes a
+/// fingerprint: a hash of the files' modification times and the folders' listings.</para>
+/// <para>Call <see cref="Remember"/> before compiling, so that a save during the compilation counts as a change.</para>
+/// </remarks>
+/// <param name="choice">Says where the submission is, and which of the earlier labs are compiled with it.</param>
 internal sealed class SavedFiles(SubmissionChoice choice, Lab lab)
 {
     private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(40);
@@ -13,33 +17,35 @@ internal sealed class SavedFiles(SubmissionChoice choice, Lab lab)
     // Editors may save several files in a row, or replace a file in several steps.
     private static readonly TimeSpan SettleTime = TimeSpan.FromMilliseconds(50);
 
-    private HashSet<string> _paths = [];
-    private (long Sources, long MyTests) _seen;
+    // The submission's files and folders, as of the last Remember. The student's own tests are listed afresh at every poll.
+    private HashSet<string> _sourcePaths = [];
+    private (long Sources, long MyTests) _remembered;
 
-    /// <summary>Numbers that change with the sources and with the student's own tests, as of the last <see cref="Remember"/>.</summary>
-    public (long Sources, long MyTests) Versions => _seen;
+    /// <summary>The fingerprints of the sources and of the student's own tests, as of the last <see cref="Remember"/>.</summary>
+    public (long Sources, long MyTests) Versions => _remembered;
 
     /// <summary>Whether something was saved since <see cref="Remember"/>.</summary>
-    public bool HaveChanged => ReadState() != _seen;
+    public bool HaveChanged => ReadState() != _remembered;
 
     /// <summary>Remembers the current state of the files, to detect later changes.</summary>
     public void Remember()
     {
         try
         {
-            var below = choice.LabsBelow(lab).Select(other => choice.ReadBelow(other, lab).Sources);
-            _paths = [.. below.Append(choice.Read(lab)).SelectMany(PathsOf)];
+            var earlierLabs = choice.LabsBelow(lab).Select(other => choice.ReadBelow(other, lab).Sources);
+            _sourcePaths = [.. earlierLabs.Append(choice.Read(lab)).SelectMany(PathsOf)];
         }
         catch (InputException)
         {
-            // A file is missing or unreadable. It is either already watched, or its folder will change.
-            if (_paths.Count == 0) _paths = [choice.Folder, Path.Combine(choice.Folder, lab.Name, "src")];
+            // A file is missing or unreadable. Keep the old paths: either that file is among them, or its folder's listing will change when
+            // it appears. If there are no paths yet, watch the folders in which the sources are expected.
+            if (_sourcePaths.Count == 0) _sourcePaths = [choice.Folder, Path.Combine(choice.Folder, lab.Name, "src")];
         }
 
-        _seen = ReadState();
+        _remembered = ReadState();
     }
 
-    /// <summary>Waits until files were saved and the saving has ended.</summary>
+    /// <summary>Blocks until something has changed since <see cref="Remember"/>, and the files have then stopped changing.</summary>
     public void Wait(CancellationToken cancel)
     {
         while (!HaveChanged) Sleep(PollPeriod, cancel);
@@ -52,11 +58,13 @@ internal sealed class SavedFiles(SubmissionChoice choice, Lab lab)
         while (before != ReadState());
     }
 
-    // Includes the folders, in which a file may be added, renamed or deleted. A new folder has no files yet.
+    // Lists the files, and also their folders, to notice when a file is added, renamed or deleted. Direct subfolders are included too,
+    // because a new folder has no files yet through which it would be listed.
     private IEnumerable<string> PathsOf(SubmissionSources sources)
     {
+        // The submission is a single file, such as an archive.
         if (sources.Root is null && File.Exists(choice.Folder)) return [choice.Folder];
-        // The sources' paths exist on the disk only if the folder has the layout of labs/.
+        // The sources' paths exist on the disk only if the folder has the layout of labs/. Otherwise Root is null, so watch all C# files.
         string[] files = sources.Root is { } root
             ? [.. sources.Files.Select(file => Path.Combine(root, file.Path))]
             : Directory.GetFiles(choice.Folder, "*.cs", SearchOption.AllDirectories);
@@ -64,13 +72,13 @@ internal sealed class SavedFiles(SubmissionChoice choice, Lab lab)
         return [.. files, .. folders, .. folders.Where(Directory.Exists).SelectMany(Directory.EnumerateDirectories)];
     }
 
-    private (long Sources, long MyTests) ReadState() => (StateOf(_paths), StateOf(MyTestFiles()));
+    private (long Sources, long MyTests) ReadState() => (FingerprintOf(_sourcePaths), FingerprintOf(MyTestFiles()));
 
-    private static long StateOf(IEnumerable<string> paths)
+    private static long FingerprintOf(IEnumerable<string> paths)
     {
         var state = new HashCode();
         foreach (string path in paths)
-            state.Add((path, Directory.Exists(path) ? SourcesIn(path) : $"{File.GetLastWriteTimeUtc(path).Ticks}"));
+            state.Add((path, Directory.Exists(path) ? ListingOf(path) : $"{File.GetLastWriteTimeUtc(path).Ticks}"));
         return state.ToHashCode();
     }
 
@@ -88,8 +96,9 @@ internal sealed class SavedFiles(SubmissionChoice choice, Lab lab)
         }
     }
 
-    // The folder's time would also change when an editor creates a hidden file beside an open one.
-    private static string SourcesIn(string folder)
+    // Joins the names of a folder's visible C# files and subfolders. The folder's modification time would not do, because it also changes
+    // when an editor creates a hidden file beside an open one.
+    private static string ListingOf(string folder)
     {
         try
         {

@@ -2,12 +2,12 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Describes the options that keep <c>watch</c> from running all scenarios of a lab.</summary>
-/// <remarks>A session can last for hours, and each screen replaces the command that started it. Without a reminder, a student would take a
-/// pass of a few scenarios for a pass of the whole lab.</remarks>
+/// <summary>Reminds the student that options of <c>labs watch</c> leave out some of the lab's scenarios.</summary>
+/// <remarks>A session can last for hours, and clearing the screen erases the command that started it. Without a reminder, a student would
+/// mistake a pass of a few scenarios for a pass of the whole lab.</remarks>
 /// <param name="Parts">The value of <c>--part</c>; null if it is missing.</param>
 /// <param name="Patterns">The values of <c>--scenario</c>.</param>
-/// <param name="OnlyOwnTests">Whether <c>--mine</c> was given.</param>
+/// <param name="OnlyOwnTests">Whether <c>--mine</c> was given, which runs only the tests that the student has written.</param>
 internal sealed record WatchFilter(string? Parts, IReadOnlyList<string> Patterns, bool OnlyOwnTests)
 {
     /// <summary>Returns the reminder for each screen; null if the options leave none of the lab's scenarios out.</summary>

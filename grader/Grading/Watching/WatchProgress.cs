@@ -5,21 +5,20 @@ using Spectre.Console;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Shows how far a run of trials has got, because all trials of a grade can take minutes, and <c>watch</c> would seem to
-/// hang.</summary>
-/// <remarks>In a terminal, one line below the screen is rewritten in place, and erased when the run ends. A pipe can't erase anything, so
-/// it only gets a line after each quarter of a long run.</remarks>
-/// <param name="total">The number of trials in the run.</param>
-/// <param name="isLong">Whether the run has all trials of a grade.</param>
+/// <summary>Shows the progress of a series of trials in <c>labs watch</c>, which would otherwise seem to hang for minutes.</summary>
+/// <remarks>In a terminal, one line below the other output is rewritten in place, and erased when the series ends. A pipe can't erase
+/// anything, so it only gets a line after each quarter of a long series.</remarks>
+/// <param name="total">The number of trials.</param>
+/// <param name="isLong">Whether the series has all trials of a grade. A pipe gets no lines otherwise.</param>
 internal sealed class WatchProgress(IAnsiConsole console, int total, bool isLong) : IDisposable
 {
     private const int PercentPerPipedLine = 25;
     private const string Ellipsis = "...";
 
-    private string _shown = "";
-    private int _pipedLines;
+    private string _shownLine = "";
+    private int _quartersPrinted;
 
-    /// <summary>Shows that some trials are done, and that the next one belongs to this scenario.</summary>
+    /// <summary>Shows how many trials are done, and which scenario runs next.</summary>
     public void Show(int done, Scenario next)
     {
         int percent = (int)(100L * done / total);
@@ -29,9 +28,9 @@ internal sealed class WatchProgress(IAnsiConsole console, int total, bool isLong
             string place = next.IsMine ? MyTests.Folder : $"part {next.Part}";
             Rewrite(CutToWindow($"{count}; {place}: {PlainText.Line(next.Title)}"));
         }
-        else if (isLong && percent / PercentPerPipedLine > _pipedLines)
+        else if (isLong && percent / PercentPerPipedLine > _quartersPrinted)
         {
-            _pipedLines = percent / PercentPerPipedLine;
+            _quartersPrinted = percent / PercentPerPipedLine;
             console.Print($"{Ellipsis} {count}");
         }
     }
@@ -48,10 +47,11 @@ internal sealed class WatchProgress(IAnsiConsole console, int total, bool isLong
 
     private void Rewrite(string line)
     {
-        if (line == _shown) return;
+        if (line == _shownLine) return;
         var writer = console.Profile.Out.Writer;
-        writer.Write($"\r{line.PadRight(_shown.Length)}\r");
+        // The padding erases the rest of the previous line. The cursor ends at the left edge, where the next output must begin.
+        writer.Write($"\r{line.PadRight(_shownLine.Length)}\r");
         writer.Flush();
-        _shown = line;
+        _shownLine = line;
     }
 }

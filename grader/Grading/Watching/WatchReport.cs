@@ -7,16 +7,22 @@ using Spectre.Console;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Shows one screen each time a file is saved, with the failure, its place in the code, what to read, and the next
-/// command.</summary>
-/// <param name="catalog">The repository in which to write the pictures.</param>
+/// <summary>Composes the screens of <c>labs watch</c>, which tell the student after each save what fails, where, and what to do
+/// next.</summary>
+/// <remarks>
+/// <para>Each save starts a <i>round</i>, which may show several screens as its trials go on. A screen has a heading, the main message,
+/// warnings about the submission, and <i>standing lines</i> that are repeated on every screen, such as the parts that have passed.</para>
+/// <para>Methods named Show replace the screen. Methods named Add print one more line below it, and <see cref="WatchScreen"/> reserves room
+/// for only one such line. <i>Own tests</i> are those that the student writes in <c>my-tests</c>, as opposed to the lab's scenarios.</para>
+/// </remarks>
+/// <param name="catalog">The repository, in which the diagram of a failed run is saved.</param>
 internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, string lab)
 {
     private const int WarningsMax = 3;
     private const string NextStep = "Save a file to run it again. Press Ctrl-C to stop.";
 
     private readonly WatchScreen _screen = new(console);
-    private long _begin;
+    private long _roundStart;
 
     // These lines are on each screen until the next save.
     private string[] _warnings = [];
@@ -31,25 +37,26 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     /// <summary>The line from <see cref="WatchFilter"/>, which is on each screen; null if all of the lab's scenarios are run.</summary>
     public string? Filter { get; init; }
 
-    private string[] Standing => [.. Passed.Concat(_ownTestLines).Append(Filter).OfType<string>().Select(console.Fit)];
+    private string[] StandingLines => [.. Passed.Concat(_ownTestLines).Append(Filter).OfType<string>().Select(console.Fit)];
 
     private string ScenarioNoun => Filter is null ? "scenario" : "chosen scenario";
 
-    /// <summary>Starts the clock for the time that the screen shows.</summary>
+    /// <summary>Starts a round: restarts the heading's clock, and forgets the last round's warnings and its line about the own
+    /// tests.</summary>
     public void Begin()
     {
-        (_begin, _warnings, _ownTestLines) = (Stopwatch.GetTimestamp(), [], []);
+        (_roundStart, _warnings, _ownTestLines) = (Stopwatch.GetTimestamp(), [], []);
         _screen.ShowMeanwhile($"{lab}: Compiling ...");
     }
 
-    /// <summary>Begins to show the progress of a run below the screen. Dispose of it before anything else is shown.</summary>
+    /// <summary>Creates the progress line below the screen. Dispose of it before anything else is shown.</summary>
     public WatchProgress BeginProgress(int trials, bool isLong) => new(console, trials, isLong);
 
-    /// <summary>Puts the first warnings of a submission on the next screens.</summary>
+    /// <summary>Puts the first few warnings about a submission on the following screens of this round.</summary>
     public void WarnOf(LoadedSubmission submission) => _warnings = [.. WarningLines.Of(submission, WarningsMax)];
 
     /// <summary>Shows that all trials of the student's own tests passed.</summary>
-    /// <param name="isLast">Whether nothing else will run.</param>
+    /// <param name="isLast">Whether the round ends here, because none of the lab's scenarios will run.</param>
     public void ShowOwnTestsPassed(int count, bool isLast)
     {
         string one = AreOwnTestsExamples ? $"The example in {MyTests.Folder} passes." : "Your own test passes.";
@@ -63,10 +70,10 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         Show(isLast ? [] : ["Now the lab's scenarios are run ..."], isLast ? NextStep : "");
     }
 
-    /// <summary>Adds a line about the student's own tests to this screen and the next ones.</summary>
+    /// <summary>Adds a line about a problem with the student's own tests to this screen and to the rest of the round.</summary>
     public void AddOwnTests(LoadedSubmission submission, string problem)
     {
-        // A student may never have heard of that folder.
+        // A student who hasn't touched the examples may never have heard of their folder, so say what and where they are.
         string tests = AreOwnTestsExamples ? $"The example for tests of your own, in labs/{lab}/{MyTests.Folder}" : "Your own tests";
         _ownTestLines = [$"{tests}: {problem}; see {submission.Replay.Watch()} --mine"];
         console.Print(_ownTestLines[0]);
@@ -78,31 +85,33 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         ? $"The lab's {ScenarioNoun}s: one trial of each passes."
         : PlainText.Line($"The lab's {ScenarioNoun}s: {failure.Title} fails: {failure.ReasonText}"));
 
+    /// <summary>Shows that the scenario that failed last has passed, and that the round continues.</summary>
     public void ShowFixed(Scenario scenario) => Show([$"Passes now: {scenario.Title}", "Looking for the next failure ..."], "");
 
-    /// <summary>Shows why code can't run, with as many whole errors as fit on the screen, and at least one.</summary>
-    /// <param name="command">The command that lists them all.</param>
+    /// <summary>Shows why the code can't run, such as compiler errors: as many whole errors as fit on the screen, but at least
+    /// one.</summary>
+    /// <param name="command">The command that lists all errors.</param>
     public void ShowRefusal(string reason, string command)
     {
         string[] errors = ProblemText.Split(reason);
         int count = errors.Length;
-        while (count > 1 && !_screen.Fits(Heading(), RowsOf(count), Standing)) count--;
-        ShowRows(RowsOf(count), NextStep, reminder: []);
+        while (count > 1 && !_screen.Fits(Heading(), RowsWithErrors(count), StandingLines)) count--;
+        ShowRows(RowsWithErrors(count), NextStep, reminder: []);
 
-        string[] RowsOf(int shown)
+        string[] RowsWithErrors(int shown)
         {
             var parts = shown == errors.Length ? errors : errors.Take(shown).Append($"... and more errors; see {command}");
             return [.. string.Join("\n\n", parts).Split('\n').Select(console.Fit)];
         }
     }
 
-    /// <summary>Shows a failure.</summary>
-    /// <param name="replay">Runs the trial again, traced.</param>
+    /// <summary>Shows the report of a failed trial. It also saves the trial's diagram, and saves the trial for a debugger.</summary>
+    /// <param name="replay">Runs the trial again, and records its events.</param>
     public void ShowFailure(LoadedSubmission submission, Scenario scenario, TrialResult result, Func<TrialResult> replay)
     {
         var graded = FailureReport.WithoutEvents(scenario, result);
         var place = submission.InTerminal(catalog);
-        // For missing code, the report would suggest this very command.
+        // For code that is not written yet, the report would suggest watch, which is already running. So suggest no command.
         if (graded.IsUnwritten) place = place with { CommandsFor = (_, _) => [] };
         var shown = ShownFailure.Of(scenario, graded, replay, place);
         shown.StartHere();
@@ -125,18 +134,20 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         ],
         NextStep);
 
-    private string[] Heading() => [$"{lab}, {DateTime.Now:HH:mm:ss}, after {Stopwatch.GetElapsedTime(_begin).TotalSeconds:0.0} s"];
+    private string[] Heading() =>
+        [$"{lab}, {DateTime.Now:HH:mm:ss}, after {Stopwatch.GetElapsedTime(_roundStart).TotalSeconds:0.0} s"];
 
-    private void Show(IEnumerable<string> lines, string end) => ShowRows([.. lines.Select(console.Fit)], end, reminder: []);
+    private void Show(IEnumerable<string> lines, string lastLine) => ShowRows([.. lines.Select(console.Fit)], lastLine, reminder: []);
 
-    // The top scrolls out of a small terminal. So the warnings then come first, and a report that is too long ends with its reminder.
-    private void ShowRows(string[] rows, string end, string[] reminder)
+    // If a screen is too tall for the terminal, its top scrolls out of sight. The warnings then go first, because they matter least. If
+    // even the main rows scroll, the screen ends with the reminder, which repeats a failure's title and reason.
+    private void ShowRows(string[] rows, string lastLine, string[] reminder)
     {
         string[] heading = Heading();
         string[] warnings = [.. _warnings.Select(console.Fit)];
-        if (!_screen.Scrolls(heading, rows, warnings, Standing))
-            _screen.Show([heading, rows, warnings, Standing], end);
+        if (!_screen.Scrolls(heading, rows, warnings, StandingLines))
+            _screen.Show([heading, rows, warnings, StandingLines], lastLine);
         else
-            _screen.Show([warnings, heading, rows, Standing, _screen.Scrolls(rows, Standing) ? reminder : []], end);
+            _screen.Show([warnings, heading, rows, StandingLines, _screen.Scrolls(rows, StandingLines) ? reminder : []], lastLine);
     }
 }

@@ -4,13 +4,16 @@ using Spectre.Console;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Measures and writes the screens of <c>watch</c>: blocks of rows that fit the window's width, and a last line.</summary>
-/// <param name="console">The terminal, or a pipe.</param>
+/// <summary>Writes the screens of <c>labs watch</c>, and predicts their height, so that the caller can keep the important rows in
+/// sight.</summary>
+/// <remarks>A screen is a list of <i>blocks</i> and a last line. A block is an array of strings that the caller has already fitted to the
+/// window's width, so a string may contain line breaks. The height calculation must match the layout that <see cref="Show"/>
+/// writes.</remarks>
 internal sealed partial class WatchScreen(IAnsiConsole console)
 {
     private const int PipeHeight = 24;
 
-    // The last line, a line that is added later, and the cursor.
+    // The rows needed below the blocks: the last line, one line that the caller may add later, and the cursor's row.
     private const int RowsBelow = 3;
 
     private readonly bool _isTerminal = console.Profile.Capabilities.Interactive;
@@ -21,7 +24,7 @@ internal sealed partial class WatchScreen(IAnsiConsole console)
     /// <summary>Whether the top of these blocks would scroll out of sight.</summary>
     public bool Scrolls(params string[][] blocks) => _isTerminal && !Fits(blocks);
 
-    /// <summary>Replaces a terminal's screen with one line. A pipe gets nothing.</summary>
+    /// <summary>Replaces a terminal's screen with a temporary line. A pipe gets nothing, because it couldn't erase the line.</summary>
     public void ShowMeanwhile(string line)
     {
         if (_isTerminal) Show([], line);
@@ -38,11 +41,13 @@ internal sealed partial class WatchScreen(IAnsiConsole console)
         if (end.Length > 0) console.Print(end);
     }
 
+    // Includes the empty row after the block.
     private int HeightOf(string[] block) => block.Length == 0 ? 0 : block.SelectMany(rows => rows.Split('\n')).Sum(HeightOf) + 1;
 
-    // Only the terminal wraps a command, or a line of code.
-    private int HeightOf(string row) => (Math.Max(0, Invisible().Replace(row, "").Length - 1) / console.Profile.Width) + 1;
+    // Commands and lines of code are not broken in advance. The terminal wraps them, so such a row can take several lines.
+    private int HeightOf(string row) => (Math.Max(0, InvisibleCharacters().Replace(row, "").Length - 1) / console.Profile.Width) + 1;
 
+    // Matches what takes no room on the screen: an ANSI code for a color or style, or a carriage return.
     [GeneratedRegex(@"\e\[\d+m|\r", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Invisible();
+    private static partial Regex InvisibleCharacters();
 }
