@@ -1,6 +1,8 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>The things that a column of a roster can have.</summary>
+/// <summary>What a column of a roster (the table of a course's students) can mean.</summary>
+/// <remarks>Instructors type these names, as in <c>--roster-column login=Account</c>, so renaming a member changes the command line. Each
+/// member needs an entry in <see cref="RosterWords.Headings"/>, which lists the headings by which its column is recognized.</remarks>
 internal enum RosterField
 {
     /// <summary>A user name.</summary>
@@ -29,12 +31,12 @@ internal enum RosterField
     /// <summary>The group that submits together.</summary>
     Group,
 
-    /// <summary>The role, which tells students from staff.</summary>
+    /// <summary>The person's role in the course. Rows of staff are left out.</summary>
     Role,
 
-    /// <summary>The extension of the deadline.</summary>
+    /// <summary>The student's extension of the deadline. Despite the name, it may also be given in hours or as a new due date.</summary>
     ExtraDays,
 
-    /// <summary>The time of the submission.</summary>
+    /// <summary>The time at which the student handed in the work.</summary>
     Submitted,
 }

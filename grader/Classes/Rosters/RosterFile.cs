@@ -4,9 +4,14 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Reads a roster from a table, such as a registrar's list or a platform's gradebook.</summary>
-/// <remarks>It finds the header, leaves out the rows that are no student's, reads the others, and combines those with the same
-/// login.</remarks>
+/// <summary>Reads a course's students from a text table or a workbook, such as a registrar's list or a learning platform's
+/// gradebook.</summary>
+/// <remarks>
+/// <para>These files have no fixed layout: they may contain titles, totals, staff, and several rows for one student. So this class finds
+/// the header, leaves out the rows that are not students, reads the rest, and combines rows with the same login.</para>
+/// <para>A misread roster could give points to the wrong student. Damaged or contradictory ids are therefore errors, and the result records
+/// which columns were used and why each row was left out, for the instructor to check.</para>
+/// </remarks>
 internal static class RosterFile
 {
     /// <summary>Reads a table with a header, and a row for each student.</summary>
@@ -16,31 +21,32 @@ internal static class RosterFile
         options ??= new RosterOptions();
         string path = file.Shown;
         var table = ReadTable(file, options);
-        TableRow[] filled = [.. table.Rows.Where(row => !row.IsBlank)];
-        var columns = RosterHeader.Find(path, filled, options, GradeSheetOf(table, options));
+        TableRow[] nonBlankRows = [.. table.Rows.Where(row => !row.IsBlank)];
+        var columns = RosterHeader.Find(path, nonBlankRows, options, GradeSheetOf(table, options));
 
-        RosterRow[] allRows = [.. filled.Where(row => row != columns.Header).Select(row => new RosterRow(path, row, columns))];
+        RosterRow[] allRows = [.. nonBlankRows.Where(row => row != columns.Header).Select(row => new RosterRow(path, row, columns))];
         CheckForDamagedIds(path, allRows.Where(row => row.Line > columns.Header.Line));
-        var reasons = allRows.Select(row => row.WhyLeftOut()).ToList();
-        RosterRow[] rows = [.. allRows.Where((_, i) => reasons[i] is null)];
+        var leftOutReasons = allRows.Select(row => row.WhyLeftOut()).ToList();
+        RosterRow[] rows = [.. allRows.Where((_, i) => leftOutReasons[i] is null)];
         if (rows.Length == 0) throw new InputException($"{path} has no students below its header in line {columns.Header.Line}");
 
         var linesByStudent = ReadLinesByStudent(columns, rows);
         var students = linesByStudent.ConvertAll(lines => Combine(path, lines));
-        CheckForSharedNumbers(path, students);
+        CheckNumbersAreUnique(path, students);
 
         string[] unreadSheets = [.. table.OtherSheets.Where(name => options.Sheet is null && !IsIgnored(name, options))];
         string count = Count(students.Count(line => !line.Student.IsTest), "student");
         return new Roster([.. students.Select(line => line.Student)])
         {
             Sources = [new(file, columns, table.Sheet, unreadSheets)],
-            LeftOut = [.. reasons.OfType<LeftOut>(), .. linesByStudent.SelectMany(LeftOutAsCombined)],
+            LeftOut = [.. leftOutReasons.OfType<LeftOut>(), .. linesByStudent.SelectMany(LeftOutAsCombined)],
             Facts = [$"{PlainText.Line(path)} ({table.Form}) has {count}. {columns.Describe()}"],
             Notes = [.. NoteOnUnknownRoles(rows)],
         };
     }
 
-    // A workbook may begin with a cover sheet, so the first sheet with a roster's header is read. The others are listed as unread.
+    // Unless the instructor has chosen a sheet, reads the first sheet that has a roster's header and is not ignored, because a workbook may
+    // begin with a cover sheet. If no sheet qualifies, the first is returned.
     private static Table ReadTable(UserPath file, RosterOptions options)
     {
         var first = Table.Read(file, options.Sheet);
@@ -51,13 +57,15 @@ internal static class RosterFile
 
     private static bool IsIgnored(string sheet, RosterOptions options) => options.Ignores(RosterOptions.HeadingOfSheet(sheet));
 
-    // An ordinary roster may have some of a platform's headings. In doubt, the table is the platform's only if it is to take the scores.
+    // Recognizes the grade file of a learning platform; returns null for an ordinary table. An instructor's own roster may happen to share
+    // some headings with a platform, so an uncertain match counts only if the file is to receive the scores and has an assignment.
     private static GradeSheet? GradeSheetOf(Table table, RosterOptions options)
     {
         if (GradeSheet.Of(table) is not { } sheet) return null;
         return sheet.IsCertain || (options.TakesScores && sheet.Assignments.Count > 0) ? sheet : null;
     }
 
+    // Spreadsheet programs round long numbers, as in 1.23E+08, or replace cells with errors such as #REF!. Such ids can't be recovered.
     private static void CheckForDamagedIds(string path, IEnumerable<RosterRow> rows)
     {
         if (rows.Where(row => row.DamagedId is not null).ToArray() is not [var first, ..] damaged) return;
@@ -73,8 +81,9 @@ internal static class RosterFile
         return [.. lines.GroupBy(line => line.Student.Login, StringComparer.OrdinalIgnoreCase).Select(ofStudent => ofStudent.ToArray())];
     }
 
-    // Without a login, ana@a.edu is called 'ana'. But if another row is ana@b.edu or Ana@a.edu, or has the login 'ana', she gets her whole
-    // address.
+    // Returns the login of each row, in order. A row without a login uses the part of its e-mail address before the '@', so ana@a.edu
+    // becomes 'ana'. But rows with the same login are combined, so if another row is ana@b.edu or Ana@a.edu, or has the login 'ana', the
+    // whole address is used instead.
     private static IEnumerable<string> LoginsOf(RosterRow[] rows)
     {
         var ownersByLogin = rows.Select(row => (Login: row.Login(), Address: AddressInPlaceOfLogin(row)?.ToLowerInvariant()))
@@ -87,8 +96,8 @@ internal static class RosterFile
     private static string? AddressInPlaceOfLogin(RosterRow row) =>
         row[RosterField.Login].Length == 0 && row[RosterField.Email].Length > 0 ? row[RosterField.Email] : null;
 
-    // A student may have a row for each section, and an instructor may append one with an extension. Such rows must not contradict each
-    // other.
+    // Combines the rows that share a login. A student may have a row for each section, or the instructor may have appended a row with an
+    // extension. The rows may fill each other's empty cells, but must not contradict each other. Sections may differ, and are all kept.
     private static StudentLine Combine(string path, StudentLine[] lines)
     {
         if (lines is [var single]) return single;
@@ -98,11 +107,11 @@ internal static class RosterFile
             CheckAgreement($"{new PersonId(kind, "").KindInWords}s", row => row.Person.IdOf(kind) ?? "");
         var combined = rows[0] with
         {
-            Name = RowWithAgreed("names", row => row.Person.Name).Name,
-            Email = RowWithAgreed("e-mail addresses", row => row.Email).Email,
-            Group = RowWithAgreed("groups", row => row.Group).Group,
-            Extensions = RowWithAgreed("extensions", row => string.Join(" and ", row.Extensions)).Extensions,
-            HandedInAt = RowWithAgreed("times", row => $"{row.HandedInAt}").HandedInAt,
+            Name = FirstFilledIfAllAgree("names", row => row.Person.Name).Name,
+            Email = FirstFilledIfAllAgree("e-mail addresses", row => row.Email).Email,
+            Group = FirstFilledIfAllAgree("groups", row => row.Group).Group,
+            Extensions = FirstFilledIfAllAgree("extensions", row => string.Join(" and ", row.Extensions)).Extensions,
+            HandedInAt = FirstFilledIfAllAgree("times", row => $"{row.HandedInAt}").HandedInAt,
             Section = string.Join(", ", rows.Select(row => row.Section).Except([""])),
             OtherRows = rows[1..],
             Numbers = [.. rows.SelectMany(row => row.Numbers).Distinct()],
@@ -110,7 +119,7 @@ internal static class RosterFile
         };
         return lines[0] with { Student = combined };
 
-        RosterStudent RowWithAgreed(string what, Func<RosterStudent, string> cell)
+        RosterStudent FirstFilledIfAllAgree(string what, Func<RosterStudent, string> cell)
         {
             CheckAgreement(what, cell);
             return rows.FirstOrDefault(row => cell(row).Length > 0, rows[0]);
@@ -129,9 +138,10 @@ internal static class RosterFile
     private static IEnumerable<LeftOut> LeftOutAsCombined(StudentLine[] lines) =>
         lines.Skip(1).Select(line => new LeftOut(line.Student.Place, $"it is combined with line {lines[0].Line}") { IsRoutine = true });
 
-    private static void CheckForSharedNumbers(string path, List<StudentLine> students)
+    private static void CheckNumbersAreUnique(string path, List<StudentLine> students)
     {
-        // A zero or a word may stand for a missing number.
+        // Two students with the same number are an error. But many rows may have a zero or a word in place of a missing number, so only
+        // values with a digit from 1 to 9 are compared.
         var owners = from line in students
                      from id in line.Student.Person.Ids
                      where id.Kind is IdKind.Canvas or IdKind.Moodle or IdKind.Brightspace or IdKind.Number

@@ -1,14 +1,17 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Makes one roster of the two files that can list a class: the instructor's roster, and a platform's grade file.</summary>
-/// <remarks>If there are both, the grade file adds its ids and rows to the roster. If there is only a grade file, it is the
-/// roster.</remarks>
+/// <summary>Builds one <see cref="Roster"/> from the two files that can list a class: the instructor's roster, and the grade file exported
+/// from a learning platform such as Canvas.</summary>
+/// <remarks>If both are given, the roster says who is enrolled, and the grade file's ids and rows are merged into it. A grade file alone
+/// serves as the roster. The instructor passes only one set of options, so this class also decides which options apply to which
+/// file.</remarks>
 internal static class RosterFiles
 {
-    // With two files, --roster-column may name a column of either file for these fields. For all others, it names one of the roster.
+    // With two files, a --roster-column option for one of these fields may name a column of either file. For any other field, it applies
+    // only to the roster.
     private static readonly RosterField[] InEitherFile = [RosterField.ExtraDays, RosterField.Submitted, RosterField.Group];
 
-    /// <summary>Reads the files. Each may be null, and both may be the same file.</summary>
+    /// <summary>Reads the files. Either or both may be null, and both may be the same file.</summary>
     public static Roster Read(UserPath? rosterFile, UserPath? gradeFile, RosterOptions options)
     {
         if (gradeFile is null)
@@ -17,6 +20,8 @@ internal static class RosterFiles
         if (rosterFile is not null && RealPath.AreSame(rosterFile, gradeFile))
             return RosterFile.Read(rosterFile, options with { TakesScores = true });
 
+        // A column that the instructor has named must exist in at least one file. Reading the grade file drops the options whose columns it
+        // lacks, so the roster may lack only the columns whose options are left.
         var grades = RosterFile.Read(gradeFile, OptionsOfGradeFile(options, hasRoster: rosterFile is not null));
         var roster = ReadIfAny(rosterFile, options with { MayLack = [.. InEitherFile.Where(grades.Columns!.Options.Columns.ContainsKey)] });
         return roster.With(grades);
@@ -24,6 +29,7 @@ internal static class RosterFiles
 
     private static Roster ReadIfAny(UserPath? file, RosterOptions options) => file is null ? Roster.None : RosterFile.Read(file, options);
 
+    // The instructor's choice of a workbook sheet (--roster-sheet) applies only to the roster.
     private static RosterOptions OptionsOfGradeFile(RosterOptions options, bool hasRoster) => options with
     {
         Columns = options.Columns.Where(column => !hasRoster || InEitherFile.Contains(column.Key)).ToDictionary(),

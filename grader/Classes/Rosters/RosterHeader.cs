@@ -2,20 +2,27 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the header of a roster, which may be below some rows with a title.</summary>
+/// <summary>Finds the row of a roster that holds the column headings, which need not be the first row because exports often begin with a
+/// title.</summary>
+/// <remarks>Each row near the top is tried as the header, and the row in which <see cref="RosterColumns"/> recognizes the most fields wins.
+/// A usable header needs a column that identifies students, such as a login.</remarks>
 internal static class RosterHeader
 {
     /// <summary>Finds the header, and the meaning of its columns.</summary>
-    /// <param name="sheet">The platform's grade file that the table is, which knows its header; null for any other table.</param>
-    /// <exception cref="InputException">No column identifies the students, or a named column is missing.</exception>
+    /// <param name="sheet">The table as a learning platform's grade file, whose header is already known; null for any other table.</param>
+    /// <exception cref="InputException">No column identifies the students, or a column named with <c>--roster-column</c> is
+    /// missing.</exception>
     public static RosterColumns Find(string path, IReadOnlyList<TableRow> rows, RosterOptions options, GradeSheet? sheet)
     {
         if (rows.Count == 0) throw new InputException($"{path} is empty; write login,name,email in its first line, and a line for each student");
 
         var columns = BestWith(options);
-        var elsewhere = options.MayLack.Where(field => options.Columns.GetValueOrDefault(field) is [_, ..] && !columns.Has(field)).ToList();
-        if (elsewhere.Count > 0)
-            columns = BestWith(options with { Columns = options.Columns.ExceptBy(elsewhere, named => named.Key).ToDictionary() });
+        // A class may come as two files, a roster and a grade file, and a column that the instructor has named may be in the other file.
+        // Drop the options for such columns and match again, so that their fields can be found by the usual headings.
+        var inOtherFile = options.MayLack
+            .Where(field => options.Columns.GetValueOrDefault(field) is [_, ..] && !columns.Has(field)).ToList();
+        if (inOtherFile.Count > 0)
+            columns = BestWith(options with { Columns = options.Columns.ExceptBy(inOtherFile, named => named.Key).ToDictionary() });
 
         CheckNamedColumns(path, columns);
         return columns.HasIds ? columns : throw new InputException(
@@ -28,7 +35,7 @@ internal static class RosterHeader
     public static bool IsIn(Table table, RosterOptions options) =>
         table.Rows.Take(NamedColumns.TitleRowsMax).Any(row => RosterColumns.Of(row, rowBelow: null, options).HasIds);
 
-    // A row with ids beats one without. Then the most known fields win, and then the first row.
+    // Prefers a row with a heading for ids, then the row with the most recognized fields, and then the topmost row.
     private static RosterColumns BestOfTopRows(IReadOnlyList<TableRow> rows, RosterOptions options) => rows
         .Take(NamedColumns.TitleRowsMax)
         .Select((row, i) => RosterColumns.Of(row, rowBelow: rows.ElementAtOrDefault(i + 1), options))
@@ -38,6 +45,7 @@ internal static class RosterHeader
     {
         foreach (var (field, heading) in columns.Options.Columns)
         {
+            // An empty heading, as in 'group=', switches the field off, so it needs no column.
             if (heading.Length > 0 && !columns.Has(field))
                 throw new InputException($"{path} has no column '{heading}'; {Quote(columns.Header)}");
         }

@@ -1,11 +1,13 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Adds what a platform's grade file knows to a roster.</summary>
+/// <summary>Merges a learning platform's grade file into the instructor's roster, so that each student has the ids, submission time and
+/// extensions from both files.</summary>
 /// <remarks>
-/// <para>A row of the grade file that is certainly a student's is <i>paired</i> with that student, and adds its ids, times and extensions.
-/// Any other row is added as a student who is not enrolled.</para>
-/// <para>Such a row may still resemble a student without a pair, as 'Ana Lima' resembles 'Ana Maria Lima'. Then it is not clear whose time
-/// or extension it has, so each is marked as a possible duplicate of the other.</para>
+/// <para>Each row of the grade file is looked up on the roster by its ids and name. A row that matches one student with certainty is
+/// <i>paired</i> with that student, and adds its data to the student's. Any other row becomes an additional student, marked as not
+/// enrolled.</para>
+/// <para>An unpaired row may still resemble an unpaired student, as 'Ana Lima' resembles 'Ana Maria Lima'. It is then unclear whose time or
+/// extension the row holds. The merger doesn't guess, but marks each of the two as a possible duplicate of the other.</para>
 /// </remarks>
 internal sealed class RosterMerger
 {
@@ -18,19 +20,20 @@ internal sealed class RosterMerger
     {
         _roster = roster;
         _gradeFile = gradeFile;
+        // The platform may write all names in another order than the roster, such as with the family name first.
         bool areReordered = roster.Index.AreMostReordered(gradeFile.Members.Select(row => row.Person));
         _matches = [.. gradeFile.Members.Select(row => new RowMatch(row, roster.Index.Find(row.Person, areReordered)))];
         _pairedRowsByLogin = Pair(_matches);
     }
 
-    /// <summary>Returns a roster with the enrolled students, followed by the rows without a pair.</summary>
+    /// <summary>Returns a new roster with the original roster's students, followed by the grade file's unpaired rows.</summary>
     public Roster Merge()
     {
         var added = UnpairedRowsAsStudents();
         var duplicatesByLogin = added.ToLookup(row => row.PossibleDuplicate?.Login);
         var paired = _pairedRowsByLogin.Select(pair => new LeftOut(pair.Value.Place, $"it adds ids to {pair.Key}") { IsRoutine = true });
         var note = NameList.Note("In the grade file, but not on the roster", added.Where(row => !row.IsTest).Select(row => row.Label));
-        return new Roster([.. _roster.Members.Select(student => Updated(student, duplicatesByLogin)), .. added])
+        return new Roster([.. _roster.Members.Select(student => MergeStudent(student, duplicatesByLogin)), .. added])
         {
             Sources = [.. _roster.Sources, .. _gradeFile.Sources],
             LeftOut = [.. _roster.LeftOut, .. _gradeFile.LeftOut, .. paired],
@@ -39,7 +42,8 @@ internal sealed class RosterMerger
         };
     }
 
-    // Of several rows that fit one student, the one with the student's id is right. If none or several have an id, none is paired.
+    // Maps the login of each paired student to the grade file's row. Usually only one row matches a student. If several do, the row that
+    // matched by an id, and not just by name, wins. If none or several of them matched by an id, the student stays unpaired.
     private static Dictionary<string, RosterStudent> Pair(List<RowMatch> matches)
     {
         Dictionary<string, RosterStudent> rowsByLogin = [];
@@ -52,7 +56,7 @@ internal sealed class RosterMerger
         return rowsByLogin;
     }
 
-    // No two students may have the same login, so a row whose login is taken gets its place appended.
+    // Logins must be unique, so a login that is already taken gets the row's file and line appended.
     private List<RosterStudent> UnpairedRowsAsStudents()
     {
         var logins = _roster.Members.Select(student => student.Login).ToHashSet(StringComparer.OrdinalIgnoreCase);
@@ -68,6 +72,7 @@ internal sealed class RosterMerger
         return added;
     }
 
+    // Finds an unpaired student who may be the person in an unpaired row, and says so in words for the instructor; null if there is none.
     private (string Login, string Doubt)? PossibleDuplicateOf(RosterStudent row, PersonMatch<RosterStudent> match)
     {
         var similar = match.Rows.Concat(_roster.Index.FindSimilar(row.Person.Name));
@@ -75,15 +80,16 @@ internal sealed class RosterMerger
         return (unpaired.Login, $"it is not clear whether {row.Place} and {unpaired.Place} are the same student");
     }
 
-    private RosterStudent Updated(RosterStudent student, ILookup<string?, RosterStudent> duplicatesByLogin)
+    // Adds the data of the student's paired row. An unpaired student instead gets a mark that points back to a possible duplicate, if any.
+    private RosterStudent MergeStudent(RosterStudent student, ILookup<string?, RosterStudent> duplicatesByLogin)
     {
-        if (_pairedRowsByLogin.TryGetValue(student.Login, out var row)) return WithRow(student, row);
+        if (_pairedRowsByLogin.TryGetValue(student.Login, out var row)) return WithPairedRow(student, row);
         var duplicate = duplicatesByLogin[student.Login].FirstOrDefault();
         return duplicate?.PossibleDuplicate is { } mark ? student with { PossibleDuplicate = (duplicate.Login, mark.Doubt) } : student;
     }
 
-    // The grade file's groups count only if the roster has none at all.
-    private RosterStudent WithRow(RosterStudent student, RosterStudent row) => student with
+    // The row's submission time is kept through OtherRows. Its group is used only if the roster has no groups at all.
+    private RosterStudent WithPairedRow(RosterStudent student, RosterStudent row) => student with
     {
         Person = student.Person.With(row.Person),
         Extensions = [.. student.Extensions, .. row.Extensions],
@@ -91,6 +97,6 @@ internal sealed class RosterMerger
         Group = _roster.HasGroups ? student.Group : row.Group,
     };
 
-    /// <summary>A row of the grade file, and the students on the roster that it fits.</summary>
+    /// <summary>A row of the grade file, and the result of looking it up on the roster.</summary>
     private sealed record RowMatch(RosterStudent Row, PersonMatch<RosterStudent> Match);
 }

@@ -2,41 +2,50 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The instructor's options for a roster's file.</summary>
+/// <summary>Says how to read a roster (the table of a course's students) or a learning platform's grade file.</summary>
+/// <remarks>Columns are normally recognized by their headings. The instructor can correct that with <c>--roster-column FIELD=HEADING</c>,
+/// whose values <see cref="Parse"/> reads. The remaining properties come from other options, or describe the lab and the role of the
+/// file.</remarks>
 internal sealed record RosterOptions
 {
     /// <summary>The word that stands in place of a field in <c>--roster-column ignore=HEADING</c>.</summary>
     public const string Ignore = "ignore";
 
-    /// <summary>The headings of columns that replace the usual ones. An empty heading switches a field off.</summary>
+    /// <summary>The heading that the instructor has named for a field, in place of the usual headings. An empty heading switches the field
+    /// off.</summary>
     public IReadOnlyDictionary<RosterField, string> Columns { get; init; } = new Dictionary<RosterField, string>();
 
-    /// <summary>The headings that the instructor has declared irrelevant. A sheet has its <see cref="HeadingOfSheet"/> here.</summary>
+    /// <summary>The headings of the columns that the instructor has declared irrelevant. An ignored sheet of a workbook is listed as its
+    /// <see cref="HeadingOfSheet"/>.</summary>
     public IReadOnlyList<string> Ignored { get; init; } = [];
 
-    /// <summary>The name of a workbook's sheet; null for the first that has a roster's header.</summary>
+    /// <summary>The name of the workbook sheet to read; null for the first sheet that has a roster's header.</summary>
     public string? Sheet { get; init; }
 
-    /// <summary>The deadline, which settles the order of day and month; null if there is none.</summary>
+    /// <summary>The lab's deadline; null if there is none. An ambiguous date such as 03/04/2026 may be resolved by which order of day and
+    /// month puts it near the deadline.</summary>
     public Moment? Deadline { get; init; }
 
-    /// <summary>The labs, each of which may have its own columns.</summary>
+    /// <summary>The lab being graded and the course's other labs. One roster may have a column for each lab, such as 'Extension
+    /// (raft)'.</summary>
     public LabNames Labs { get; init; } = new("", []);
 
-    /// <summary>Whether the file gets the lab's scores.</summary>
+    /// <summary>Whether this is the grade file, a copy of which is filled with the lab's scores for import into the platform.</summary>
     public bool TakesScores { get; init; }
 
-    /// <summary>The name or number of the lab's assignment; null to look for exactly the lab's name.</summary>
+    /// <summary>The name or number of the platform's assignment that stands for the lab (<c>--grade-column</c>); null to look for an
+    /// assignment with exactly the lab's name.</summary>
     public string? GradeColumn { get; init; }
 
-    /// <summary>The fields whose named column may be missing from this file, because it may be in the class's other file.</summary>
+    /// <summary>The fields whose heading in <see cref="Columns"/> need not exist in this file. When there is both a roster and a grade
+    /// file, the column may be in the other file.</summary>
     public IReadOnlyList<RosterField> MayLack { get; init; } = [];
 
     /// <summary>The values of <c>--roster-column</c>, as the instructor wrote them.</summary>
     public IReadOnlyList<string> Written { get; private init; } = [];
 
     /// <summary>Parses the values of <c>--roster-column</c>, such as <c>login=Account</c> and <c>ignore=Major</c>.</summary>
-    /// <exception cref="InputException">One has another form, or names an unknown field.</exception>
+    /// <exception cref="InputException">A value has no equals sign, or names an unknown field.</exception>
     public static RosterOptions Parse(IReadOnlyList<string> values)
     {
         var fields = Enum.GetValues<RosterField>().ToDictionary(field => Names.Letters($"{field}"));
@@ -56,18 +65,21 @@ internal sealed record RosterOptions
         return new RosterOptions { Columns = columns, Ignored = ignored, Written = values };
     }
 
-    /// <summary>Whether the instructor has a column ignored. Case, spaces and punctuation don't matter.</summary>
+    /// <summary>Whether the instructor has asked to ignore the column with this heading. Case, spaces and punctuation don't
+    /// matter.</summary>
     public bool Ignores(string heading) => Ignored.Any(ignored => KeyOf(ignored) == KeyOf(heading));
 
-    /// <summary>Returns what stands for a sheet after <c>ignore=</c>.</summary>
-    /// <remarks>The name alone won't do, because ignoring a sheet 'Extensions' must not switch off a column of that name.</remarks>
+    /// <summary>Returns the text by which <c>ignore=</c> refers to a whole sheet of a workbook.</summary>
+    /// <remarks>The prefix is needed because ignoring a sheet 'Extensions' must not also switch off a column of that name.</remarks>
     public static string HeadingOfSheet(string name) => $"sheet {name}";
 
-    /// <summary>Writes the option that ignores a column. It repeats the other columns, because a new value replaces all old ones.</summary>
+    /// <summary>Returns the command-line arguments to suggest to an instructor who wants to ignore a column.</summary>
+    /// <remarks>They repeat the current <c>--roster-column</c> values, because passing the option when resuming replaces all of its earlier
+    /// values.</remarks>
     public string ArgumentsToIgnore(string heading) => string.Join(
         ' ', Written.Append($"{Ignore}={RosterCell.Text(heading)}").Select(value => $"--roster-column {ShellWord.Quote(value)}"));
 
-    // A heading may have nothing but punctuation, as '#' does.
+    // Headings are compared by their letters and digits. A heading that has none, such as '#', is compared by its whole text.
     private static string KeyOf(string heading) =>
         Names.Letters(RosterCell.Text(heading)) is { Length: > 0 } letters ? letters : RosterCell.Text(heading);
 }

@@ -2,25 +2,31 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Any row of a roster but its header: what its cells say, and whether it is a student's.</summary>
-/// <remarks><see cref="StudentReader"/> makes a student of it.</remarks>
+/// <summary>Gives access to one row of a roster by field, such as login or name, and decides whether the row describes a student at
+/// all.</summary>
+/// <remarks>
+/// <para>Real rosters also contain titles, repeated headers, totals, remarks and staff, which <see cref="WhyLeftOut"/> detects.
+/// <see cref="StudentReader"/> turns each remaining row into a student.</para>
+/// <para>A field may have several columns, such as two for e-mail addresses, and the preferred column comes first. Cells are <i>cleaned</i>
+/// by <see cref="RosterCell"/>, which removes extra spaces, placeholders such as 'N/A', and a spreadsheet's formatting of ids.</para>
+/// </remarks>
 internal sealed class RosterRow(string path, TableRow row, RosterColumns columns)
 {
     private static readonly int FieldCount = Enum.GetValues<RosterField>().Length;
 
-    // The results of All, by field.
+    // Caches the results of All, indexed by field.
     private readonly string[]?[] _cleaned = new string[FieldCount][];
 
-    /// <summary>The cells as the file has them.</summary>
+    /// <summary>The cells before cleaning.</summary>
     public TableRow Raw => row;
 
     /// <summary>The line in the file.</summary>
     public int Line => row.Line;
 
-    /// <summary>The file's name and the line.</summary>
+    /// <summary>The file name and line number, for messages.</summary>
     public string Place => $"{Path.GetFileName(path)}, line {Line}";
 
-    /// <summary>What Moodle says about the student's submission.</summary>
+    /// <summary>The submission's status, if the file is a grading worksheet from Moodle. For any other file, the status is empty.</summary>
     public MoodleStatus Status { get; } = new(row, columns.Sheet);
 
     /// <summary>The first id that a spreadsheet has rounded or replaced by an error; null if there is none.</summary>
@@ -39,10 +45,13 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
     /// <summary>Returns the same as <see cref="TextIn"/>, but keeps a question mark, which may be an extension of unknown length.</summary>
     public string TextOrQuestionMarkIn(int column) => row[column].Trim() == "?" ? "?" : TextIn(column);
 
-    /// <summary>Whether a cell is neither empty, nor says 'none' with a word or a zero. A question mark is a value.</summary>
+    /// <summary>Whether a cell says anything but 'none', which may be written as a blank, a word or a zero. A question mark counts as a
+    /// value.</summary>
     public bool HasValue(int column) => !RosterWords.IsNone(TextOrQuestionMarkIn(column));
 
-    /// <summary>Says why the row is not a student's; null if it is. The first reason that applies is given.</summary>
+    /// <summary>Returns the first reason why the row is not a student; null if the row is a student.</summary>
+    /// <remarks>A reason is marked as routine if the instructor needs no warning about it. A row with a name but no id is not routine, for
+    /// example, because a student could be lost.</remarks>
     public LeftOut? WhyLeftOut()
     {
         if (Line < columns.Header.Line) return new LeftOut(Place, "it is above the header") { IsRoutine = true };
@@ -59,25 +68,26 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
     /// <summary>Returns the name and the ids.</summary>
     public Person Person() => new(FullName(), Ids());
 
-    /// <summary>Returns the login, or else the e-mail address up to the '@', or else a number.</summary>
+    /// <summary>Returns the login, or else the e-mail address up to the '@', or else a student number or another id.</summary>
+    /// <remarks>The row must have an id, as every row does that <see cref="WhyLeftOut"/> accepts.</remarks>
     public string Login() => All(RosterField.Login).Concat(All(RosterField.Email).Select(email => email.Split('@')[0]))
         .Concat(All(RosterField.Number)).Concat(All(RosterField.Id)).First();
 
     /// <summary>Returns the name, from one column or from two; empty if the row has none.</summary>
     public string FullName() => (this[RosterField.Name], this[RosterField.FirstName], this[RosterField.LastName]) switch
     {
-        // Beside 'Surname', 'Name' may be only the given name.
+        // Next to a column 'Surname', the column 'Name' may hold only the given name. Append the surname unless it is already there.
         ({ Length: > 0 } name, "", var family) when !name.Contains(family, StringComparison.OrdinalIgnoreCase) => $"{name} {family}",
         ({ Length: > 0 } name, _, _) => name,
-        // A Chinese name has the family name first, and no space.
+        // If both parts begin with a CJK ideograph, write the name the Chinese way: family name first, and no space.
         (_, [>= '\u3400' and <= '\u9FFF', ..] given, [>= '\u3400' and <= '\u9FFF', ..] family) => family + given,
         var (_, given, family) => $"{given} {family}".Trim(),
     };
 
-    /// <summary>Says where a cell is and what it has, as a clause.</summary>
+    /// <summary>Describes a cell's location and text, as a clause for a message.</summary>
     public string Describe(int column) => $"{Place} has '{TextOrQuestionMarkIn(column)}' in the column {columns.Heading(column)}";
 
-    /// <summary>Makes the error for a problem in this row.</summary>
+    /// <summary>Creates the exception for a problem in this row, with the file and line in its message.</summary>
     public InputException Wrong(string problem) => new($"{path}, line {Line}: {problem}");
 
     private string[] Clean(RosterField field)
@@ -86,12 +96,13 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
         return [.. columns[field].Select(column => isId ? RosterCell.Id(row[column]) : TextIn(column)).Where(cell => cell.Length > 0)];
     }
 
-    // 'sum' may be a login, but then the row has a name or an address, too.
+    // A word such as 'Total' or 'sum' marks a row of totals. But 'sum' could also be a student's login, so the row's ids and name must not
+    // contain any other word.
     private bool HasTotals(string[] cells, string[] ids) =>
         cells.Any(RosterWords.IsTotal) && ids.Append(FullName()).All(text => !text.Any(char.IsLetter) || RosterWords.IsTotal(text));
 
-    // A remark is a row with only one cell, which has several words. But a platform's id such as 'Participant 70' is no remark. And if the
-    // roster has only one column, such a cell may be a login, so there a remark must begin with '#'.
+    // A remark is a row whose only filled cell has several words. There are two exceptions. A platform's id such as 'Participant 70' is not
+    // a remark. And if only one column of the roster is used, such a cell may be a login, so a remark must then begin with '#'.
     private bool IsRemark(string[] cells)
     {
         if (cells is not [var only] || !only.Contains(' ') || this[RosterField.Id].Length > 0) return false;
@@ -106,6 +117,8 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
         .. columns[RosterField.Id].Select(OtherIdIn),
     ];
 
+    // Moodle writes its ids as 'Participant 70', in the user's language, and only the number is kept. In a column that is known to be
+    // Moodle's, any word may precede the number. Elsewhere, it must be a known translation of 'participant'.
     private PersonId OtherIdIn(int column)
     {
         string id = RosterCell.Id(row[column]);

@@ -1,55 +1,61 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>A student on the course's roster.</summary>
-/// <param name="Login">The login, or else another id. No two students have the same.</param>
-/// <param name="Name">The display name; the login if the roster has no name.</param>
+/// <summary>A student on the course's roster, with everything that the student's row says about identity, team, extensions and submission
+/// time.</summary>
+/// <remarks>A student may have several rows, for example one in the instructor's roster and one in the grade file of a learning platform
+/// such as Canvas or Moodle. Each row is read into its own instance, and the later ones are attached to the first as
+/// <see cref="OtherRows"/>. Ids and extensions are merged into the first instance, but most other facts stay with their row, so look for
+/// them in all <see cref="Rows"/>.</remarks>
+/// <param name="Login">The login, or another id if the roster has no login. It is unique within a roster.</param>
+/// <param name="Name">The display name; an id, usually the login, if the roster has no name.</param>
 /// <param name="Email">The e-mail address; empty if the roster has none.</param>
 /// <param name="Section">The section; empty if there is none.</param>
 /// <param name="Group">The group that submits together; empty if there is none.</param>
 internal sealed record RosterStudent(string Login, string Name, string Email, string Section, string Group)
 {
-    /// <summary>The student's numbers for the gradebook, the university's own first.</summary>
+    /// <summary>The student numbers, followed by any other ids, such as a platform's. The course's gradebook shows the first.</summary>
     public IReadOnlyList<string> Numbers { get; init; } = [];
 
     /// <summary>The student's extensions of the deadline, of which the longest counts.</summary>
     public IReadOnlyList<Extension> Extensions { get; init; } = [];
 
-    /// <summary>The cells that may have an extension, but were not read as that.</summary>
+    /// <summary>The cells that may grant an extension, but could not be read with certainty.</summary>
     public IReadOnlyList<UnreadCell<Extension>> UnreadExtensions { get; init; } = [];
 
-    /// <summary>The cells that may have the time of the submission, but were not read as that.</summary>
+    /// <summary>Why a row from Moodle gave no submission time: the cell is unreadable or empty.</summary>
     public IReadOnlyList<UnreadCell<Moment>> UnreadTimes { get; init; } = [];
 
-    /// <summary>Moodle's words for how late the submission is; empty if it is on time, and null unless the row is Moodle's and has a
-    /// readable time.</summary>
+    /// <summary>Moodle's remark on how late the submission is, such as '2 days late'; empty if it is on time. It is null unless the row
+    /// comes from Moodle and has a readable submission time.</summary>
     public string? LateMark { get; init; }
 
-    /// <summary>Whether the row is from a worksheet of Moodle, and has a readable time.</summary>
+    /// <summary>Whether the row comes from a Moodle grading worksheet and also has a readable submission time.</summary>
     public bool IsFromMoodle => LateMark is not null;
 
-    /// <summary>Whether Moodle has the student's files only as a draft.</summary>
+    /// <summary>Whether the student has uploaded files to Moodle, but has left them as a draft.</summary>
     public bool IsUnsent { get; init; }
 
     /// <summary>Whether the platform's file says that the student needn't do the lab.</summary>
     public bool IsExcused { get; init; }
 
-    /// <summary>Whether the platform's file says that the lab is not assigned to the student. Only a student without work is then
-    /// excused.</summary>
+    /// <summary>Whether the platform's file says that the lab is not assigned to the student. Unlike <see cref="IsExcused"/>, this excuses
+    /// the student only if there is no submission.</summary>
     public bool IsUnassigned { get; init; }
 
-    /// <summary>The marks that excuse the student from assignments which may or may not be the lab.</summary>
+    /// <summary>The cells that excuse the student, as 'EX' does, from assignments whose names suggest that they may be this lab.</summary>
     public IReadOnlyList<UnreadCell<string>> PossibleExcuses { get; init; } = [];
 
     /// <summary>The student's filled cells in the columns whose meaning is unknown.</summary>
     public IReadOnlyList<(UnknownColumn Column, string Text)> UnknownCells { get; init; } = [];
 
-    /// <summary>Whether this is the account with which instructors try out a course in Canvas.</summary>
+    /// <summary>Whether this is Canvas's 'Test Student', the account with which instructors try out a course.</summary>
     public bool IsTest { get; init; }
 
     /// <summary>The other rows about the same student, such as that of a grade file.</summary>
     public IReadOnlyList<RosterStudent> OtherRows { get; init; } = [];
 
-    /// <summary>Why another row may be the same student, with the login of that row; null for most.</summary>
+    /// <summary>The login of another roster entry that may be the same person, and an explanation for the instructor; usually
+    /// null.</summary>
     public (string Login, string Doubt)? PossibleDuplicate { get; init; }
 
     /// <summary>The time of the student's submission, if the roster has it.</summary>
@@ -61,7 +67,8 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     /// <summary>Whether the student is on the roster itself, and not only in a grade file that may cover other classes, too.</summary>
     public bool IsEnrolled { get; init; } = true;
 
-    /// <summary>The name and all ids.</summary>
+    /// <summary>The name and all ids, for matching the student with submissions and with rows of other files. Unless it is set, it is
+    /// derived from the other properties.</summary>
     public Person Person
     {
         get => field ?? new(
@@ -76,14 +83,15 @@ internal sealed record RosterStudent(string Login, string Name, string Email, st
     /// <summary>Returns the time of the submission in the first row that has one; null if none has.</summary>
     public Moment? ListedTime() => HandedInAt ?? OtherRows.Select(row => row.HandedInAt).FirstOrDefault(at => at is not null);
 
-    /// <summary>The name with the login, which tells students of one name apart.</summary>
+    /// <summary>The name with the login, which tells apart students who have the same name.</summary>
     public string Label => Name == Login ? Login : $"{Name} ({Login})";
 }
 
-/// <summary>A cell of a roster that may have a time, an extension or an excuse.</summary>
-/// <typeparam name="T">What it may have.</typeparam>
-/// <param name="Value">The cell's value; null if it can't be read.</param>
-/// <param name="Problem">Where the cell is and what it has, as a clause.</param>
-/// <param name="Fix">How the instructor can say what it means, as a clause.</param>
+/// <summary>A roster cell that may hold a submission time, an extension or an excuse, but that was not applied because its meaning is
+/// uncertain. It is kept so that the instructor can be asked if it matters for a score.</summary>
+/// <typeparam name="T">The type of the value that the cell may hold.</typeparam>
+/// <param name="Value">The value that the cell seems to hold; null if it can't be parsed.</param>
+/// <param name="Problem">The cell's location and text, as a clause for that question.</param>
+/// <param name="Fix">What the instructor can do to settle the question, as a clause.</param>
 internal sealed record UnreadCell<T>(T? Value, string Problem, string Fix)
     where T : class;

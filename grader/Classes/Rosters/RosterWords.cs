@@ -1,6 +1,13 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>The words that rosters use, mostly in English, German and Chinese, without case, spaces and punctuation.</summary>
+/// <summary>The vocabulary for recognizing a roster's headings and cells, which instructors and platforms write in their own words and
+/// languages (mostly English, German and Chinese).</summary>
+/// <remarks>
+/// <para>Write each entry in lowercase, without spaces or punctuation: 'Student ID' is listed as <c>studentid</c>. A space separates two
+/// entries.</para>
+/// <para>The entries of most lists must equal a whole text, or a whole word of it. But a list whose name ends in <c>Stems</c> is searched
+/// for as substrings, so a short entry there can match unrelated words.</para>
+/// </remarks>
 internal static class RosterWords
 {
     private static readonly string[] Totals = Split(
@@ -15,15 +22,17 @@ internal static class RosterWords
 
     private static readonly string[] StudentStems = Split("student learner participant auditor studier teilnehmer schüler 学生 学员 學生 學員");
 
-    private static readonly string[] NoTeam = Split(
+    // Words which suggest that a group is a tutorial or a time slot, and not a team that submits together.
+    private static readonly string[] Tutorials = Split(
         "tutorial tutorium tut section lab labs class übung uebung ubung seminar recitation session slot td tp "
         + "monday tuesday wednesday thursday friday mon tue wed thu fri montag dienstag mittwoch donnerstag freitag");
 
     private static readonly string[] ExtensionStems = Split("exten verläng prolong prórrog prorog uitstel 延期 延长 延長");
 
+    // Weaker hints at an extension than ExtensionStems. They don't count in a heading about points, such as 'Extra credit'.
     private static readonly string[] MoreTimeStems = Split("extra accommod nachteil frist grace slip duedate deadline fällig échéance 延 截止");
 
-    private static readonly string[] LateDayStems = Split(
+    private static readonly string[] ExtensionAssignmentStems = Split(
         "extension extended verlängerung prolongation prórroga proroga uitstel 延期 accommod nachteil extraday extrahour extratime "
         + "lateday latehour latetoken latepass dayslate slipday graceday graceperiod freeday daysgranted");
 
@@ -33,16 +42,19 @@ internal static class RosterWords
 
     private static readonly string[] PointStems = Split("credit score point");
 
+    // Whole cells that mean that the student has no group.
     private static readonly string[] NoGroup = Split(
         "none na no nogroup nogroups noteam defaultgroup unassigned ungrouped individual solo alone tbd keine keinegruppe keinegruppen ohnegruppe "
         + "notinagroup notinanygroup inkeinergruppe aucungroupe sansgroupe groupepardéfaut singrupo grupopordefecto nessungruppo "
         + "standardgruppe 无 無 未分组 未分組 无小组 没有小组 默认小组 默认组");
 
-    private static readonly string[] Denials = Split(
+    // Single words that only cast doubt on a group's name, such as the 'not' in 'not in a team yet'.
+    private static readonly string[] NoTeamHints = Split(
         "no not none without alone solo single self individual individually independent unassigned pending tba unknown dropped withdrawn "
         + "kein keine keins ohne allein einzeln sans seul aucun aucune sin 个人 单人");
 
-    private static readonly string[] Remarks = Split("note notes remark remarks comment comments bemerkung bemerkungen anmerkung 备注 備註");
+    private static readonly string[] RemarkHeadings = Split(
+        "note notes remark remarks comment comments bemerkung bemerkungen anmerkung 备注 備註");
 
     private static readonly string[] Nones = Split("n no none false nein keine non 无 ☐ ∅");
 
@@ -50,7 +62,7 @@ internal static class RosterWords
 
     private static readonly string[] Drafts = Split("draft entwurf brouillon borrador bozza rascunho concept 草稿");
 
-    /// <summary>The headings of each field. If a roster has several, the first is preferred.</summary>
+    /// <summary>The known headings of each field, in order of preference for a roster that has several of them.</summary>
     public static IReadOnlyDictionary<RosterField, string[]> Headings { get; } = new Dictionary<RosterField, string[]>
     {
         [RosterField.Login] = Split(
@@ -67,7 +79,7 @@ internal static class RosterWords
             "email emailaddress mail mailaddress studentemail emailadresse mailadresse 邮箱 电子邮箱 电子邮件 邮件 邮箱地址 电子邮件地址 email地址 "
             + "adressedecourriel courriel adresseemail direccióndecorreo correo correoelectrónico indirizzoemail endereçodeemail "
             + "emailadres 信箱 郵箱 電子郵件 電子信箱 電子郵件信箱"),
-        // The university's own numbers come first, because the gradebook has only one.
+        // The university's own numbers come first, because the course's gradebook shows only one number for each student.
         [RosterField.Number] = Split(
             "sisuserid sid studentid studentnumber studentno orgdefinedid idnumber matriculationnumber matrikelnummer matrikelnr matrikel "
             + "matrnr idnummer studentnummer numéroétudiant numérodétudiant matricule matricola matrícula 学号 学生学号 学生编号 学工号 学号工号 學號"),
@@ -87,64 +99,72 @@ internal static class RosterWords
             + "最后修改时间提交 提交時間 繳交時間 最後修改提交 最後修改的作業"),
     };
 
-    /// <summary>Whether a cell is the label of a row with sums, such as "Total", "Total: 30" or "共30人", but not the login "sum1".</summary>
+    /// <summary>Whether a cell is the label of a row of totals, such as "Total", "Total: 30" or "共30人" (30 people in all).</summary>
+    /// <remarks>A label that ends in a digit must also contain a space or a colon, so that the login "sum1" is not mistaken for a
+    /// label.</remarks>
     public static bool IsTotal(string cell) => Totals.Contains(string.Concat(Names.Letters(cell).Where(letter => !char.IsDigit(letter))))
         ? !char.IsDigit(cell[^1]) || cell.Any(letter => letter is ' ' or ':' or '：')
         : cell.StartsWith('共') && cell.Any(char.IsDigit);
 
-    /// <summary>Whether a role is that of a teacher, an assistant or an observer.</summary>
+    /// <summary>Whether a role is that of a teacher, an assistant or an observer. The suffix in a role such as 'TaEnrollment' is
+    /// ignored.</summary>
     public static bool IsStaff(string role) =>
         Names.Slug(role).Split('-').Append(Names.Letters(role))
             .Any(word => Staff.Contains(word.Replace("enrollment", "", StringComparison.Ordinal)))
-        || HasAny(role, ChineseStaffStems);
+        || ContainsAny(role, ChineseStaffStems);
 
-    /// <summary>Whether a role is known to be that of a student.</summary>
-    public static bool IsStudent(string role) => role.Length == 0 || HasAny(role, StudentStems);
+    /// <summary>Whether a role is empty or known to mean a student. An unknown role is neither this nor <see cref="IsStaff"/>.</summary>
+    public static bool IsStudent(string role) => role.Length == 0 || ContainsAny(role, StudentStems);
 
-    /// <summary>Whether a cell says 'none', with a word, a zero or dashes. Any other symbol, such as ✓, may say something else.</summary>
+    /// <summary>Whether a cell is empty or says 'none' with a word, a zero or dashes. Other symbols, such as ✓, may mean
+    /// something.</summary>
     public static bool IsNone(string cell)
     {
         string text = Typography.Plain(cell).Trim('(', ')', '[', ']', '<', '>', '.').ToLowerInvariant();
         return Nones.Contains(text) || text.All(letter => "0.,:-—―_/ ".Contains(letter, StringComparison.Ordinal));
     }
 
-    /// <summary>Whether a heading is that of a column of units.</summary>
+    /// <summary>Whether a heading announces units, as for a column that says whether an extension is in days or hours.</summary>
     public static bool IsOfUnits(string heading) => Names.Words(heading).Any(Units.Contains);
 
     /// <summary>Whether a cell says that a student has no group.</summary>
     public static bool MeansNoGroup(string cell) => NoGroup.Contains(Names.Letters(cell));
 
-    /// <summary>Whether a group's name is rather that of a tutorial, or stands for no group.</summary>
+    /// <summary>Whether a group's name suggests something other than a team: a tutorial such as 'Tuesday lab', a class ('班'), or no group
+    /// at all ('0').</summary>
     public static bool SoundsLikeTutorial(string group) => group == "0" || group.Contains('班')
-        || (!group.Contains("team", StringComparison.OrdinalIgnoreCase) && Names.Words(group).Any(word => NoTeam.Contains(word.TrimEnd([.. "0123456789"]))));
+        || (!group.Contains("team", StringComparison.OrdinalIgnoreCase)
+            && Names.Words(group).Any(word => Tutorials.Contains(word.TrimEnd([.. "0123456789"]))));
 
     /// <summary>Whether a group's name may say that its students have no team, as "not in a team yet" does.</summary>
-    public static bool MayMeanNoTeam(string group) => MeansNoGroup(group) || Names.Words(group).Any(Denials.Contains);
+    public static bool MayMeanNoTeam(string group) => MeansNoGroup(group) || Names.Words(group).Any(NoTeamHints.Contains);
 
     /// <summary>Whether a heading may be that of a column with extensions, or with remarks about them.</summary>
     public static bool SuggestsExtension(string heading) =>
-        HasAny(heading, ExtensionStems) || (SpeaksOfMoreTime(heading) && !HasAny(heading, PointStems))
-        || Remarks.Contains(Names.Letters(heading));
+        ContainsAny(heading, ExtensionStems) || (SpeaksOfMoreTime(heading) && !ContainsAny(heading, PointStems))
+        || RemarkHeadings.Contains(Names.Letters(heading));
 
-    /// <summary>Whether an assignment evidently records extensions, as 'Slip days' does, but 'Extra credit' doesn't.</summary>
-    public static bool IsAboutExtensions(string assignment) => HasAny(Names.Letters(assignment), LateDayStems);
+    /// <summary>Whether the name of a gradebook's assignment shows that the instructor uses it to record extensions. 'Slip days' does, but
+    /// 'Extra credit' doesn't.</summary>
+    public static bool IsAboutExtensions(string assignment) => ContainsAny(Names.Letters(assignment), ExtensionAssignmentStems);
 
-    /// <summary>Whether an assignment's name says that it is not a lab's code, as 'Raft quiz 2' does.</summary>
+    /// <summary>Whether an assignment's name shows that it is not for a lab's code, even if it mentions the lab, as in 'Raft quiz
+    /// 2'.</summary>
     public static bool IsOfOtherWork(string assignment) =>
         Names.Words(assignment).Any(word => OtherWork.Contains(word.Trim([.. "0123456789"])));
 
     /// <summary>Whether a heading speaks of teams, as 'Group number' and 'Partner' do.</summary>
-    public static bool SuggestsTeams(string heading) => Names.IsOfGroup(heading) || HasAny(heading, ["partner", "teammate"]);
+    public static bool SuggestsTeams(string heading) => Names.IsOfGroup(heading) || ContainsAny(heading, ["partner", "teammate"]);
 
-    /// <summary>Whether Moodle's status says that the student has not submitted the files.</summary>
-    public static bool IsUnsent(string status) => HasAny(status, Drafts);
+    /// <summary>Whether Moodle's submission status says that the student's files are still a draft.</summary>
+    public static bool IsUnsent(string status) => ContainsAny(status, Drafts);
 
     // 'due' must begin a word, as in 'due_on' or 'NewDue', because 'Purdue' contains it, too.
     private static bool SpeaksOfMoreTime(string heading) =>
-        HasAny(heading, MoreTimeStems) || heading.Contains("Due", StringComparison.Ordinal)
+        ContainsAny(heading, MoreTimeStems) || heading.Contains("Due", StringComparison.Ordinal)
         || Names.Words(heading).Any(word => word.StartsWith("due", StringComparison.Ordinal));
 
-    private static bool HasAny(string text, string[] words) =>
+    private static bool ContainsAny(string text, string[] words) =>
         Array.Exists(words, word => text.Contains(word, StringComparison.OrdinalIgnoreCase));
 
     private static string[] Split(string words) => words.Split(' ');

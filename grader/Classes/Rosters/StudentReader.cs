@@ -2,16 +2,18 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Makes a student of each of a roster's rows.</summary>
-/// <remarks>A wrong cell in a known column is usually an error. But Moodle writes dates in more languages than are known here, so such a
-/// date becomes an <see cref="UnreadCell{T}"/>, about which the instructor can be asked later.</remarks>
+/// <summary>Turns the rows of a roster into <see cref="RosterStudent"/> records, parsing and checking their cells on the way.</summary>
+/// <remarks>An invalid cell in a known column is usually an error that names the line. The main exception is Moodle, a learning platform
+/// that writes dates in more languages than the grader can parse. Such a date is kept as an <see cref="UnreadCell{T}"/>, so that the
+/// instructor can be asked about it later if it matters.</remarks>
 internal sealed class StudentReader
 {
     private readonly RosterColumns _columns;
     private readonly DateOrder _dateOrder;
     private readonly ExtensionReader _extensions;
 
-    /// <summary>Looks at all students' rows first, because one date such as 15/10/2026 shows the order of day and month for all.</summary>
+    /// <summary>Prepares to read a table's rows. It needs all of them up front, because one unambiguous date such as 15/10/2026 settles the
+    /// order of day and month for the whole table.</summary>
     public StudentReader(RosterColumns columns, RosterRow[] rows)
     {
         _columns = columns;
@@ -21,7 +23,7 @@ internal sealed class StudentReader
     }
 
     /// <summary>Reads a student.</summary>
-    /// <param name="login">The login, which no other student has.</param>
+    /// <param name="login">The student's login. The caller chooses it, because it must differ from other students' logins.</param>
     /// <exception cref="InputException">A cell is wrong or ambiguous.</exception>
     public RosterStudent Read(RosterRow row, string login)
     {
@@ -31,9 +33,10 @@ internal sealed class StudentReader
         var extensions = _extensions.Read(row, login);
         var person = row.Person();
         string shownName = person.Name.Length > 0 ? person.Name : StandInForName(row, login);
-        bool isShownLikeName = shownName.Contains(' ') && !shownName.Any(char.IsDigit);
+        // A stand-in that looks like a real name, such as 'Ana Rivera', is also used for matching by name.
+        bool looksLikeFullName = shownName.Contains(' ') && !shownName.Any(char.IsDigit);
         bool isTest = _columns.Sheet is CanvasSheet && Names.Letters(person.Name) is "studenttest" or "teststudent";
-        string mark = _columns.Assignment is { } scores ? row.Raw[scores] : "";
+        string scoreCell = _columns.Assignment is { } scores ? row.Raw[scores] : "";
         return new RosterStudent(login, shownName, row[RosterField.Email], row[RosterField.Section], GroupIn(row[RosterField.Group]))
         {
             Numbers = [.. row.All(RosterField.Number), .. row.All(RosterField.Id)],
@@ -43,8 +46,9 @@ internal sealed class StudentReader
             UnreadTimes = time is null ? UnreadTimesOf(row) : [],
             LateMark = time is null ? null : row.Status.LateRemark,
             IsUnsent = row.Status.IsUnsent,
-            IsExcused = GradeSheet.IsExcused(mark) && !GradeSheet.IsUnassigned(mark),
-            IsUnassigned = GradeSheet.IsUnassigned(mark),
+            // GradeSheet.IsExcused also accepts 'N/A', which only means that the lab is not assigned to the student.
+            IsExcused = GradeSheet.IsExcused(scoreCell) && !GradeSheet.IsUnassigned(scoreCell),
+            IsUnassigned = GradeSheet.IsUnassigned(scoreCell),
             PossibleExcuses = [.. _columns.PossibleAssignments.Where(column => GradeSheet.IsExcused(row.Raw[column.Index]))
                 .Select(column => PossibleExcuseIn(row, column))],
             UnknownCells = [.. _columns.Unknown.Where(column => row.HasValue(column.Index) && !_extensions.IsUnit(row, column.Index))
@@ -52,27 +56,32 @@ internal sealed class StudentReader
             IsTest = isTest,
             IsEnrolled = !isTest,
             Place = row.Place,
-            Person = isShownLikeName ? person with { Name = shownName } : person,
+            Person = looksLikeFullName ? person with { Name = shownName } : person,
         };
     }
 
-    // Many students have no name on GitHub, and the instructor's identifier for them is often a name.
+    // Chooses what to display for a student without a name. In a roster from GitHub, many students have none, but the identifier that the
+    // instructor gave them is often their name.
     private static string StandInForName(RosterRow row, string login) =>
         Array.Find(row.All(RosterField.Id), id => id.Any(char.IsLetter)) ?? login;
 
-    // A cell may list all groups of the student, as in 'Tuesday lab, Team 1'. If only one of them may be a team, that one counts.
+    // A cell may list all of the student's groups, as in 'Tuesday lab, Team 1'. If exactly one of them could be a team, that group is used.
+    // Otherwise the whole cell is the group's name.
     private static string GroupIn(string cell)
     {
         if (cell.Length == 0 || RosterWords.MeansNoGroup(cell)) return "";
         return Array.FindAll(cell.Split(", "), group => !RosterWords.SoundsLikeTutorial(group)) is [var team] ? team : cell;
     }
 
+    // The student is excused from an assignment that mentions the lab, but only the instructor can say whether that assignment is the lab.
     private UnreadCell<string> PossibleExcuseIn(RosterRow row, GradeColumn column) => new(
         row.Raw[column.Index],
         row.Describe(column.Index),
         $"add --grade-column {ShellWord.Quote(column.NameAmong(_columns.Sheet!.Assignments))} if that is the lab's assignment, "
             + $"or else {_columns.Options.ArgumentsToIgnore(column.Heading)}");
 
+    // Text beyond the last heading suggests that a cell contains an unquoted separator, which shifts all later cells into the wrong
+    // columns.
     private void CheckWidth(RosterRow row)
     {
         int width = _columns.Header.Cells.Count;
@@ -80,12 +89,13 @@ internal sealed class StudentReader
             throw row.Wrong($"it has {row.Raw.Cells.Count} cells, but the header has {width}; put a cell that contains the separator in quotation marks");
     }
 
-    // A student may have several names and ids. But two columns for the same section, group, extension or time must agree.
+    // A student may have several names and ids. But two columns for the same section, group, extension or time must agree. Extension
+    // columns are compared only within one scope (a 'level'), because 'Extension (raft)' may override a general 'Extension'.
     private void CheckRepeatedColumns(RosterRow row)
     {
-        int[][] withOneMeaning =
+        int[][] columnSetsThatMustAgree =
             [_columns[RosterField.Section], _columns[RosterField.Group], .. _columns.Extensions.Levels, _columns[RosterField.Submitted]];
-        foreach (int[] repeated in withOneMeaning.Where(columns => columns.Length > 1))
+        foreach (int[] repeated in columnSetsThatMustAgree.Where(columns => columns.Length > 1))
         {
             if (repeated.Select(row.TextIn).Except([""]).ToArray() is [var first, var second, ..])
                 throw row.Wrong($"the two columns {_columns.Heading(repeated[0])} have '{first}' and '{second}'; delete or rename one column");
@@ -104,7 +114,7 @@ internal sealed class StudentReader
         }
         catch (FormatException) when (_columns.Sheet is MoodleSheet)
         {
-            // Moodle writes dates in more languages than are known here, and without a deadline they don't matter.
+            // The date may be in an unknown language, and it doesn't matter unless there is a deadline. UnreadTimesOf records it.
             return null;
         }
         catch (FormatException error)
@@ -113,12 +123,13 @@ internal sealed class StudentReader
         }
     }
 
-    // For a row from which no time was read.
+    // Explains why a row has no time, in case the student turns out to have a submission that needs one. Either Moodle's date is
+    // unreadable, or the cell is empty because the worksheet may have been exported before the student submitted.
     private UnreadCell<Moment>[] UnreadTimesOf(RosterRow row)
     {
         if (FilledTimeColumn(row) is { } filled)
             return [new(null, $"{row.Describe(filled)}, which can't be read", MoodleStatus.LanguageAdvice)];
-        bool lacksMoodlesTime = _columns.Sheet is MoodleSheet && _columns.Has(RosterField.Submitted);
-        return lacksMoodlesTime ? [new(null, $"{row.Place} may be older than the submission", "export the worksheet again")] : [];
+        bool isMoodleTimeEmpty = _columns.Sheet is MoodleSheet && _columns.Has(RosterField.Submitted);
+        return isMoodleTimeEmpty ? [new(null, $"{row.Place} may be older than the submission", "export the worksheet again")] : [];
     }
 }

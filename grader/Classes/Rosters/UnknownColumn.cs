@@ -1,14 +1,18 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>A column of a roster or a grade file that is not read, and that may still have extensions, times or teams.</summary>
-/// <remarks>No list of words can know all headings that instructors write. So this lists what is known to be harmless instead, and every
-/// other column is unknown. <see cref="UnreadInput"/> decides whether such a column could change a score.</remarks>
-/// <param name="IsAssignment">Whether it is an assignment of a gradebook. Such a column is unknown only if its name speaks of
-/// extensions.</param>
+/// <summary>A column of a roster or a grade file that the grader doesn't understand, and that could therefore hide extensions, submission
+/// times or teams.</summary>
+/// <remarks>No word list can cover all headings that instructors write, and silently skipping a column of extensions would cost students
+/// points. So the test is reversed: a column is unknown unless it is read or known to be harmless. <see cref="UnreadInput"/> then decides
+/// whether it could change a score, in which case the instructor is asked about it.</remarks>
+/// <param name="Columns">The header of the column's table.</param>
+/// <param name="IsAssignment">Whether the column is an assignment in a platform's gradebook. Assignments count as harmless, unless the name
+/// suggests extensions, as 'Slip days' does.</param>
 internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAssignment)
 {
-    // Exports that are no grade files have columns of their own, too. Each is recognized by its first heading here: Canvas's gradebook
-    // without assignments, Canvas's group set, GitHub's rosters, and Gradescope's roster and grades.
+    // Harmless headings that platforms put into exports which are not recognized as grade files, in lowercase and without punctuation. A
+    // list applies only to a table that has the list's first heading. In order, the lists are for Canvas's gradebook without assignments,
+    // Canvas's group set, GitHub's rosters, and Gradescope's roster and grades.
     private static readonly string[][] OwnHeadingsOfExports =
     [
         ["sisloginid", "rootaccount"],
@@ -24,32 +28,36 @@ internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAs
     public static IEnumerable<UnknownColumn> In(RosterColumns columns)
     {
         var (header, options) = (columns.Header, columns.Options);
-        string[] letters = [.. header.Cells.Select(Names.Letters)];
-        var ownHeadings = OwnHeadingsOfExports.Where(own => letters.Contains(own[0])).SelectMany(own => own).ToList();
+        string[] headingKeys = [.. header.Cells.Select(Names.Letters)];
+        var exportHeadings = OwnHeadingsOfExports.Where(own => headingKeys.Contains(own[0])).SelectMany(own => own).ToList();
         var accountedFor = columns.Used.Concat(Superseded(columns)).Concat(columns.Sheet?.OwnColumns ?? []);
         var assignments = columns.Sheet?.Assignments.ToDictionary(assignment => assignment.Index, assignment => assignment.Name) ?? [];
         return
             from column in columns.All.Except(accountedFor)
-            where column != columns.Assignment && !ownHeadings.Contains(letters[column]) && !options.Ignores(header[column])
+            where column != columns.Assignment && !exportHeadings.Contains(headingKeys[column]) && !options.Ignores(header[column])
             let isAssignment = assignments.ContainsKey(column)
             let name = assignments.GetValueOrDefault(column, header[column])
+            // A column for another lab, such as 'Extension (paxos)' while raft is graded, is harmless too.
             where !HeadingMatcher.IsOnlyForOtherWork(name, options.Labs) && (!isAssignment || RosterWords.IsAboutExtensions(name))
             select new UnknownColumn(columns, column, isAssignment);
     }
 
-    // The instructor has put such a column out of use. An option without a heading switches off all columns of its field. And 'Team' gives
-    // way to a column of the same kind that is stated to be for this lab: 'Team (raft)', or 'Team (lab 2)' if an option names it.
+    // Lists the columns that have a known heading, but that the instructor has evidently put out of use. There are two ways to do that:
+    // - An option with an empty heading, such as '--roster-column group=', switches off all columns of the field.
+    // - A general column such as 'Team' gives way to a twin: a column that matches the same known heading and is explicitly for this lab.
+    //   The twin may name the lab, as 'Team (raft)' does, or an option may name the twin, such as 'Team (lab 2)'. This doesn't apply to
+    //   extensions.
     private static IEnumerable<int> Superseded(RosterColumns columns)
     {
-        var (named, labs) = (columns.Options.Columns, columns.Options.Labs);
+        var (namedHeadings, labs) = (columns.Options.Columns, columns.Options.Labs);
         var matcher = new HeadingMatcher(columns.Header, columns.All, labs);
         return
             from field in RosterWords.Headings.Keys
             let matches = matcher.AllMatchesFor(field)
-            let stated = columns[field].Where(column => named.ContainsKey(field) || labs.NamesOwn(columns.Header[column]))
+            let explicitColumns = columns[field].Where(column => namedHeadings.ContainsKey(field) || labs.NamesOwn(columns.Header[column]))
             from match in matches
-            let hasStatedTwin = stated.Any(column => matches.Contains((match.Heading, column)))
-            where named.GetValueOrDefault(field) == "" || (field != RosterField.ExtraDays && hasStatedTwin)
+            let hasExplicitTwin = explicitColumns.Any(column => matches.Contains((match.Heading, column)))
+            where namedHeadings.GetValueOrDefault(field) == "" || (field != RosterField.ExtraDays && hasExplicitTwin)
             select match.Column;
     }
 }

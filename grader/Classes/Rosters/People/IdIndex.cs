@@ -1,15 +1,20 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the rows of a table that have a student's ids. A row is an index into the table; the case of ids doesn't
-/// matter.</summary>
-/// <remarks>A hit is <i>exact</i> if the row has the same id, and its kind fits. It is <i>loose</i> if the kinds differ, or if only the
-/// ids' cores agree: the login 'ana' loosely hits the address 'ana@example.org', and '6833' the number '0006833'.</remarks>
+/// <summary>Looks up a student's ids in a table of people, allowing for the ways in which different systems write the same id.</summary>
+/// <remarks>
+/// <para>A hit is <i>exact</i> if the row has the same id of the same kind, ignoring case. It is <i>loose</i> if the kinds differ, or if
+/// the ids agree only in their <i>core</i>, which is the id without leading zeros or an e-mail domain. So the login 'ana' loosely matches
+/// 'ana@example.org', and '6833' loosely matches '0006833'. A loose hit is weaker evidence; see <see cref="IdHit.DoubtAbout"/>.</para>
+/// <para>The numbers that a learning platform (Canvas, Moodle or Brightspace) assigns could equal unrelated ids by chance, so they mostly
+/// match only their own kind. A row is an index into <c>people</c>.</para>
+/// </remarks>
 internal sealed class IdIndex(IReadOnlyList<Person> people)
 {
     private readonly ILookup<string, int> _rowsByExactKey = RowsByKey(people, ExactKeysOf);
     private readonly ILookup<string, int> _rowsByLooseKey = RowsByKey(people, LooseKeysOf);
 
-    /// <summary>Lists a student's ids that some row has, the most reliable first. Loose hits count only if none is exact.</summary>
+    /// <summary>Returns a hit for each of a student's ids that occurs in the table, the most reliable id first. Loose hits are returned
+    /// only if no id has an exact hit.</summary>
     public List<IdHit> HitsOf(Person person)
     {
         var exact = person.Ids.Select(ExactHit).Where(hit => hit.Rows.Length > 0).ToList();
@@ -23,18 +28,20 @@ internal sealed class IdIndex(IReadOnlyList<Person> people)
         var rows = id.Kind switch
         {
             IdKind.Moodle or IdKind.Brightspace => [],
-            // Only a column of an unknown kind, such as 'id', may have Canvas's numbers.
+            // A Canvas number may also occur in a column of unknown kind, such as 'id', but not as a student number or a login.
             IdKind.Canvas => _rowsByLooseKey[Key(IdKind.Any, CoreOf(id.Value))],
             _ => _rowsByLooseKey[CoreOf(id.Value)],
         };
         return new(id, [.. rows], IsExact: false);
     }
 
-    // A text of an unknown kind, such as a folder's name, exactly hits each id that no platform has made up.
+    // The keys under which a row's id is indexed. The extra key of kind Any lets a text of unknown kind, such as a folder's name, match any
+    // id exactly, except for a platform's numbers.
     private static string[] ExactKeysOf(PersonId id) =>
         id.IsOfPlatform ? [Key(id.Kind, id.Value)] : [Key(id.Kind, id.Value), Key(IdKind.Any, id.Value)];
 
-    // A platform's ids get no loose hits, with one exception: a folder may be named after a long number in Canvas.
+    // The bare core serves most loose lookups, and the key with the kind serves the lookup of a Canvas number. A platform's numbers get no
+    // loose keys, except for long Canvas numbers, because a folder may be named after such a number.
     private static string[] LooseKeysOf(PersonId id)
     {
         bool isLongCanvasNumber = id.Kind == IdKind.Canvas && !Names.IsShortNumber(id.Value);
@@ -43,12 +50,13 @@ internal sealed class IdIndex(IReadOnlyList<Person> people)
 
     private static string Key(IdKind kind, string value) => $"{(int)kind}:{value}";
 
-    // A spreadsheet drops the leading zeros of a number, and an address without its server is often the login.
+    // Strips leading zeros from a number, because spreadsheets drop them, and the domain from an e-mail address, because the rest is often
+    // the login.
     private static string CoreOf(string id)
     {
         if (id.All(char.IsAsciiDigit)) return id.TrimStart('0');
 
-        // A file's name such as 'ana@example.org_3_handin' only begins with an address.
+        // A file name such as 'ana@example.org_3_handin' merely begins with an address, and is kept whole.
         bool endsLikeAddress = id.Split('@', '.')[^1].All(char.IsLetter);
         return endsLikeAddress ? id.Split('@')[0] : id;
     }
@@ -63,21 +71,22 @@ internal sealed class IdIndex(IReadOnlyList<Person> people)
     }
 }
 
-/// <summary>One id of a student, and the rows that have it.</summary>
+/// <summary>One of a student's ids, and the rows of the table that match it.</summary>
 internal sealed record IdHit(PersonId Id, int[] Rows, bool IsExact)
 {
-    /// <summary>Returns why a row with this id may be somebody else's, as a clause; null if nothing speaks against it.</summary>
-    /// <param name="likeness">How well the names of the student and the row agree.</param>
+    /// <summary>Returns a reason why a matching row may belong to somebody else, as a clause for a message; null if there is
+    /// none.</summary>
+    /// <param name="likeness">How well the student's name agrees with the row's name.</param>
     public string? DoubtAbout(Person student, Person row, Likeness likeness)
     {
-        // Canvas may write a group's name beside the number of one member.
+        // For a group's submission, Canvas may give the group's name with one member's number, so the names are expected to differ.
         if (likeness == Likeness.Different && IsExact && Id.Kind == IdKind.Canvas && Names.IsOfGroup(student.Name))
             return null;
 
         if (NameSpeaksAgainst(likeness))
             return $"the {Id.KindInWords} matches, but the name differs";
 
-        // An exact id together with the name outweighs another id that differs.
+        // Another id that differs raises a doubt, unless this id matches exactly and the name confirms it.
         bool isConfirmedByName = IsExact && likeness >= Likeness.Within;
         if (!isConfirmedByName && student.ConflictWith(row) is { } conflict)
             return $"the {conflict.KindInWords} differs";
@@ -85,8 +94,9 @@ internal sealed record IdHit(PersonId Id, int[] Rows, bool IsExact)
         return IsExact ? null : DoubtAboutLooseHit(row, likeness);
     }
 
-    // The less reliable the id, the better the name must agree. Moodle's numbers count as less reliable, because each assignment numbers
-    // its participants anew, and a group may have the same number as a student.
+    // The weaker the id, the better the names must agree. Names that agree only partly, or can't be compared, are enough for an exact hit
+    // but not for a loose hit. Moodle's numbers are weak even when exact, because each assignment numbers its participants anew, and a
+    // group may have the same number as a student.
     private bool NameSpeaksAgainst(Likeness likeness) => likeness switch
     {
         Likeness.Different => true,
@@ -96,12 +106,12 @@ internal sealed record IdHit(PersonId Id, int[] Rows, bool IsExact)
 
     private string? DoubtAboutLooseHit(Person row, Likeness likeness)
     {
-        // Canvas's small numbers may be a row's by chance.
+        // A short Canvas number may equal a row's id by chance, and here there is no name to confirm the match.
         if (Id.Kind == IdKind.Canvas && likeness == Likeness.Unknown && Names.IsShortNumber(Id.Value))
             return "only a short number matches";
 
-        // A folder 'ana@other.example' loosely hits the row with 'ana@example.org', but may be another student's. If the id is known to be
-        // an address, ConflictWith has already caught this.
+        // A folder 'ana@other.example' loosely matches the row with 'ana@example.org', but may be another student's. ConflictWith catches
+        // this only for ids of kind Email, and a folder's name has no known kind.
         bool looksLikeAddress = Id.Kind != IdKind.Email && Id.Value.Contains('@');
         return looksLikeAddress && row.IdOf(IdKind.Email) is not null ? "the e-mail address differs" : null;
     }

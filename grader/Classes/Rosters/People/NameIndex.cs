@@ -2,18 +2,25 @@ using System.Text;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the rows of a table by the names of their people. A row is an index into the table.</summary>
+/// <summary>Looks up people in a table by name, although systems differ in word order, spaces and accents.</summary>
+/// <remarks>
+/// <para>A name is indexed under each <i>rotation</i>: its words joined without spaces, starting at each word in turn. So 'Jürgen Müller'
+/// has the keys 'jürgenmüller' and 'müllerjürgen'. If that finds nothing, a second index tries the <i>spellings</i> without accents, such
+/// as 'juergenmueller'. <see cref="PersonNames"/> produces both.</para>
+/// <para>The keys have no word boundaries, so a hit is only a candidate: 'Li Nan' also finds 'Lin An'. <see cref="LikenessOf"/> tells them
+/// apart. A row is an index into the list of people.</para>
+/// </remarks>
 internal sealed class NameIndex
 {
     private readonly IReadOnlyList<Person> _people;
 
-    // The keys are the rotations of all names, such as 'jürgenmüller' and 'müllerjürgen'.
+    // Keyed by the rotations of the names as they are written.
     private readonly ILookup<string, NameHit> _byName;
 
-    // The same for all spellings without accents, such as 'juergenmueller'. If the table has only ASCII, it is the same object.
+    // Keyed by the rotations of all spellings without accents. If every name in the table is ASCII, this is the same object as _byName.
     private readonly Lazy<ILookup<string, NameHit>> _bySpelling;
 
-    // The keys are the single words of these spellings.
+    // Keyed by the single words of those spellings, to find names that are only similar.
     private readonly Lazy<ILookup<string, int>> _rowsByWord;
 
     public NameIndex(IReadOnlyList<Person> people)
@@ -25,8 +32,8 @@ internal sealed class NameIndex
         _rowsByWord = new(IndexWords);
     }
 
-    /// <summary>Finds the rows whose name has the same letters, in any rotation. Other spellings count only if this one has no
-    /// hit.</summary>
+    /// <summary>Finds the rows whose name has the same letters as the given name, in any rotation. Spellings without accents are tried only
+    /// if the name as written has no hit.</summary>
     public List<NameHit> HitsOf(string name)
     {
         var hits = LookUp(_byName, name);
@@ -37,18 +44,18 @@ internal sealed class NameIndex
         return [.. PersonNames.Spellings(name).SelectMany(spelling => LookUp(_bySpelling.Value, spelling)).DistinctBy(hit => hit.Row)];
     }
 
-    /// <summary>Finds the rows whose names have all words of a name, or the other way round.</summary>
+    /// <summary>Finds the rows whose name contains all words of the given name, or vice versa, as with an omitted middle name.</summary>
     public IEnumerable<int> SimilarRows(string name) => RowsSharingWord(name).Where(row => LikenessOf(name, row) >= Likeness.Within);
 
-    /// <summary>Compares a name with that of a row. If the row has several, the best counts.</summary>
+    /// <summary>Compares a name with a row's name. If the row's person has several names, returns the best result.</summary>
     public Likeness LikenessOf(string name, int row) => NamesOf(_people[row]).Max(rowName => PersonNames.Compare(name, rowName));
 
-    /// <summary>Whether a word in lowercase is part of some row's name.</summary>
+    /// <summary>Whether a lowercase word, in any spelling, is one of the words of some row's name.</summary>
     public bool HasWord(string word) => PersonNames.Spellings(word).Any(_rowsByWord.Value.Contains);
 
     private static IEnumerable<string> NamesOf(Person person) => person.OtherNames.Prepend(person.Name);
 
-    // Both the rows' names and this one are rotated, because either may lack the spaces that show where a word begins.
+    // The query is rotated as well as the indexed names, because either side may be written without spaces, and then has only one rotation.
     private static List<NameHit> LookUp(ILookup<string, NameHit> index, string name)
     {
         var hits =
@@ -88,6 +95,6 @@ internal sealed class NameIndex
     }
 }
 
-/// <summary>A row that has a name.</summary>
-/// <param name="IsReordered">Whether the row has the words in another order, as 'Yang Lin' has those of 'Lin Yang'.</param>
+/// <summary>A row whose name matches the name that was looked up.</summary>
+/// <param name="IsReordered">Whether the match needed another order of the words, as between 'Yang Lin' and 'Lin Yang'.</param>
 internal readonly record struct NameHit(int Row, bool IsReordered);

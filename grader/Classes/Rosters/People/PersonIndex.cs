@@ -1,16 +1,19 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds students in a table, by all their ids and their names.</summary>
-/// <remarks>A match is certain if exactly one row fits, and nothing important speaks against it (see <c>IdHit.DoubtAbout</c>). The ids are
-/// tried first, and the name must then not speak against them: Ana's number beside Ben's name finds both rows, with a doubt. The name alone
-/// decides only if no row has any of the ids.</remarks>
+/// <summary>Finds a student in a table, such as a submission's author on the roster, and says how far the match can be trusted.</summary>
+/// <remarks>
+/// <para>A wrong match gives points to the wrong student, so conflicting evidence is reported as a <i>doubt</i> instead of being resolved
+/// by a guess. A match is certain only if exactly one row fits and there is no doubt.</para>
+/// <para>Ids are tried first, and the name then serves as a cross-check: Ana's number together with Ben's name returns both rows, with a
+/// doubt. <see cref="IdHit.DoubtAbout"/> has the other checks. The name alone decides only if no row has any of the ids.</para>
+/// </remarks>
 /// <typeparam name="T">The type of the rows.</typeparam>
 internal sealed class PersonIndex<T>
 {
-    /// <summary>The word for a match that no id confirms.</summary>
+    /// <summary>The value of <see cref="PersonMatch{T}.By"/> for a match by name alone.</summary>
     public const string ByName = "name";
 
-    // A row's number is its index in both lists.
+    // Within this class and the two indexes, a row is an int: its position in both _rows and _people.
     private readonly IReadOnlyList<T> _rows;
     private readonly Person[] _people;
     private readonly IdIndex _ids;
@@ -25,16 +28,17 @@ internal sealed class PersonIndex<T>
     }
 
     /// <summary>Finds the rows that fit a student best.</summary>
-    /// <param name="mayBeReordered">Whether another order of the name's words is as good as the table's; see
-    /// <see cref="AreMostReordered"/>.</param>
+    /// <param name="mayBeReordered">Whether the person's source is known to order the words of names differently from the table (see
+    /// <see cref="AreMostReordered"/>). If so, a reordered name is a full match.</param>
     public PersonMatch<T> Find(Person person, bool mayBeReordered = false)
     {
         var hits = _ids.HitsOf(person);
         return hits.Count > 0 ? FindByIds(person, hits) : FindByName(person, mayBeReordered || person.IsFamilyFirst);
     }
 
-    /// <summary>Whether a source writes the words of names in another order than the table: most of its names that fit a row, and at least
-    /// two, fit only that way.</summary>
+    /// <summary>Whether a source orders the words of names differently from the table, for example with the family name first.</summary>
+    /// <remarks>That is assumed if, of the source's names that match a row, more than half and at least two match only when
+    /// reordered.</remarks>
     public bool AreMostReordered(IEnumerable<Person> people)
     {
         var hitsOfEach = people.Select(person => _names.HitsOf(person.Name)).Where(hits => hits.Count > 0).ToList();
@@ -48,7 +52,7 @@ internal sealed class PersonIndex<T>
     /// <inheritdoc cref="NameIndex.HasWord"/>
     public bool HasWord(string word) => _names.HasWord(word);
 
-    // The first hit is that of the most reliable id.
+    // Each hit is one of the person's ids with the rows that have it, the most reliable id first. The right row must appear in every hit.
     private PersonMatch<T> FindByIds(Person person, List<IdHit> hits)
     {
         string by = hits[0].Id.KindInWords;
@@ -61,27 +65,29 @@ internal sealed class PersonIndex<T>
         };
     }
 
+    // The ids point to exactly one row. Checks whether the name casts doubt on that row.
     private PersonMatch<T> CheckAgainstName(Person person, List<IdHit> hits, int row)
     {
         var hit = hits[0];
         string by = hit.Id.KindInWords;
 
-        // A folder's name serves as both name and id. If it is a row's id, it says nothing about that row's name. But if it has letters,
-        // it may be the name of another row.
+        // If only a folder's name is known, that text is both the person's name and the id. Once it has matched as an id, such as a login,
+        // it is not expected to resemble the row's name. But if it has letters, it could still be the name of another student.
         bool nameIsTheId = person.Name == hit.Id.Value;
         if (nameIsTheId && !person.Name.Any(char.IsLetter))
             return Match([row], by, hit.DoubtAbout(person, _people[row], Likeness.Unknown));
 
         var likeness = _names.LikenessOf(person.Name, row);
-        int[] namesakes = [.. RowsWithBetterName(person.Name, likeness, nameIsTheId)];
-        if (namesakes.Length > 0)
-            return Match([row, .. namesakes], by, $"the {by} belongs to one student, but the name is that of another");
+        int[] rivalRows = [.. RowsWithBetterName(person.Name, likeness, nameIsTheId)];
+        if (rivalRows.Length > 0)
+            return Match([row, .. rivalRows], by, $"the {by} belongs to one student, but the name is that of another");
 
         string? doubt = hit.DoubtAbout(person, _people[row], nameIsTheId ? Likeness.Unknown : likeness);
         return Match([row], by, doubt) with { RestsOnNumber = hits.Count == 1 && hit.Id.IsNumber && likeness == Likeness.Partly };
     }
 
-    // The rows that a name fits better than the row that the ids have found.
+    // Finds the rows that the name fits better than it fits the row found by id, whose likeness is toBeat. If the name is really an id,
+    // only rows with exactly the same letters in the same order count.
     private IEnumerable<int> RowsWithBetterName(string name, Likeness toBeat, bool nameIsTheId)
     {
         if (toBeat == Likeness.Same) return [];
@@ -91,7 +97,7 @@ internal sealed class PersonIndex<T>
 
     private PersonMatch<T> FindByName(Person person, bool mayBeReordered)
     {
-        // The same letters are not enough: 'Li Nan' is not 'Lin An'.
+        // The index ignores word boundaries, so compare the words too: 'Li Nan' is not 'Lin An'. Then prefer rows with the same word order.
         var hits = _names.HitsOf(person.Name).FindAll(hit => _names.LikenessOf(person.Name, hit.Row) is Likeness.Same or Likeness.Unknown);
         if (!mayBeReordered && hits.Exists(hit => !hit.IsReordered))
             hits.RemoveAll(hit => hit.IsReordered);
@@ -105,7 +111,7 @@ internal sealed class PersonIndex<T>
         if (person.ConflictWith(_people[hit.Row]) is { } conflict)
             return $"the name matches, but the {conflict.KindInWords} differs";
 
-        // 'Lin Yang' and 'Yang Lin' may be two students, but only in Latin letters.
+        // 'Lin Yang' and 'Yang Lin' may be two students. This doubt is raised only for names in Latin letters.
         bool orderMatters = !mayBeReordered && person.Name.Any(char.IsAsciiLetter);
         return hit.IsReordered && orderMatters ? "the name matches only if its words are reordered" : null;
     }
@@ -114,17 +120,18 @@ internal sealed class PersonIndex<T>
         new([.. rows.Distinct().Select(row => _rows[row])], by) { Doubt = doubt };
 }
 
-/// <summary>The rows of a table that fit a student.</summary>
-/// <param name="Rows">The rows; none if nothing fits.</param>
-/// <param name="By">What fits, such as "login" or "name".</param>
+/// <summary>The result of looking up a student in a table.</summary>
+/// <param name="Rows">The candidate rows: none if nothing fits, and several if the evidence is ambiguous or contradictory.</param>
+/// <param name="By">What matched, in words for messages, such as "login" or "name".</param>
 internal sealed record PersonMatch<T>(IReadOnlyList<T> Rows, string By)
 {
     /// <summary>Why the match is only a guess, such as a different student number; null if nothing speaks against it.</summary>
     public string? Doubt { get; init; }
 
-    /// <summary>Whether one number is all that fits, and the names share only a word, as those of relatives do.</summary>
+    /// <summary>Whether the only evidence is a single number, while the names agree only in part, as those of relatives do.</summary>
     public bool RestsOnNumber { get; init; }
 
-    /// <summary>Whether exactly one row fits, without a doubt. A caller may still distrust a match that only rests on a number.</summary>
+    /// <summary>Whether exactly one row fits, without a doubt. A caller may still distrust the match if <see cref="RestsOnNumber"/> is
+    /// set.</summary>
     public bool IsCertain => Rows.Count == 1 && Doubt is null;
 }

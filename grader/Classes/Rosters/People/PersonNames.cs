@@ -2,21 +2,26 @@ using System.Text;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Compares the names of people, which each system orders and spells in its own way.</summary>
-/// <remarks>For example, 'Jürgen Müller' matches 'MUELLER, Juergen', and also Canvas's 'mullerjurgen'.</remarks>
+/// <summary>Compares people's names across systems that order and spell them differently, so that submissions can be matched with
+/// students.</summary>
+/// <remarks>For example, 'Jürgen Müller' matches 'MUELLER, Juergen', and also 'mullerjurgen', as the learning platform Canvas writes it in
+/// file names. Each name is expanded into its spellings without accents. The comparison then tries to assemble one name from the whole
+/// words of the other, in any order. There is no edit distance, so a word with a typo doesn't match.</remarks>
 internal static class PersonNames
 {
-    // Only so many words of a name are tried in different orders, which limits the search.
+    // Only this many words of a name are tried in different orders, because the number of orders grows very quickly.
     private const int WordsMax = 8;
 
-    // Inside a name without spaces, anything shorter than these may occur by chance: 'li' is the start or the end of many names.
+    // The minimum lengths at which a word, or a whole name, counts as found inside a name without spaces. Anything shorter may occur by
+    // chance: 'li' is the start or the end of many names.
     private const int JoinedWordLettersMin = 4;
     private const int JoinedNameLettersMin = 7;
 
     // The first character after Unicode's main blocks of Latin letters.
     private const char AfterLatin = '\u0250';
 
-    // Each group is a plain letter, followed by its forms with accents. Without ICU, .NET can't take them apart.
+    // Each space-separated group is a plain letter followed by its accented forms. The table stands in for Unicode normalization, because
+    // the grader runs with invariant globalization, without the ICU library.
     private const string Accented =
         "aàáâãäåāăąạảấầẩẫậắằẳẵặǎ cçćĉċč dďđð eèéêëēĕėęěẹẻẽếềểễệ gĝğġģ hĥħ iìíîïĩīĭįıİỉịǐ jĵ kķ lĺļľŀł nñńņň oòóôõöøōŏőơọỏốồổỗộớờởỡợǒ "
         + "rŕŗř sśŝşšș tţťŧț uùúûüũūŭůűųưụủứừửữựǔ wŵ yýÿŷỳỵỷỹ zźżž ий её";
@@ -24,8 +29,9 @@ internal static class PersonNames
     private static readonly Dictionary<char, char> PlainLetters = Accented.Split(' ')
         .SelectMany(letters => letters.Skip(1), (letters, letter) => (letter, letters[0])).ToDictionary();
 
-    /// <summary>Returns the letters of a name once for each word that it may begin with: 'anarivera' and 'riveraana' for 'Ana Rivera'. The
-    /// first is the name as it is written, except that 'Rivera, Ana' is read as 'Ana Rivera'.</summary>
+    /// <summary>Joins a name's words in lowercase without spaces, starting at each word in turn: 'anarivera' and 'riveraana' for 'Ana
+    /// Rivera'.</summary>
+    /// <remarks>The first result keeps the written order, except that 'Rivera, Ana' is read as 'Ana Rivera'.</remarks>
     public static string[] Rotations(string name)
     {
         string[] words = Names.Words(name.Split(',', '，') is [var family, var given] ? $"{given} {family}" : name);
@@ -45,7 +51,8 @@ internal static class PersonNames
         return [.. spellings.Select(WithoutAccents).Distinct()];
     }
 
-    /// <summary>Compares two names by whole words, in any order, and in the spellings that agree best.</summary>
+    /// <summary>Compares two names by whole words, in any order. Every pair of spellings is tried, and the best result is
+    /// returned.</summary>
     public static Likeness Compare(string name, string otherName)
     {
         if (!IsName(name) || !IsName(otherName)) return Likeness.Unknown;
@@ -56,14 +63,14 @@ internal static class PersonNames
         return best == Likeness.Different && IsLatin(name) != IsLatin(otherName) ? Likeness.OtherScript : best;
     }
 
-    // U+0308 is the two dots, if they are stored after their letter.
+    // U+0308 is the combining diaeresis: decomposed text stores 'ü' as 'u' followed by this character.
     private static string SpellOutUmlaut(char letter) =>
         letter switch { 'ä' => "ae", 'ö' or 'ø' => "oe", 'ü' => "ue", 'å' => "aa", '\u0308' => "e", _ => $"{letter}" };
 
     private static string WithoutAccents(string text) =>
-        string.Concat(text.Where(letter => !IsSeparateAccent(letter)).Select(letter => PlainLetters.GetValueOrDefault(letter, letter)));
+        string.Concat(text.Where(letter => !IsCombiningAccent(letter)).Select(letter => PlainLetters.GetValueOrDefault(letter, letter)));
 
-    private static bool IsSeparateAccent(char letter) => letter is >= '\u0300' and <= '\u036F';
+    private static bool IsCombiningAccent(char letter) => letter is >= '\u0300' and <= '\u036F';
 
     // A number or an initial says nothing about a name. But a single letter outside ASCII, such as '王', may be one.
     private static bool IsName(string text) =>
@@ -71,26 +78,27 @@ internal static class PersonNames
 
     private static bool IsLatin(string name) => name.Any(letter => char.IsLetter(letter) && letter < AfterLatin);
 
-    // One name may join words that the other separates, as 'Wang Xiaoming' does for 'Xiao Ming Wang'. The name with fewer words is taken to
-    // be the joined one. If both have equally many, it is the one with the longer first word.
+    // One name may join words that the other separates, as 'Wang Xiaoming' does for 'Xiao Ming Wang'. So this tries to assemble the
+    // 'joined' name from the words of the 'separate' name. The joined name is taken to be the one with fewer words or, if both have equally
+    // many, the one with the longer first word.
     private static Likeness CompareWords(string[] first, string[] second)
     {
         bool isSecondJoined = first.Length == second.Length ? first[0].Length < second[0].Length : second.Length < first.Length;
         var (joined, separate) = isSecondJoined ? (second, first) : (first, second);
         string[] words = [.. separate.Take(WordsMax)];
 
+        // If assembling leaves words over, such as a middle name, at least two words must have been used. One shared word proves little.
         int usedWords = CountWordsThatMakeUp(string.Join(' ', joined), words, usedMask: 0);
         if (usedWords == words.Length) return Likeness.Same;
         if (usedWords > 1) return Likeness.Within;
 
         bool shareWord = joined is [var withoutSpaces]
-            ? HasAnyWord(withoutSpaces, words)
+            ? JoinedNameSharesWord(withoutSpaces, words)
             : joined.Intersect(words).Any(word => word.Length > 1);
         return shareWord ? Likeness.Partly : Likeness.Different;
     }
 
-    // Whether a name without spaces shares a word with another name.
-    private static bool HasAnyWord(string joined, string[] words)
+    private static bool JoinedNameSharesWord(string joined, string[] words)
     {
         if (words.Contains(joined)) return true;
         if (words.Length < 2) return false;
@@ -104,8 +112,9 @@ internal static class PersonNames
             .Any(name => name.Length >= JoinedNameLettersMin && joined.StartsWith(name, StringComparison.Ordinal));
     }
 
-    // The most words that make up a text exactly, each used once; 0 if none do. No word spans a space: 'Li Nan' is not 'Lin An'.
-    // Bit i of the mask is set if words[i] is used already.
+    // Backtracks to assemble the whole text from the given words, in any order and using each at most once. Returns the largest number of
+    // words that do so, or 0 if it is impossible. A word can't span a space in the text, so 'Li Nan' is not 'Lin An'. Bit i of usedMask is
+    // set if words[i] has been used.
     private static int CountWordsThatMakeUp(ReadOnlySpan<char> text, string[] words, int usedMask)
     {
         if (text.IsEmpty) return int.PopCount(usedMask);
@@ -120,22 +129,23 @@ internal static class PersonNames
     }
 }
 
-/// <summary>The degrees to which two names agree, the worst first.</summary>
+/// <summary>How well two names agree, from worst to best. The order matters, because values are compared and their maximum is
+/// taken.</summary>
 internal enum Likeness
 {
     /// <summary>They share no word.</summary>
     Different,
 
-    /// <summary>They can't be compared, like a Chinese name and its Latin form.</summary>
+    /// <summary>They share no word, but only one of them is in Latin letters. They could be a Chinese name and its romanization.</summary>
     OtherScript,
 
-    /// <summary>One of them is missing.</summary>
+    /// <summary>At least one of them is missing, or is only a number or an initial.</summary>
     Unknown,
 
     /// <summary>They share a word, as the names of relatives do, or a name and its short form.</summary>
     Partly,
 
-    /// <summary>One has all words of the other, and more, such as a middle name.</summary>
+    /// <summary>One name has all words of the other (at least two), and more, such as a middle name.</summary>
     Within,
 
     /// <summary>They have the same words.</summary>

@@ -4,37 +4,47 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>A gradebook that Blackboard writes for working offline.</summary>
-/// <remarks>Blackboard finds a student by the user name, and a column by the number after the bar in its heading.</remarks>
+/// <summary>Recognizes the gradebook that the learning platform Blackboard exports for offline work, and says which columns a file of
+/// scores needs for Blackboard to import it.</summary>
+/// <remarks>
+/// <para>An assignment's heading looks like 'Raft [Total Pts: 100 Score] |4711', and such a heading identifies the file as Blackboard's. On
+/// import, Blackboard finds a student by the user name, and an assignment by the number after the bar.</para>
+/// <para>Headings are translated into the instructor's language. So the columns about students are found by heading where possible, and
+/// otherwise by their standard position.</para>
+/// </remarks>
 internal sealed partial class BlackboardSheet : GradeSheet
 {
+    // The last part in a heading's brackets says how Blackboard displays the column. With these displays, the cells are not plain points.
     private static readonly string[] DisplaysWithoutPoints =
         ["Percentage", "Letter", "Complete/Incomplete", "Text", "Prozentsatz", "Porcentaje", "Pourcentage", "百分比"];
 
+    // Column indexes; null if the file lacks the column. A missing user name is -1 instead, and Find then rejects the file.
     private readonly int? _lastName;
     private readonly int? _firstName;
     private readonly int _login;
     private readonly int? _number;
 
-    // In all languages, the file begins with the last name, the first name, the user name and the student number.
+    // In every language, an export begins with the last name, the first name, the user name and the student number. But the file may have
+    // been edited, so these positions are trusted only if no heading contradicts them.
     private BlackboardSheet(NamedColumns columns)
         : base(columns)
     {
         int? login = columns.IndexOf("Username", "Benutzername", "Nombre de usuario", "Nom d'utilisateur", "用户名");
-        bool isInOrder = login is null or 2 && !HasUniversityIds(0) && !columns.Head.Cells.Take(4).Any(Assignment().IsMatch);
-        _login = login ?? (isInOrder ? 2 : -1);
-        _lastName = columns.IndexOf("Last Name") ?? (isInOrder && columns.IndexOf("First Name") is null ? 0 : null);
-        _firstName = columns.IndexOf("First Name") ?? (_lastName == 0 && isInOrder ? 1 : null);
-        _number = columns.IndexOf("Student ID") ?? (isInOrder && columns.IndexOf("Last Name") is null ? 3 : null);
+        bool hasStandardOrder = login is null or 2 && !HasUniversityIds(0)
+            && !columns.Head.Cells.Take(4).Any(GradeHeading().IsMatch);
+        _login = login ?? (hasStandardOrder ? 2 : -1);
+        _lastName = columns.IndexOf("Last Name") ?? (hasStandardOrder && columns.IndexOf("First Name") is null ? 0 : null);
+        _firstName = columns.IndexOf("First Name") ?? (_lastName == 0 && hasStandardOrder ? 1 : null);
+        _number = columns.IndexOf("Student ID") ?? (hasStandardOrder && columns.IndexOf("Last Name") is null ? 3 : null);
     }
 
     public override string Platform => "Blackboard";
 
-    // A total has words before its points, such as 'up to'.
+    // A calculated total is not an assignment. Its heading has words before the points, as in '[Total Pts: up to 130 Score]'.
     public override IReadOnlyList<GradeColumn> Assignments =>
     [
         .. from column in Columns.Head.Cells.Index()
-           let heading = Assignment().Match(column.Item.Trim())
+           let heading = GradeHeading().Match(column.Item.Trim())
            where heading.Success && heading.Groups["total"].Length == 0
            select new GradeColumn(column.Index, heading.Value, heading.Groups["name"].Value, heading.Groups["id"].Value, PointsOf(heading)),
     ];
@@ -43,10 +53,11 @@ internal sealed partial class BlackboardSheet : GradeSheet
         [(RosterField.Login, _login), (RosterField.FirstName, _firstName), (RosterField.LastName, _lastName),
             (RosterField.Number, _number)];
 
-    // In other languages, the time of the last access and the availability are known by their places after the student number.
+    // The columns that Blackboard itself adds, including totals. In a translated file, 'Last Access' and 'Availability' are recognized by
+    // their positions, right after the student number.
     public override IEnumerable<int> OwnColumns =>
         Indexes("Last Access", "Availability", "Child Course ID", "Grading Notes", "Notes Format", "Feedback to Learner", "Feedback Format")
-            .Concat(OtherColumns((heading, column) => Assignment().IsMatch(heading) || (column is 4 or 5 && IsTranslated)));
+            .Concat(OtherColumns((heading, column) => GradeHeading().IsMatch(heading) || (column is 4 or 5 && IsTranslated)));
 
     public override IReadOnlyList<string> ExactNames => ["Last Name", "First Name", "Username", "Student ID"];
 
@@ -54,7 +65,7 @@ internal sealed partial class BlackboardSheet : GradeSheet
 
     /// <summary>Recognizes the file; null if it is not from Blackboard.</summary>
     public static GradeSheet? Find(Table table) =>
-        NamedColumns.Find(table, head => head.Head.Cells.Any(cell => Assignment().IsMatch(cell.Trim()))) is { } columns
+        NamedColumns.Find(table, head => head.Head.Cells.Any(cell => GradeHeading().IsMatch(cell.Trim()))) is { } columns
         && new BlackboardSheet(columns) is { _login: >= 0 } sheet
             ? sheet
             : null;
@@ -64,15 +75,18 @@ internal sealed partial class BlackboardSheet : GradeSheet
     public override IEnumerable<int> Kept(GradeColumn assignment) =>
         new[] { _lastName, _firstName, _login, _number, assignment.Index }.OfType<int>();
 
+    // Refuses an assignment that is displayed as something other than points, such as a percentage.
     public override void Check(string path, GradeColumn assignment)
     {
-        string display = Assignment().Match(assignment.Heading).Groups["display"].Value.Trim();
+        string display = GradeHeading().Match(assignment.Heading).Groups["display"].Value.Trim();
         if (!DisplaysWithoutPoints.Contains(display, StringComparer.OrdinalIgnoreCase)) return;
         throw new InputException(
             $"{path}: the column '{PlainText.Line(assignment.Name.Trim())}' shows '{display}', not points; make it show the score, then download the file again");
     }
 
-    // Blackboard shows no zeros after the decimal mark, so in '1,000' they are thousands. In English, a comma always is.
+    // Returns the assignment's maximum points without a thousands separator, which depends on the language. In an English heading, a comma
+    // before three digits always separates thousands. In any language, so does the comma or period in '1,000' or '1.250', because
+    // Blackboard never writes trailing zeros in a fraction.
     private static string PointsOf(Match heading) => heading.Groups["points"].Value switch
     {
         var points when heading.Value.Contains("Total Pts", StringComparison.OrdinalIgnoreCase) && points is [_, .., ',', _, _, _] =>
@@ -81,10 +95,11 @@ internal sealed partial class BlackboardSheet : GradeSheet
         var points => points,
     };
 
-    // For example, 'Raft [Total Pts: 100 Score] |4711'.
+    // Matches the heading of an assignment or a total. In 'Raft [Total Pts: 100 Score] |4711', the name is 'Raft', the points are 100, the
+    // display is 'Score', and the id is 4711. The group 'total' captures any words before the points. The brackets are optional.
     [GeneratedRegex(
         @"^(?<name>.*?)(\[[^\[\]:：]*[:：]\s*(?<total>[^0-9\[\]]*)(?<points>[0-9][0-9.,]*)(?<display>[^\[\]]*)\])?\s*\|(?<id>[0-9]+)$",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Assignment();
+    private static partial Regex GradeHeading();
 }

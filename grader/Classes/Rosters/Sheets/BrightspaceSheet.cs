@@ -3,51 +3,62 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The grades that Brightspace exports.</summary>
-/// <remarks>It imports only the ids, the points, and the column that marks the end of each line. Ids begin with <c>#</c>.</remarks>
+/// <summary>Recognizes the grades that the learning platform Brightspace exports, and says which columns a file of scores needs for
+/// Brightspace to import it.</summary>
+/// <remarks>
+/// <para>A typical header is <c>OrgDefinedId,Username,Raft Points Grade &lt;Numeric MaxPoints:30&gt;,End-of-Line Indicator</c>, with rows
+/// such as <c>#0901,#ana,27,#</c>. Ids begin with <c>#</c>, and the last column holds only <c>#</c>. In a file with translated headings,
+/// these marks identify the columns.</para>
+/// <para>The file to import keeps only the ids, the points and the end-of-line column.</para>
+/// </remarks>
 internal sealed partial class BrightspaceSheet : GradeSheet
 {
     private const string PointsGrade = "Points Grade";
     private const string EndOfLine = "End-of-Line Indicator";
 
     private readonly (int Column, IdKind Kind)[] _ids;
-    private readonly int? _end;
+    private readonly int? _endOfLineColumn;
 
     private BrightspaceSheet(NamedColumns columns)
         : base(columns)
     {
-        int[] all = [.. Enumerable.Range(0, columns.Head.Cells.Count)];
+        int[] allColumns = [.. Enumerable.Range(0, columns.Head.Cells.Count)];
         (int? Column, IdKind Kind)[] named =
             [(columns.IndexOf("OrgDefinedId"), IdKind.Number), (columns.IndexOf("Username"), IdKind.Login)];
         _ids = [.. named.Where(id => id.Column is not null).Select(id => (id.Column!.Value, id.Kind))];
-        _ids = [.. _ids, .. all.Take(2).Except(_ids.Select(id => id.Column))
+        // Either of the first two columns also holds ids if a cell in it is '#' followed by text. The kind of these ids is unknown.
+        _ids = [.. _ids, .. allColumns.Take(2).Except(_ids.Select(id => id.Column))
             .Where(column => columns.Rows.Any(row => row[column].Trim() is ['#', _, ..])).Select(column => (column, IdKind.Any))];
-        _end = columns.IndexOf(EndOfLine)
-            ?? all.Select(column => (int?)column).LastOrDefault(column => columns.Rows.Any(row => row[column!.Value] == "#"));
+        _endOfLineColumn = columns.IndexOf(EndOfLine)
+            ?? allColumns.Select(column => (int?)column).LastOrDefault(column => columns.Rows.Any(row => row[column!.Value] == "#"));
     }
 
     public override string Platform => "Brightspace";
 
-    // An item's weighted grade and its symbol have the same details in their headings. In English, only 'Points Grade' can be imported.
+    // One grade item can have several columns (points, weighted grade and symbol) with the same details in angle brackets. In an English
+    // file, only the 'Points Grade' column can be imported. In a translated file, every column that states its maximum points is listed.
     public override IReadOnlyList<GradeColumn> Assignments =>
     [
         .. from column in Columns.Head.Cells.Index()
            let heading = Assignment().Match(column.Item.Trim())
            where heading.Groups["english"].Success
-               || (heading.Groups["points"].Success && Columns.IndexOf(EndOfLine) is null && !HasEnglish)
+               || (heading.Groups["points"].Success && Columns.IndexOf(EndOfLine) is null && !HasEnglishGradeHeading)
            select new GradeColumn(column.Index, heading.Value, heading.Groups["name"].Value, "", heading.Groups["points"].Value),
     ];
 
+    // Only the id columns that were found by their '#' need to be reported. The others are recognized by their headings, as in any roster.
     public override IEnumerable<(RosterField Field, int? Column)> Fields =>
         _ids.Where(id => id.Kind == IdKind.Any).Select(id => (RosterField.Id, (int?)id.Column));
 
-    // An item with text may be where the instructor keeps extensions.
+    // The columns that can be skipped without asking the instructor. A column whose name suggests extensions is not among them, because the
+    // instructor may keep extensions in a grade item that holds text.
     public override IEnumerable<int> OwnColumns =>
-        OtherColumns((heading, column) => column == _end || (Calculated().IsMatch(heading) && !RosterWords.IsAboutExtensions(heading)));
+        OtherColumns((heading, column) => column == _endOfLineColumn
+            || (GeneratedHeading().IsMatch(heading) && !RosterWords.IsAboutExtensions(heading)));
 
     public override IReadOnlyList<string> ExactNames => ["OrgDefinedId", "Username", EndOfLine];
 
-    private bool HasEnglish => Columns.Head.Cells.Any(cell => cell.Contains(PointsGrade, StringComparison.OrdinalIgnoreCase));
+    private bool HasEnglishGradeHeading => Columns.Head.Cells.Any(cell => cell.Contains(PointsGrade, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Recognizes the file; null if it is not from Brightspace.</summary>
     public static GradeSheet? Find(Table table) =>
@@ -57,20 +68,24 @@ internal sealed partial class BrightspaceSheet : GradeSheet
             ? sheet
             : null;
 
-    // A student's row has a '#' in the end-of-line column or before the first id; a row of totals has neither.
-    public override bool IsStudent(TableRow row) => _end is not { } end || row[end].Trim() == "#" || row[_ids[0].Column].StartsWith('#');
+    // A student's row has a '#' in the end-of-line column or before the first id, and a row of totals has neither. In a file without an
+    // end-of-line column, every row counts.
+    public override bool IsStudent(TableRow row) =>
+        _endOfLineColumn is not { } end || row[end].Trim() == "#" || row[_ids[0].Column].StartsWith('#');
 
     public override IEnumerable<int> Kept(GradeColumn assignment) =>
-        _ids.Select(id => (int?)id.Column).Append(assignment.Index).Append(_end).OfType<int>();
+        _ids.Select(id => (int?)id.Column).Append(assignment.Index).Append(_endOfLineColumn).OfType<int>();
 
-    // For example, 'Raft Points Grade <Numeric MaxPoints:30>'. All after the name is optional, so any heading matches.
+    // Splits a heading such as 'Raft Points Grade <Numeric MaxPoints:30>'. Everything after the name is optional, so any heading matches,
+    // and callers must check whether the group 'english' or 'points' has succeeded.
     [GeneratedRegex(
         $@"^(?<name>.*?)(?<english> {PointsGrade})?\s*(<[^<>:]*:\s*(?<points>[0-9][0-9.,]*)[^<>]*>)?$",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Assignment();
 
-    // For example, 'Raft Weighted Grade <Numeric MaxPoints:30>' or 'Calculated Final Grade Numerator'.
+    // Matches the other headings that Brightspace generates, such as 'Raft Weighted Grade <Numeric MaxPoints:30>' or 'Calculated Final
+    // Grade Numerator'. It matches most assignments too, but OtherColumns leaves those out.
     [GeneratedRegex("(>|Numerator|Denominator|Scheme Symbol)$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Calculated();
+    private static partial Regex GeneratedHeading();
 }
