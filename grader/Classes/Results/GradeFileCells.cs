@@ -3,48 +3,66 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The cells of a grade file that can change a score.</summary>
-/// <remarks>A grade file is exported again before each upload, so <see cref="BatchInputs"/> can't compare the whole file. It records the
-/// columns that the batch has read instead, and compares their cells.</remarks>
+/// <summary>Extracts the cells that can affect a score from a grade file (the table of grades from the learning platform), so that a
+/// relevant change to the file can be told from a harmless one.</summary>
+/// <remarks>
+/// <para>A <i>batch</i> grades one lab for the whole class, and its gradebook is out of date once an input changes. But the grade file is
+/// exported again before each upload, with new scores and perhaps new students, so comparing the whole file would raise false alarms.
+/// Instead, <see cref="BatchInputs"/> stores a hash for each relevant column, and one more for all remaining columns.</para>
+/// <para>This class supplies the lines to hash: one for each non-empty cell, made of the student's ids and the cell's text, as in
+/// "ana|1234|2 days". The hashes are kept in results folders, so any change to these lines would make existing results look out of
+/// date.</para>
+/// </remarks>
 internal sealed class GradeFileCells(GradeSheet sheet)
 {
-    /// <summary>The heading that stands for all columns that a record doesn't name.</summary>
+    /// <summary>The pseudo-heading under which the hash of <see cref="Outside"/> is stored.</summary>
     public const string OtherColumns = "**";
 
-    /// <summary>The same heading in a record of release 1.18.0, which covered an unknown column only if it suggested extensions.</summary>
+    /// <summary>What release 1.18.0 wrote instead of <see cref="OtherColumns"/>. Its hash covers fewer columns.</summary>
     public const string FormerOtherColumns = "*";
 
-    // What the columns mean without any option.
-    private readonly RosterColumns _usual = RosterColumns.Of(sheet, new RosterOptions());
-    private readonly TableRow[] _students = [.. sheet.Columns.Rows.Where(sheet.IsStudent)];
+    // How the columns would be interpreted if the instructor gave no options.
+    private readonly RosterColumns _defaultColumns = RosterColumns.Of(sheet, new RosterOptions());
+    private readonly TableRow[] _studentRows = [.. sheet.Columns.Rows.Where(sheet.IsStudent)];
 
     private IEnumerable<int> All => Enumerable.Range(0, sheet.Columns.Head.Cells.Count);
 
-    /// <summary>Lists the headings of the columns that can change a score, because a batch has read them or doesn't know them.</summary>
-    public IEnumerable<string> HeadingsReadBy(RosterColumns batch) => HeadingsOf(DecidingIn(batch));
+    /// <summary>Lists the headings of the columns that can affect a score, given how a batch has interpreted the columns.</summary>
+    public IEnumerable<string> HeadingsReadBy(RosterColumns batch) => HeadingsOf(RelevantColumnsOf(batch));
 
-    /// <summary>Lists the headings of the columns that look as if they could change a score, but that a batch has passed over.</summary>
+    /// <summary>Lists the headings of the columns that would be relevant by default, but weren't for this batch, for example because the
+    /// instructor chose to ignore them. The column that gets the scores is not listed.</summary>
     public IEnumerable<string> HeadingsIgnoredBy(RosterColumns batch) =>
-        HeadingsOf(DecidingIn(_usual).Where(column => column != batch.Assignment)).Except(HeadingsReadBy(batch));
+        HeadingsOf(RelevantColumnsOf(_defaultColumns).Where(column => column != batch.Assignment)).Except(HeadingsReadBy(batch));
 
-    /// <summary>Lists the students who are excused in the column that gets the scores.</summary>
-    /// <param name="isFormer">Whether the record is from release 1.18.0, which took N/A for any other excuse.</param>
-    public IEnumerable<string> Excuses(string heading, bool isFormer) => CellsOf(Called(heading), (row, column) =>
+    /// <summary>Returns the lines to hash for the column that gets the scores. Only excuses count, because each upload changes the
+    /// scores.</summary>
+    /// <param name="isFormer">Whether to reproduce the lines of release 1.18.0, which treated N/A ("not assigned") like any other
+    /// excuse.</param>
+    public IEnumerable<string> Excuses(string heading, bool isFormer) => LinesToHash(ColumnsNamed(heading), (row, column) =>
         !isFormer && GradeSheet.IsUnassigned(row[column]) ? "unassigned" : GradeSheet.IsExcused(row[column]) ? "excused" : "");
 
-    /// <summary>Lists the cells of a column that are not empty, each with its student.</summary>
-    public IEnumerable<string> In(string heading) => CellsOf(Called(heading), TextOf);
+    /// <summary>Returns the lines to hash for the columns with a given heading.</summary>
+    public IEnumerable<string> In(string heading) => LinesToHash(ColumnsNamed(heading), TextOf);
 
-    /// <summary>Lists the cells that a batch would read outside some columns, such as those of a new column of extensions.</summary>
+    /// <summary>Returns the lines to hash for all relevant columns other than the given ones. This detects a column that is added later,
+    /// such as a new column of extensions.</summary>
     public IEnumerable<string> Outside(IReadOnlyList<string> headings)
     {
         bool isFormer = headings.Contains(FormerOtherColumns);
-        var uncovered = _usual.Unknown.Where(column => isFormer && (column.IsAssignment || !RosterWords.SuggestsExtension(column.Heading)));
-        return CellsOf(DecidingIn(_usual).Except(headings.SelectMany(Called)).Except(uncovered.Select(column => column.Index)), TextOf);
+        // Release 1.18.0 hashed an unknown column only if it was not an assignment and its heading suggested extensions.
+        var formerlySkipped = _defaultColumns.Unknown
+            .Where(column => isFormer && (column.IsAssignment || !RosterWords.SuggestsExtension(column.Heading)));
+        return LinesToHash(
+            RelevantColumnsOf(_defaultColumns).Except(headings.SelectMany(ColumnsNamed))
+                .Except(formerlySkipped.Select(column => column.Index)),
+            TextOf);
     }
 
-    // Names, ids and sections are left out unless an option names them, because students join and leave a course during the term.
-    private static IEnumerable<int> DecidingIn(RosterColumns columns)
+    // Lists the columns that can affect a score. That includes the unknown columns, which might hold anything. Students join and leave a
+    // course during the term, so names, ids and sections are left out unless an option names their columns. Sections do count if there are
+    // groups, because two sections may each have their own 'Team 1'.
+    private static IEnumerable<int> RelevantColumnsOf(RosterColumns columns)
     {
         List<RosterField> fields = [RosterField.Group, RosterField.Role, RosterField.ExtraDays, RosterField.Submitted];
         fields.AddRange(columns.Options.Columns.Keys);
@@ -55,27 +73,29 @@ internal sealed class GradeFileCells(GradeSheet sheet)
             .Union(columns.Unknown.Select(column => column.Index));
     }
 
-    // The order of the rows is no change.
-    private IEnumerable<string> CellsOf(IEnumerable<int> columns, Func<TableRow, int, string> textOf) =>
-        columns.SelectMany(column => _students.Select(row => (Row: row, Text: textOf(row, column))))
+    // The lines are sorted, so that reordering the rows of the file is not a change.
+    private IEnumerable<string> LinesToHash(IEnumerable<int> columns, Func<TableRow, int, string> textOf) =>
+        columns.SelectMany(column => _studentRows.Select(row => (Row: row, Text: textOf(row, column))))
             .Where(cell => cell.Text is not ("" or "-"))
             .Select(cell => $"{IdsIn(cell.Row)}|{cell.Text}")
             .Order(StringComparer.Ordinal);
 
+    // Parts of Moodle's status text change by themselves, such as "Graded", so only its remarks on extensions and lateness are kept.
     private string TextOf(TableRow row, int column)
     {
-        bool isStatus = sheet.StatusColumns.Contains(column) && !_usual.Used.Contains(column);
+        bool isStatus = sheet.StatusColumns.Contains(column) && !_defaultColumns.Used.Contains(column);
         if (!isStatus) return row[column].Trim();
 
-        var student = new RosterRow("", row, _usual);
+        var student = new RosterRow("", row, _defaultColumns);
         return string.Join('|', student.Status.LastingRemarksIn(column, hasSubmissionTime: student[RosterField.Submitted].Length > 0));
     }
 
     private string IdsIn(TableRow row) =>
-        string.Join('|', RosterColumns.Ids.SelectMany(field => _usual[field]).Order().Select(column => row[column].Trim()));
+        string.Join('|', RosterColumns.Ids.SelectMany(field => _defaultColumns[field]).Order().Select(column => row[column].Trim()));
 
-    private IEnumerable<int> Called(string heading) => All.Where(column => HeadingOf(column) == heading);
+    private IEnumerable<int> ColumnsNamed(string heading) => All.Where(column => HeadingOf(column) == heading);
 
+    // In inputs.csv, an empty heading stands for a whole file, so it is as unusable for a real column as the pseudo-headings are.
     private IEnumerable<string> HeadingsOf(IEnumerable<int> columns) =>
         columns.Order().Select(HeadingOf).Except(["", OtherColumns, FormerOtherColumns]);
 

@@ -2,22 +2,28 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The results of a class as a CSV table, with one line for each student.</summary>
+/// <summary>Formats <c>gradebook.csv</c>, the table of a class's results for one lab, with one line for each student.</summary>
+/// <remarks>Instructors' scripts and <c>labs course</c> read this file, so existing columns must keep their names and order. Add a new
+/// column at the end, and describe it in <c>grader/reference/classes.md</c>.</remarks>
 internal static class Gradebook
 {
-    /// <summary>Writes the table.</summary>
+    /// <summary>Returns the text of the file. The members of a team each get a line, which repeats the result of their
+    /// submission.</summary>
+    /// <param name="others">The grades of the students for whom no submission counts.</param>
     public static string Write(IReadOnlyList<GradedSubmission> graded, IReadOnlyList<StudentGrade> others)
     {
         var parts = graded.SelectMany(row => row.Result?.Tests ?? []).Select(test => test.Part).Distinct().Order(StringComparer.Ordinal);
-        // Scripts depend on the names and the order, so a new column goes to the end.
+        // Each column has a heading, and a function that computes its cell. Null gives an empty cell.
         (string Name, Func<Line, object?> Cell)[] columns =
         [
             ("student", line => line.Row?.Submission.Name),
+            // The scenarios' points alone. The late penalty and the instructor's adjustments are included only in final_score.
             ("score", line => line.Result?.Score),
             ("max_score", line => line.Grade is { Score: not null } grade ? grade.MaxScore : line.Result?.MaxScore),
             .. parts.Select(part => ($"part_{part}", (Func<Line, object?>)(line =>
                 line.Result?.Tests.Where(test => test.Part == part).Sum(test => test.Score)))),
             ("trials", line => line.Result?.Tests.Sum(test => test.Trials)),
+            // A result has a Refusal if the submission was not run, for example because it doesn't compile.
             ("failed_scenarios", line => line.Result is { Refusal: null } run ? run.Tests.Count(test => test.IsOpen) : null),
             ("note", line => line.Row is null ? Standing.Of(line.Grade!) : Standing.Of(line.Row)),
             ("submission_hash", line => line.Result?.SubmissionHash),
@@ -32,17 +38,20 @@ internal static class Gradebook
                 ? number
                 : line.Person?.IdOf(IdKind.Number) ?? line.Person?.IdOf(IdKind.Canvas)),
             ("login", line => line.Member?.Login ?? line.Person?.IdOf(IdKind.Login)),
+            // Without a roster, a person's name may merely repeat the submission's name, and is then left out.
             ("name", line => line.Member?.Name ?? (line.Person?.Name == line.Row?.Submission.Name ? null : line.Person?.Name)),
             ("email", line => line.Person?.IdOf(IdKind.Email)),
             ("section", line => line.Member?.Section),
             ("group", line => line.Member?.Group),
             ("adjustments", line => string.Join("; ", line.Grade?.Recipient.Adjustments ?? [])),
+            // Shared late days can be spent on any lab, so only 'labs course' spends them. It needs the scores with 1, 2, ... days.
             ("with_late_days", line => string.Join(" | ", line.Grade?.WithLateDays.Select(PointsText.Write) ?? [])),
             ("course_release", line => line.Result?.CourseRelease),
             ("state", line => line.Grade?.State ?? GradeState.Unresolved),
             ("arithmetic", line => line.Grade?.Arithmetic),
             ("missing_points", line => line.Result?.HiddenPoints),
             ("set_score", line => line.Grade?.Recipient.ScoreOverride is { Excuses: false } set ? PointsText.Write(set.Points) : null),
+            // A question for the instructor that matters only if the student spends at least this many shared late days.
             ("open_late_days", line => line.Grade?.OpenLateDays?.Days),
             ("open_question", line => line.Grade?.OpenLateDays?.Question is { } open ? $"{open.Problem}. To decide, {open.Fix}." : null),
             ("better_score", line => line.Grade?.BetterPoints is { } better ? PointsText.Write(better) : null),
@@ -54,11 +63,12 @@ internal static class Gradebook
             .Prepend(columns.Select(column => column.Name)));
     }
 
-    // A submission without a student has no grade, and a student without a submission has no row.
+    // Row is null for a student without a submission. Grade is null for a submission whose authors are still unclear.
     private sealed record Line(GradedSubmission? Row, StudentGrade? Grade)
     {
         public LabResult? Result => Row?.Result;
 
+        // The student's entry in the roster, if there is one.
         public RosterStudent? Member => Grade?.Recipient.Member;
 
         public Person? Person => Grade?.Recipient.Person;

@@ -5,51 +5,68 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The table that shows where each entry of the download and each row of the roster ends.</summary>
+/// <summary>Builds <c>matching.csv</c>, in which the instructor can check that each submission was matched with the right students, and
+/// that nothing was lost.</summary>
+/// <remarks>
+/// <para>The table accounts for both inputs of a class. It has a row for each <i>entry</i> (a file or folder at the top of the download
+/// from the learning platform), and for each row of the roster. Each row gives an outcome, such as graded, replaced or ignored. This class
+/// only reports: <see cref="Authorship"/> has already done the matching.</para>
+/// <para>The file has all rows. The version for the terminal leaves out those that are <see cref="MatchingRow.IsRoutine"/>.</para>
+/// </remarks>
 internal sealed class MatchingTable
 {
-    /// <summary>The file's name in the results.</summary>
+    /// <summary>The file's name in the results folder.</summary>
     public const string FileName = ResultsLayout.Matching;
 
-    /// <summary>The source of a row about an entry of the download.</summary>
+    /// <summary>The <see cref="MatchingRow.Source"/> for an entry of the download.</summary>
     public const string OfDownload = "download";
 
-    /// <summary>The source of a row about a row of a roster or a grade file.</summary>
+    /// <summary>The <see cref="MatchingRow.Source"/> for a row of the roster or of the platform's grade file.</summary>
     public const string OfRoster = "roster";
 
-    private const int PaddingMax = 60;
+    // In the terminal, a cell that is wider than this overflows its column instead of widening it.
+    private const int ColumnWidthMax = 60;
 
-    /// <summary>Makes the table.</summary>
+    /// <summary>Builds the rows. The submissions need not have been run yet.</summary>
     public MatchingTable(ClassImport import, IReadOnlyList<GradedSubmission> rows)
     {
         var authorship = import.Authorship;
-        var submissions = rows.ToDictionary(row => row.Submission.Name, row => RowOf(row, authorship));
-        var graded = rows.SelectMany(row => row.Submission.Entries, (row, entry) => RowOf(entry, row, submissions[row.Submission.Name]))
+        // These rows are only templates, which are copied for each of a submission's entries and students.
+        var rowsBySubmission = rows.ToDictionary(row => row.Submission.Name, row => RowOfSubmission(row, authorship));
+        var submittedEntries = rows
+            .SelectMany(row => row.Submission.Entries, (row, entry) => RowOfEntry(entry, row, rowsBySubmission[row.Submission.Name]))
             .Concat(
+                // Submissions that are not graded at all, usually because another submission counts for their students.
                 from submission in import.Listing.Submissions
                 where authorship.Replaced.ContainsKey(submission.Name)
                 from entry in submission.Entries
                 select new MatchingRow(OfDownload, entry, MatchingOutcome.Replaced) { Note = authorship.Replaced[submission.Name] });
-        var others = import.Listing.LeftOut.Select(entry => RowOf(OfDownload, entry));
+        var leftOutEntries = import.Listing.LeftOut.Select(entry => RowOfLeftOut(OfDownload, entry));
+        // A winning claim links a student to the submission whose points the student gets.
         var claims = import.Submissions.SelectMany(authorship.WinningClaimsOf).ToDictionary(claim => claim.Member.Login);
-        var waiting = authorship.StudentsWithoutWork.ToDictionary(one => one.Member.Login, one => one.Question);
+        var questionsByLogin = authorship.StudentsWithoutWork
+            .ToDictionary(student => student.Member.Login, student => student.Question);
         var roster = import.Settings.Roster;
         Rows =
         [
-            .. graded.Concat(others).OrderBy(row => row.Item, StringComparer.OrdinalIgnoreCase),
-            .. roster.Members.Select(member => FateOf(member) with { Source = OfRoster, Item = member.Place, Students = member.Label }),
-            .. roster.LeftOut.Select(row => RowOf(OfRoster, row)),
+            .. submittedEntries.Concat(leftOutEntries).OrderBy(row => row.Item, StringComparer.OrdinalIgnoreCase),
+            .. roster.Members.Select(member =>
+                RowOfStudent(member) with { Source = OfRoster, Item = member.Place, Students = member.Label }),
+            .. roster.LeftOut.Select(row => RowOfLeftOut(OfRoster, row)),
         ];
 
-        MatchingRow FateOf(RosterStudent member) =>
-            claims.TryGetValue(member.Login, out var claim) ? submissions[claim.Submission.Name] with { By = claim.By, IsRoutine = true }
-            : waiting.GetValueOrDefault(member.Login) is { } open ? new("", "", MatchingOutcome.Unresolved) { Note = open.Problem }
+        // The caller fills in the source and the item. A matched student's row is routine, because the entry's row says the same. A student
+        // who is not enrolled comes only from the platform's grade file, which may cover other classes too.
+        MatchingRow RowOfStudent(RosterStudent member) =>
+            claims.TryGetValue(member.Login, out var claim)
+                ? rowsBySubmission[claim.Submission.Name] with { By = claim.By, IsRoutine = true }
+            : questionsByLogin.GetValueOrDefault(member.Login) is { } open ? new("", "", MatchingOutcome.Unresolved) { Note = open.Problem }
             : member.Rows().Any(row => row.IsExcused) ? new("", "", MatchingOutcome.Ignored) { Note = GradeState.Excused }
             : member.IsEnrolled ? new("", "", MatchingOutcome.Missing)
             : new("", "", MatchingOutcome.Ignored) { Note = "not on the roster, and without a submission", IsRoutine = true };
     }
 
-    /// <summary>The entries by name, and then the rows of the roster.</summary>
+    /// <summary>The download's entries sorted by name, followed by the roster's rows.</summary>
     public IReadOnlyList<MatchingRow> Rows { get; }
 
     /// <summary>Returns the table as a CSV file, with a byte order mark that tells Excel the encoding.</summary>
@@ -63,7 +80,8 @@ internal sealed class MatchingTable
         return Encoding.UTF8.GetBytes("\uFEFF" + CsvFile.Write(rows.Prepend(header).Select(row => row.Select(CsvFile.Plain))));
     }
 
-    /// <summary>Returns the rows that an instructor should check as aligned lines, and a line that counts the outcomes.</summary>
+    /// <summary>Formats the table for the terminal: the rows that are not routine, in aligned columns, and then the count of each
+    /// outcome.</summary>
     public IEnumerable<string> Lines()
     {
         string[][] lines =
@@ -74,42 +92,46 @@ internal sealed class MatchingTable
                select Array.ConvertAll([row.OutcomeInWords, row.Item, row.Students, row.By, row.Time, row.Note], Plain),
         ];
         int[] widths =
-            [.. lines[0].Select((_, column) => lines.Select(line => line[column].GetCellWidth()).Where(n => n <= PaddingMax).Max())];
-        var sums = Rows.GroupBy(row => row.Source).Select(rows => $"{(rows.Key == OfDownload ? "Entries" : "Rows")}: {Sums(rows)}.");
-        return lines.Select(line => string.Join("  ", line.Zip(widths, Pad)).TrimEnd()).Append("").Append(string.Join(' ', sums));
+            [.. lines[0].Select((_, column) => lines.Select(line => line[column].GetCellWidth()).Where(n => n <= ColumnWidthMax).Max())];
+        var totals = Rows.GroupBy(row => row.Source)
+            .Select(rows => $"{(rows.Key == OfDownload ? "Entries" : "Rows")}: {CountOutcomes(rows)}.");
+        return lines.Select(line => string.Join("  ", line.Zip(widths, Pad)).TrimEnd()).Append("").Append(string.Join(' ', totals));
     }
 
     private static string Plain(string cell) => PlainText.Line(cell);
 
     private static string Pad(string cell, int width) => cell + new string(' ', Math.Max(0, width - cell.GetCellWidth()));
 
-    private static string Sums(IEnumerable<MatchingRow> rows) => string.Join(
+    private static string CountOutcomes(IEnumerable<MatchingRow> rows) => string.Join(
         ", ", rows.OrderBy(row => row.Outcome).CountBy(row => row.OutcomeInWords).Select(sum => $"{sum.Value:N0} {sum.Key}"));
 
-    private static MatchingRow RowOf(string source, LeftOut item) =>
+    private static MatchingRow RowOfLeftOut(string source, LeftOut item) =>
         new(source, item.Name, item.Outcome)
         {
             Note = item.Reason,
             IsRoutine = item is { IsRoutine: true, Outcome: MatchingOutcome.Ignored },
         };
 
-    private static MatchingRow RowOf(string entry, GradedSubmission graded, MatchingRow counted)
+    // A submission may have several versions, such as repeated uploads, of which one counts. An entry of that version gets the submission's
+    // row, 'counted'. Any other entry is shown as replaced, unless the instructor is being asked about one of its versions.
+    private static MatchingRow RowOfEntry(string entry, GradedSubmission graded, MatchingRow counted)
     {
         if (graded.Counted.Entries.Contains(entry)) return counted with { Item = entry };
-        var own = graded.Submission.Candidates.Where(version => version.Entries.Contains(entry)).ToList();
-        var row = graded.Question is { } question && own.Exists(version => question.Rows.Contains(version.Label))
+        var versions = graded.Submission.Candidates.Where(version => version.Entries.Contains(entry)).ToList();
+        var row = graded.Question is { } question && versions.Exists(version => question.Rows.Contains(version.Label))
             ? counted with { Note = "this attempt may count instead" }
             : new MatchingRow(OfDownload, "", MatchingOutcome.Replaced) { Note = $"{graded.Counted.Label} counts" };
-        return row with { Item = entry, Time = $"{own[0].TimeOverride ?? own[0].At}" };
+        return row with { Item = entry, Time = $"{versions[0].TimeOverride ?? versions[0].At}" };
     }
 
-    private static MatchingRow RowOf(GradedSubmission graded, Authorship authorship)
+    private static MatchingRow RowOfSubmission(GradedSubmission graded, Authorship authorship)
     {
         var (submission, counted) = (graded.Submission, graded.Counted);
         var claims = authorship.WinningClaimsOf(submission).ToList();
         string?[] notes =
         [
             graded.Question?.Problem,
+            // A question about the content already says why the submission can't be opened.
             graded.Question?.Kind == QuestionKind.Content ? null : counted.Refusal,
             counted.IsUnchanged && graded.Question is null ? "the files are unchanged" : null,
             graded.Lateness.Days > 0 ? $"{Count(graded.Lateness.Days, "day")} late" : null,
@@ -118,40 +140,41 @@ internal sealed class MatchingTable
         return new MatchingRow(OfDownload, "", graded.Question is null ? MatchingOutcome.Graded : MatchingOutcome.Unresolved)
         {
             Submission = submission.Name,
+            // No claim and no question about the author, as in a class without a roster: the submission's name stands for the student.
             Students = claims.Count == 0 && graded.Question?.Kind != QuestionKind.Author
                 ? submission.Name
                 : string.Join("; ", claims.Select(claim => claim.Member.Label + (claim.Kind == ClaimKind.Teammate ? " as a teammate" : ""))),
+            // ClaimKind lists the strongest evidence first.
             By = claims.MinBy(claim => claim.Kind)?.By ?? "",
+            // Canvas gives no times, but only marks late uploads.
             Time = graded.Lateness.Time?.ToString() ?? counted.IsLate switch { true => "late", false => "on time", null => "" },
             Note = string.Join("; ", notes.OfType<string>()),
         };
     }
 }
 
-/// <summary>An entry of a download or a row of a roster, and the place in which it ends.</summary>
+/// <summary>A row of the <see cref="MatchingTable"/>: what became of one entry of the download, or of one row of the roster.</summary>
 /// <param name="Source">The word "download" or "roster".</param>
-/// <param name="Item">The entry's name, or the row's file and line.</param>
-/// <param name="Outcome">The place.</param>
+/// <param name="Item">The entry's name, or the roster row's file and line.</param>
 internal sealed record MatchingRow(string Source, string Item, MatchingOutcome Outcome)
 {
     /// <summary>The name of the submission's folder in the results; empty if there is none.</summary>
     public string Submission { get; init; } = "";
 
-    /// <summary>The students; empty if there are none.</summary>
+    /// <summary>The students whom the row concerns, for display; empty if there are none.</summary>
     public string Students { get; init; } = "";
 
-    /// <summary>The kind of match, such as "login".</summary>
+    /// <summary>The evidence that matched the student with the submission, such as "login".</summary>
     public string By { get; init; } = "";
 
-    /// <summary>The time of the submission, or the platform's mark; empty if there is neither.</summary>
+    /// <summary>The submission time, or else the platform's "late" or "on time"; empty if neither is known.</summary>
     public string Time { get; init; } = "";
 
     /// <summary>The reason for the outcome, or something else to check.</summary>
     public string Note { get; init; } = "";
 
-    /// <summary>Whether the row says nothing that another row doesn't, or that an instructor needs to check.</summary>
+    /// <summary>Whether the instructor needn't check the row, because it is unremarkable or repeats another row.</summary>
     public bool IsRoutine { get; init; }
 
-    /// <summary>The outcome, in words.</summary>
     public string OutcomeInWords => Outcome == MatchingOutcome.Missing ? "no submission" : Outcome.ToString().ToLowerInvariant();
 }

@@ -5,26 +5,26 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The folder into which <c>labs batch</c> writes the results of a class.</summary>
+/// <summary>Reads and writes the folder with the results of a <i>batch</i>: the grading of one lab for a whole class by <c>labs
+/// batch</c>.</summary>
 /// <remarks>
-/// <para>It has the settings of the batch, a folder for each submission (<see cref="SubmissionFolder"/>), and the files for the instructor:
-/// the <see cref="Gradebook"/>, the learning platform's <see cref="GradeFile"/>, and web pages, which <c>Pages</c> makes from
-/// <c>.liquid</c> templates. <see cref="ResultsLayout"/> has the names of the main files.</para>
-/// <para>A change must preserve this: this class writes each file atomically, because a batch may be killed at any moment and then resumes
-/// from this folder. Several machines may each grade a <i>share</i> of the class into the same folder, and a later release must still be
-/// able to read it.</para>
+/// <para>The folder holds the settings of the batch, a <see cref="SubmissionFolder"/> for each submission, and the files for the
+/// instructor, such as the <see cref="Gradebook"/>, the learning platform's <see cref="GradeFile"/> and web pages.
+/// <see cref="ResultsLayout"/> defines the names.</para>
+/// <para>A batch may be killed at any moment and then resumes from this folder, so every file must be written atomically: to a temporary
+/// file that is then renamed. Several machines may each grade a <i>shard</i> of the class into the same folder at the same time. And later
+/// releases must still be able to read the folder.</para>
 /// </remarks>
 internal sealed class ResultsFolder(UserPath path)
 {
+    // Caches the settings file.
     private IReadOnlyList<BatchSettings>? _batches;
 
-    /// <summary>The folder's path.</summary>
     public UserPath Folder => path;
 
-    /// <summary>The names in the folder.</summary>
     public ResultsLayout Layout { get; } = new(path);
 
-    /// <summary>The lock of the batch that uses the folder; null for other users.</summary>
+    /// <summary>The batch's lock on the folder, which is taken at the latest by the first write; null outside a batch.</summary>
     public ResultsLock? Lock { get; init; }
 
     /// <summary>Whether the folder already has the results of a batch.</summary>
@@ -34,17 +34,20 @@ internal sealed class ResultsFolder(UserPath path)
     /// <exception cref="InputException">The file with the settings is damaged.</exception>
     public IReadOnlyList<BatchSettings> Batches => _batches ?? (HasBatch ? _batches = ReadBatches() : []);
 
-    /// <summary>Starts a new batch, unless the folder has one.</summary>
+    /// <summary>Creates the folder and records the settings of a new batch, or checks that the folder's existing batch may be
+    /// resumed.</summary>
     /// <param name="settings">The settings of a new batch, as one line.</param>
-    /// <param name="resume">Whether to keep existing results.</param>
-    /// <exception cref="InputException">The folder has other files, or has results although none should be kept.</exception>
+    /// <exception cref="InputException">The folder has unrelated files, or has a batch although <paramref name="resume"/> is
+    /// false.</exception>
     public void Open(string settings, bool resume)
     {
-        // This comes before the search for the settings, because another share may write them at the same time. Hidden files don't
-        // count: the Finder of macOS adds one to each folder that it shows.
+        // List the folder before testing HasBatch. In the other order, another shard could write the settings in between, and they would
+        // look like an unrelated file. The folder still counts as empty with temporary files, hidden files (the macOS Finder adds one to
+        // each folder it shows), and the files that a dry run or the instructor may put there early.
         bool isEmpty = InputException.OnFileError($"{path} can't be written", () => Directory.CreateDirectory(path)
             .EnumerateFileSystemInfos().Select(entry => entry.Name)
             .All(name => ResultsLayout.IsPart(name) || name.StartsWith('.') || ResultsLayout.IsEarly(name)));
+        // A subfolder for copies of sources that the grader didn't create belongs to somebody else.
         isEmpty &= !Layout.HasUnlistedCopies;
         bool hasBatch = HasBatch;
         if (hasBatch && !resume) throw new InputException($"{path} already contains results; add --resume to continue with them");
@@ -52,7 +55,10 @@ internal sealed class ResultsFolder(UserPath path)
         if (!hasBatch) WriteShared(ResultsLayout.SettingsFile, $"{settings}\n");
     }
 
-    /// <summary>Refuses a record that has lost its content, as after a power failure. Labs never writes one without a header.</summary>
+    /// <summary>Throws if one of the <see cref="ResultsLayout.Records"/>, the tables that can't be regenerated, has lost its
+    /// content.</summary>
+    /// <remarks>A power failure can leave a file empty or filled with zero bytes. Labs always writes at least a header, so such a file is
+    /// damaged.</remarks>
     /// <exception cref="InputException">A record is empty, or has only zero bytes.</exception>
     public void RefuseEmptyRecords()
     {
@@ -64,7 +70,6 @@ internal sealed class ResultsFolder(UserPath path)
     /// <summary>Records that another release or another version of the suite continues the batch.</summary>
     public void Add(BatchSettings settings) => WriteShared(ResultsLayout.SettingsFile, $"{string.Join('\n', Batches.Append(settings))}\n");
 
-    /// <summary>Returns the folder of a submission.</summary>
     public SubmissionFolder Of(ClassSubmission submission) => new(this, submission.Name);
 
     /// <summary>Lists the names of all submissions that have a result, including those that are no longer in the class.</summary>
@@ -72,7 +77,10 @@ internal sealed class ResultsFolder(UserPath path)
         ? new DirectoryInfo(path).EnumerateDirectories().Select(folder => folder.Name).Where(Layout.HasResult).Order(StringComparer.Ordinal)
         : [];
 
-    /// <summary>Writes a file atomically. The next run overwrites the incomplete file of a grader that was killed.</summary>
+    /// <summary>Writes a file atomically. Only one process may write this file at a time; otherwise use
+    /// <see cref="WriteShared"/>.</summary>
+    /// <remarks>The temporary file has a fixed name, so the next run overwrites the one that a killed grader has left behind.</remarks>
+    /// <param name="name">The path relative to the results folder.</param>
     public void Write(string name, Action<Stream> write) => Write(ResultsLayout.Find(path, name), write, WholeFile.PartEnding);
 
     /// <inheritdoc cref="Write(string, Action{Stream})"/>
@@ -81,10 +89,11 @@ internal sealed class ResultsFolder(UserPath path)
     /// <inheritdoc cref="Write(string, Action{Stream})"/>
     public void Write(string name, string text) => Write(name, Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Writes a file that several shares may write at the same time.</summary>
+    /// <summary>Atomically writes a file that several shards may write at the same time.</summary>
     public void WriteShared(string name, string text)
     {
-        Write(ResultsLayout.Find(path, name), stream => stream.Write(Encoding.UTF8.GetBytes(text)), ending: null);
+        Write(ResultsLayout.Find(path, name), stream => stream.Write(Encoding.UTF8.GetBytes(text)), temporarySuffix: null);
+        // The file may have been the settings file.
         _batches = null;
     }
 
@@ -93,15 +102,17 @@ internal sealed class ResultsFolder(UserPath path)
         ? TextDecoder.Decode(InputFile.Read(file), file.Encoding).Text
         : null;
 
-    /// <summary>Names the platforms' grade files in the folder that this run doesn't write, one sentence each.</summary>
+    /// <summary>Returns a warning for each grade file (a table to upload to the learning platform) that is left from an earlier
+    /// run.</summary>
+    /// <param name="filled">The grade file that this run writes; null for none.</param>
     public IEnumerable<string> OutdatedGradeFiles(FilledGradeFile? filled) => GradeSheet.FileNames
         .Where(name => name != filled?.Name && File.Exists(path.Combine(name)))
         .Select(name => $"{name} is from an earlier run; add --grade-file FILE to fill it with the current points.");
 
-    /// <summary>Deletes incomplete files of a grader that was killed.</summary>
+    /// <summary>Deletes the temporary files that a killed grader has left at the top of the folder.</summary>
     public void Tidy()
     {
-        foreach (string part in Directory.EnumerateFiles(path, $"*{WholeFile.PartEnding}")) File.Delete(part);
+        foreach (string temporaryFile in Directory.EnumerateFiles(path, $"*{WholeFile.PartEnding}")) File.Delete(temporaryFile);
     }
 
     private BatchSettings[] ReadBatches()
@@ -113,21 +124,24 @@ internal sealed class ResultsFolder(UserPath path)
             : throw new InputException($"{file} is damaged, or from a later release; restore it, or name a new folder for the results. {ResultsLayout.CopyAdvice}");
     }
 
-    private void Write(UserPath file, Action<Stream> write, string? ending)
+    // A null suffix gives the temporary file a random name.
+    private void Write(UserPath file, Action<Stream> write, string? temporarySuffix)
     {
         Lock?.BeginWriting();
-        ResultsLayout.Change($"{file} can't be written", () => OutputFile.Replace(file, part => Fill(part, file, write), ending));
+        ResultsLayout.Change(
+            $"{file} can't be written",
+            () => OutputFile.Replace(file, temporaryFile => WriteContent(temporaryFile, file, write), temporarySuffix));
     }
 
-    // A power failure can empty a file that was renamed before its content was on the disk. Flushing is slow, so it is only done for the
-    // files that a resumed batch can't make again.
-    private static void Fill(FileStream part, UserPath file, Action<Stream> write)
+    // A power failure can empty a file that was renamed before its content reached the disk. Flushing prevents that, but is slow, so it is
+    // done only for the files that a resumed batch can't regenerate.
+    private static void WriteContent(FileStream temporaryFile, UserPath file, Action<Stream> write)
     {
-        write(part);
+        write(temporaryFile);
         if (!ResultsLayout.Records.Append(ResultsLayout.SettingsFile).Contains(Path.GetFileName(file), StringComparer.OrdinalIgnoreCase))
             return;
 
-        part.Flush();
-        DiskFlush.Flush(part.SafeFileHandle, file);
+        temporaryFile.Flush();
+        DiskFlush.Flush(temporaryFile.SafeFileHandle, file);
     }
 }

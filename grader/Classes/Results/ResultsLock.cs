@@ -2,38 +2,44 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Keeps other commands out of a results folder until it is disposed, or until its process ends.</summary>
+/// <summary>Keeps commands that run at the same time from overwriting each other's changes to a results folder.</summary>
 /// <remarks>
-/// <para>A batch reads the folder's records at its start, and writes them again hours later. That would undo all that another command has
-/// recorded in between. Commands that write none of the class's records, such as shards, share the lock.</para>
-/// <para>A command with a wrong input must leave no trace, so the lock's file is only created before the first write. It is never deleted.
-/// If it is missing at the start and still missing at that write, then no other command has written in between.</para>
+/// <para>A <i>batch</i>, which grades a whole class, reads the folder's records (such as the instructor's decisions) at its start, and
+/// rewrites them hours later. That would undo whatever another command wrote in between. So a batch holds an exclusive file lock until this
+/// object is disposed or the process ends.</para>
+/// <para>A command that fails on bad input must leave no trace, so the lock file is created only just before the first write. Until then,
+/// the lock is optimistic. The file is never deleted, so if it was missing at the start and is still missing at the first write, no other
+/// command has written in between.</para>
 /// </remarks>
 internal sealed class ResultsLock : IDisposable
 {
-    // A virus scanner may have the file open for a moment.
+    // How long to wait for the lock, since a virus scanner may have the file open for a moment.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
     private readonly UserPath _folder;
     private readonly bool _isShared;
-    private IDisposable? _held;
+    private IDisposable? _fileLock;
 
-    /// <summary>Locks a folder before it is read.</summary>
-    /// <exception cref="InputException">Another command uses the folder.</exception>
+    /// <summary>Takes the lock if the lock file already exists. Call this before reading the folder.</summary>
+    /// <param name="isShared">True for a command that doesn't rewrite the class's records, and so may run beside others like it. An example
+    /// is <c>labs batch --shard</c>, which grades only part of the class.</param>
+    /// <exception cref="InputException">Another command is using the folder.</exception>
     public ResultsLock(UserPath folder, bool isShared)
     {
         (_folder, _isShared) = (folder, isShared);
-        if (File.Exists(FilePath)) _held = Take();
+        if (File.Exists(FilePath)) _fileLock = Take();
     }
 
     private string FilePath => _folder.Combine(".lock");
 
-    /// <summary>Must be called before the first write.</summary>
-    /// <exception cref="InputException">Another command uses the folder, or has written to it since this command began.</exception>
-    public void BeginWriting() => _held ??= !_isShared && File.Exists(FilePath) ? throw InUse() : Take();
+    /// <summary>Creates the lock file and takes the lock, unless it is already held. This must be called before the first write.</summary>
+    /// <remarks>If the file has appeared since the constructor ran, what this command has read may be stale. An exclusive lock then fails,
+    /// even if the other command has finished.</remarks>
+    /// <exception cref="InputException">Another command is using the folder, or has written to it since this command began.</exception>
+    public void BeginWriting() => _fileLock ??= !_isShared && File.Exists(FilePath) ? throw InUse() : Take();
 
     /// <inheritdoc/>
-    public void Dispose() => _held?.Dispose();
+    public void Dispose() => _fileLock?.Dispose();
 
     private IDisposable Take() => InputException.OnFileError(
         $"{_folder} can't be written", () => FileLock.TryTake(FilePath, Patience, isShared: _isShared) ?? throw InUse());

@@ -4,7 +4,14 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The folder of one submission in the results: its result, report and pictures.</summary>
+/// <summary>Reads and writes one submission's subfolder in the results of a class: its results, report and pictures of failed
+/// trials.</summary>
+/// <remarks>
+/// <para>A submission may have several <i>versions</i>, such as uploads or commits, which may all be graded before one is chosen. The
+/// result of such a version is stored in <c>candidate-HASH.json</c>, after the hash of its sources. The result that counts is in
+/// <c>result.json</c>.</para>
+/// <para>A regrade must not destroy an earlier grade, so a result is backed up before it is overwritten.</para>
+/// </remarks>
 internal sealed class SubmissionFolder(ResultsFolder results, string name)
 {
     /// <summary>Whether the submission has a result.</summary>
@@ -12,28 +19,30 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
 
     private UserPath Folder => results.Folder.Combine(name);
 
-    /// <summary>Creates the folder, and returns the path of the journal.</summary>
+    /// <summary>Creates the folder, and returns the path of the journal, which logs finished trials so that an interrupted grading can
+    /// resume.</summary>
     public string Journal() => Path.Combine(Directory.CreateDirectory(Folder).FullName, "journal.jsonl");
 
     /// <summary>Reads the result that counts; null if there is none.</summary>
     /// <exception cref="InputException">The file is damaged.</exception>
     public LabResult? Find() => Read(ResultsLayout.ResultName);
 
-    /// <summary>Reads the result of one of several versions; null if it was not graded.</summary>
+    /// <summary>Reads the result of a particular version; null if that version was not graded.</summary>
     /// <inheritdoc cref="Find()"/>
-    public LabResult? Find(SubmittedVersion version) => version.Hash.Length == 0 ? null : Read(NameOf(version));
+    public LabResult? Find(SubmittedVersion version) => version.Hash.Length == 0 ? null : Read(ResultFileNameOf(version));
 
-    /// <summary>Reads all results, including those that were replaced. A damaged one is left to the grade that needs it.</summary>
+    /// <summary>Reads all results, including the backups. A current file comes before its own backups.</summary>
+    /// <remarks>Damaged files are skipped. They are reported only when a grade needs them, by <see cref="Find()"/>.</remarks>
     public IEnumerable<LabResult> FindAll() => Directory.Exists(Folder)
         ? Directory.GetFiles(Folder, "result*.json").Concat(Directory.GetFiles(Folder, "candidate-*.json"))
-            .OrderDescending(StringComparer.Ordinal).Select(file => Read(Path.GetFileName(file), mayFail: true)).OfType<LabResult>()
+            .OrderDescending(StringComparer.Ordinal).Select(file => Read(Path.GetFileName(file), skipIfDamaged: true)).OfType<LabResult>()
         : [];
 
-    /// <summary>Writes the result of one of several versions.</summary>
-    public void Write(SubmittedVersion version, LabResult result) => Write(NameOf(version), result);
+    /// <summary>Writes the result of a particular version.</summary>
+    public void Write(SubmittedVersion version, LabResult result) => Write(ResultFileNameOf(version), result);
 
-    /// <summary>Writes the files of the result that counts.</summary>
-    /// <remarks>The result comes last, so it proves that the others exist.</remarks>
+    /// <summary>Writes the result that counts, with its report and log.</summary>
+    /// <remarks>The result must be written last: a resumed batch takes it as proof that the other files exist.</remarks>
     public void Write(LabResult result, StudentReport report, IEnumerable<string> log)
     {
         Write(report);
@@ -41,14 +50,14 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
         Write(ResultsLayout.ResultName, result);
     }
 
-    /// <summary>Writes the student's report. In a preview, this may be the folder's first file.</summary>
+    /// <summary>Writes the student's report. It creates the folder, because a preview may write a report before any other file.</summary>
     public void Write(StudentReport report)
     {
         OutputFile.CreateFolder(Folder);
         results.Write(Path.Combine(name, "report.txt"), stream => TextFile.Write(stream, report));
     }
 
-    /// <summary>Replaces the pictures of the failures.</summary>
+    /// <summary>Writes the pictures of failed trials, given as HTML pages by file name, and deletes any other pictures.</summary>
     public void WritePictures(IReadOnlyDictionary<string, byte[]> pages)
     {
         foreach (string old in Directory.EnumerateFiles(Folder, "picture-*.html"))
@@ -56,22 +65,22 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
         foreach (var (file, page) in pages) Write(file, page);
     }
 
-    /// <summary>Finds the pictures of the failures, by scenario.</summary>
-    /// <remarks>Failures with the same cause share a picture.</remarks>
+    /// <summary>Maps the names of failed scenarios to the paths of their pictures. Failures with the same cause share a picture.</summary>
     public IReadOnlyDictionary<string, string> PicturesOf(LabResult result) => FailurePictures.Find(result, Folder);
 
-    private static string NameOf(SubmittedVersion version) => $"candidate-{version.Hash[..16]}.json";
+    private static string ResultFileNameOf(SubmittedVersion version) => $"candidate-{version.Hash[..16]}.json";
 
     private void Write(string file, LabResult result)
     {
-        KeepCopy(file);
+        BackUp(file);
         results.Write(Path.Combine(name, file), stream => ResultFile.Write(stream, result));
     }
 
-    // The copies of result.json are result-1.5.0.json, result-1.5.0-2.json and so on, after the release that graded them.
-    private void KeepCopy(string file)
+    // Copies a result to a name with the release that graded it: result.json becomes result-1.5.0.json, then result-1.5.0-2.json, etc.
+    private void BackUp(string file)
     {
-        // Each run tries again to open a submission that can't be opened. Such a result has no verdicts to lose.
+        // An empty hash means that the submission couldn't be opened. Each run tries again, so backups would pile up, and such a result has
+        // no verdicts to lose.
         if (Read(file) is not { } old || (old.SubmissionHash.Length == 0 && old.Framework == Release.Current)) return;
         string release = Release.IsVersion(old.Framework) ? old.Framework : "unknown";
         string stem = $"{Path.GetFileNameWithoutExtension(file)}-{release}";
@@ -82,18 +91,18 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
 
     private void Write(string file, byte[] content) => results.Write(Path.Combine(name, file), content);
 
-    private LabResult? Read(string fileName, bool mayFail = false)
+    private LabResult? Read(string fileName, bool skipIfDamaged = false)
     {
         var file = Folder.Combine(fileName);
         if (!File.Exists(file)) return null;
         try
         {
-            // The student's folder may have been renamed since.
+            // The submission's folder may have been renamed since the result was written.
             return ResultReader.Read(File.ReadAllBytes(file)) with { Submission = name };
         }
         catch (FormatException error)
         {
-            return mayFail ? null : throw new InputException($"{file}: {error.Message}; delete it, and it will be created again");
+            return skipIfDamaged ? null : throw new InputException($"{file}: {error.Message}; delete it, and it will be created again");
         }
     }
 }

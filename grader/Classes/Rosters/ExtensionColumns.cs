@@ -2,18 +2,20 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The columns of a roster that have extensions, in the order in which they count.</summary>
-/// <remarks>For example, part B of 'raft' is graded. A student's extension is in 'Extension (raft B)'. If that cell is empty, it is in
-/// 'Extension (raft)', and if that is empty, too, in 'Extension'. Each of these is a <i>level</i>, with a wider scope than the
-/// last.</remarks>
+/// <summary>Orders the columns of a roster that hold deadline extensions by precedence.</summary>
+/// <remarks>One roster may serve a whole course, and so have both general and specific columns. Suppose that part B of the lab 'raft' is
+/// being graded. A student's extension is then in 'Extension (raft B)'. If that cell is empty, it is in 'Extension (raft)', and if that is
+/// empty too, in 'Extension'. Each step of this fallback is a <i>level</i>, and has a wider scope than the one before.</remarks>
 internal sealed class ExtensionColumns
 {
     private readonly TableRow _header;
     private readonly RosterOptions _options;
 
-    /// <summary>Finds the columns to which an empty cell falls back.</summary>
-    /// <param name="firstLevel">The columns that the instructor has named, or else those with the narrowest scope.</param>
-    /// <param name="matches">The columns that match a known heading for extensions, with that heading, the preferred one first.</param>
+    /// <summary>Starts with the given first level, and adds the wider levels to which an empty cell falls back.</summary>
+    /// <param name="firstLevel">The columns that the instructor has named, or else those with the narrowest scope; empty if there are no
+    /// extensions.</param>
+    /// <param name="matches">All columns that match a known heading for extensions, each with that known heading, the preferred heading
+    /// first.</param>
     public ExtensionColumns(TableRow header, RosterOptions options, int[] firstLevel, (string Heading, int Column)[] matches)
     {
         _header = header;
@@ -29,10 +31,12 @@ internal sealed class ExtensionColumns
         Course,
     }
 
-    /// <summary>The columns in the order in which they count. A level has several only if they have the same heading.</summary>
+    /// <summary>The column indexes of each level, the narrowest level first. A level has several columns only if they match the same
+    /// heading.</summary>
     public IReadOnlyList<int[]> Levels { get; }
 
-    // Of the columns of one scope, only those with the preferred heading are used.
+    // If columns of the same scope match different known headings, such as 'Extra days' and 'Extension', only the preferred heading is
+    // used.
     private IEnumerable<int[]> LevelsWiderThan(Scope scope, (string Heading, int Column)[] matches) =>
         from match in matches
         where ScopeOf(match.Column) > scope

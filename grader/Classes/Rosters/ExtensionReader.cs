@@ -1,12 +1,19 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Reads the extensions in the rows of a roster.</summary>
-/// <remarks>Moodle's status and the <see cref="ExtensionColumns"/> grant extensions. If Moodle's words or a remark in a general column
-/// can't be read, they are kept as unread, so that the instructor can be asked about the student.</remarks>
+/// <summary>Reads the deadline extensions that a roster grants to each student.</summary>
+/// <remarks>
+/// <para>An extension is a duration or a new deadline. It comes from the <see cref="ExtensionColumns"/>, or from the status text in
+/// Moodle's worksheet, as in 'Extension granted until: ...'.</para>
+/// <para>Overlooking an extension would cost a student points, so text that can't be parsed is never dropped silently. In the most specific
+/// extension column, it is an error. In a more general column or in Moodle's status, it may be a mere remark, so it is returned as
+/// <i>unread</i>, and the instructor can be asked about it.</para>
+/// </remarks>
+/// <param name="dateOrder">Whether the day or the month comes first in a date such as 3/4/2026.</param>
 internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder)
 {
-    /// <summary>Reads a student's extensions.</summary>
-    /// <exception cref="InputException">The cell in the first of the extension columns is wrong or ambiguous.</exception>
+    /// <summary>Reads one student's extensions.</summary>
+    /// <param name="login">Identifies the student in an error message.</param>
+    /// <exception cref="InputException">The cell in the most specific extension column is invalid or ambiguous.</exception>
     public RowExtensions Read(RosterRow row, string login)
     {
         var inColumns = ReadExtensionColumns(row, login);
@@ -15,11 +22,12 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
         return new([.. row.Status.Extensions(), .. inColumns.Granted], [.. inColumns.Unread, .. unreadInStatus]);
     }
 
-    /// <summary>Whether a cell has the unit of an extension that is in another cell of the row.</summary>
+    /// <summary>Whether a cell holds the unit, such as 'hours', for an extension column of the same row.</summary>
     public bool IsUnit(RosterRow row, int column) => columns[RosterField.ExtraDays].Any(extension =>
         columns.UnitColumnsOf(extension).Contains(column) && UnitIn(row, column, followsNumber: false) is not null);
 
-    // The first filled cell counts. So an empty cell falls back to the next column, but '0' or 'none' doesn't.
+    // The columns are in order of precedence, and the first non-empty cell decides. So an empty cell falls back to the next column, but '0'
+    // or 'none' doesn't. A question mark counts as non-empty, because it may be an extension of unknown length.
     private RowExtensions ReadExtensionColumns(RosterRow row, string login)
     {
         int[] filled = Array.FindAll(columns[RosterField.ExtraDays], column => row.TextOrQuestionMarkIn(column).Length > 0);
@@ -34,7 +42,7 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
         }
         catch (FormatException)
         {
-            // Beside a lab's own column, a general one may have remarks. They matter only for a late student.
+            // The cell is in a fallback column. A general column may contain remarks, which matter only if the student is late.
             string fix = $"{Extension.Forms}; or write 0 in the column {columns.Heading(columns[RosterField.ExtraDays][0])}";
             return new(Granted: [], Unread: [new(null, row.Describe(first), fix)]);
         }
@@ -48,7 +56,7 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
         return extension.Duration > TimeSpan.Zero ? extension : null;
     }
 
-    // The unit of a plain number may have a cell of its own: '48' in one column, and 'hours' in the next.
+    // Returns the cell's text. A bare number may have its unit in another cell, as with '48' and 'hours', and the unit is then appended.
     private string TextWithUnit(RosterRow row, int column)
     {
         string text = row.TextOrQuestionMarkIn(column);
@@ -59,30 +67,30 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
         return unit is null ? text : $"{text} {unit}";
     }
 
+    // Returns the unit in a cell, or null if the cell doesn't hold one. 'followsNumber' says that the cell is directly right of the number.
     private string? UnitIn(RosterRow row, int column, bool followsNumber)
     {
         string cell = row.TextIn(column);
         string letters = Names.Letters(cell);
-        bool isHeadedUnit = RosterWords.IsOfUnits(columns.Header[column]);
+        bool hasUnitHeading = RosterWords.IsOfUnits(columns.Header[column]);
         if (TimeUnit.Of(letters) is not null)
         {
-            // Under another heading, a single letter such as 'D' may be anything.
-            bool hasOtherHeading = !isHeadedUnit && columns.Header[column].Trim().Length > 0;
+            // A known unit is accepted in any column, except that a single letter such as 'D' under an unrelated heading may mean anything.
+            bool hasOtherHeading = !hasUnitHeading && columns.Header[column].Trim().Length > 0;
             return letters.Length == 1 && hasOtherHeading ? null : letters;
         }
 
-        // Under the heading 'Unit', an unknown unit is returned too, so that the parser refuses it and doesn't assume days. That holds for
-        // any single word right after the number, such as 'ore', and in any column for a text with a word of time, such as 'months' or
-        // 'working days'. Other texts are ignored, because 'Unit' may also mean a course.
-        bool hasWordOfTime = ExtensionHeading.NamesOtherTimeUnit(cell) || Names.Words(cell).Any(word => TimeUnit.Of(word) is not null);
-        bool isLikeUnit = hasWordOfTime || (followsNumber && cell.All(char.IsLetter));
-        return isHeadedUnit && isLikeUnit && row.HasValue(column) ? cell : null;
+        // The text is not a known unit. Under a heading such as 'Unit', return it anyway if it looks like one, so that the parser rejects
+        // it instead of assuming days. It looks like a unit if it mentions time, as 'months' and 'working days' do, or if it is a single
+        // word right after the number, such as the Italian 'ore'. Other text is ignored, because 'Unit' may also mean a course.
+        bool mentionsTimeUnit = ExtensionHeading.NamesOtherTimeUnit(cell) || Names.Words(cell).Any(word => TimeUnit.Of(word) is not null);
+        bool looksLikeUnit = mentionsTimeUnit || (followsNumber && cell.All(char.IsLetter));
+        return hasUnitHeading && looksLikeUnit && row.HasValue(column) ? cell : null;
     }
 }
 
-/// <summary>The extensions that a row grants, and its cells that may be extensions but were not read as that.</summary>
+/// <summary>The extensions that a row grants, and the row's cells that may hold an extension but couldn't be read as one.</summary>
 internal sealed record RowExtensions(IReadOnlyList<Extension> Granted, IReadOnlyList<UnreadCell<Extension>> Unread)
 {
-    /// <summary>No extension, and no doubt.</summary>
     public static readonly RowExtensions None = new([], []);
 }

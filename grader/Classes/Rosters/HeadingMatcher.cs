@@ -3,36 +3,43 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Matches the headings of a roster with the known ones in <see cref="RosterWords.Headings"/>.</summary>
-/// <remarks>A heading may say more than a known one. So it is read in four ways, each of which suits only some fields:
+/// <summary>Finds the columns of a roster that hold a given field, such as the e-mail address, by comparing their headings with the known
+/// headings in <see cref="RosterWords.Headings"/>.</summary>
+/// <remarks>
+/// <para>Case, spaces and punctuation are ignored. Real headings often add something to a known one, such as a lab's name or a time zone.
+/// So each heading is reduced to four <i>variants</i>, and each variant may match only the fields for which the removal is safe:</para>
 /// <code>
-/// heading                  reading            matches    for
-/// Student number           as it is           the same   any field
-/// Submitted raft (UTC)     no lab or zone     submitted  a field that may differ between labs
-/// Extension in hours       also no unit       extension  extensions
-/// E-mail (university)      no parenthesis     email      any field but a time or an extension, whose meaning a remark may change
+/// heading                  removed                variant        may match
+/// Student number           nothing                studentnumber  any field
+/// Submitted raft (UTC)     graded lab and zone    submitted      a field that may differ between labs
+/// Extension in hours       the same, and a unit   extension      extensions
+/// E-mail (university)      remark in parentheses  email          any field but a time or extension, whose meaning a remark may change
 /// </code>
-/// If several columns match a field, those of the best <see cref="Rank"/> win.</remarks>
+/// <para>If several columns match a field, those with the best <see cref="Rank"/> win. So 'Team (raft)' beats 'Team' while 'raft' is
+/// graded.</para>
+/// </remarks>
 internal sealed partial class HeadingMatcher
 {
     private static readonly RosterField[] AllFields = Enum.GetValues<RosterField>();
-    private static readonly RosterField[] Times = [RosterField.ExtraDays, RosterField.Submitted];
-    private static readonly RosterField[] AllButTimes = [.. AllFields.Except(Times)];
-    private static readonly RosterField[] DifferingByLab = [RosterField.Group, RosterField.Role, .. Times];
+    private static readonly RosterField[] TimeFields = [RosterField.ExtraDays, RosterField.Submitted];
+    private static readonly RosterField[] NonTimeFields = [.. AllFields.Except(TimeFields)];
+    private static readonly RosterField[] PerLabFields = [RosterField.Group, RosterField.Role, .. TimeFields];
     private static readonly RosterField[] NamesAndIds =
         [RosterField.Name, RosterField.FirstName, RosterField.LastName, .. RosterColumns.Ids];
 
     private readonly LabNames _labs;
-    private readonly ILookup<string, Reading> _readings;
+    private readonly ILookup<string, Variant> _variantsByLetters;
 
-    /// <summary>Reads the headings of some columns.</summary>
+    /// <summary>Prepares to match the headings of the given columns. Other columns never match.</summary>
+    /// <param name="labs">The course's labs, and which lab and parts are being graded.</param>
     public HeadingMatcher(TableRow header, IEnumerable<int> columns, LabNames labs)
     {
         _labs = labs;
-        _readings = columns.SelectMany(column => ReadingsOf(column, header[column])).ToLookup(reading => reading.Letters);
+        _variantsByLetters = columns.SelectMany(column => VariantsOf(column, header[column])).ToLookup(variant => variant.Letters);
     }
 
-    /// <summary>How well a heading matches, the best first.</summary>
+    /// <summary>How well a heading matches, the best first. <c>Shortened</c> is for a variant other than the whole heading, if the heading
+    /// doesn't name the graded lab.</summary>
     private enum Rank
     {
         NamesGradedParts,
@@ -41,38 +48,43 @@ internal sealed partial class HeadingMatcher
         Shortened,
     }
 
-    /// <summary>Returns the name of the zone in a heading; empty if it has none.</summary>
+    /// <summary>Returns the time zone that a heading mentions, such as 'UTC+2'; empty if there is none.</summary>
     public static string ZoneIn(string heading) => ZoneName().Matches(Typography.Plain(heading))
         .FirstOrDefault(name => !name.Groups["short"].Success || Zones.IsAbbreviation(name.Groups["short"].Value))?.Value ?? "";
 
-    /// <summary>Whether a heading is certainly for other work, because it has only a known field and that work's name.</summary>
-    /// <remarks>While 'kv-raft' is graded, 'Extension (raft)' is such a heading, but 'Extension (Raft KV)' may mean either lab.</remarks>
+    /// <summary>Whether a heading certainly belongs to another lab, or to parts of this lab that are not being graded.</summary>
+    /// <remarks>That is certain only if removing the other work's name leaves nothing, or the known heading of a field that may differ
+    /// between labs. While 'kv-raft' is graded, 'Extension (raft)' qualifies, but 'Extension (Raft KV)' doesn't, because it may mean either
+    /// lab.</remarks>
     public static bool IsOnlyForOtherWork(string heading, LabNames labs)
     {
         if (!labs.NamesOtherWork(heading)) return false;
         string rest = labs.WithoutLabs(heading);
         var matcher = new HeadingMatcher(new TableRow(0, [rest]), columns: [0], labs with { Parts = GradedParts.Unknown });
-        return Names.Letters(rest).Length == 0 || DifferingByLab.SelectMany(matcher.ReadingsFor).Any(reading => !reading.DropsRemark);
+        return Names.Letters(rest).Length == 0
+            || PerLabFields.SelectMany(matcher.VariantsMatching).Any(variant => !variant.DropsRemark);
     }
 
     /// <summary>Lists the columns that match a field best, the preferred one first.</summary>
     public int[] BestColumnsFor(RosterField field)
     {
-        var best = ReadingsFor(field).GroupBy(reading => reading.Rank).MinBy(rank => rank.Key)?.ToList() ?? [];
-        // For names and ids, all columns of the best rank are used, even under different headings. Any other field uses only its preferred
-        // heading, so 'Group' is an unknown column beside 'Team'.
-        var used = NamesAndIds.Contains(field) ? best : best.Where(reading => reading.Letters == best[0].Letters);
-        return [.. used.Select(reading => reading.Column).Distinct()];
+        var best = VariantsMatching(field).GroupBy(variant => variant.Rank).MinBy(rank => rank.Key)?.ToList() ?? [];
+        // A student may have several names and ids, so these fields use all columns of the best rank, even under different headings. Any
+        // other field uses only its preferred heading: if there are both 'Team' and 'Group', 'Group' is left as an unknown column.
+        var used = NamesAndIds.Contains(field) ? best : best.Where(variant => variant.Letters == best[0].Letters);
+        return [.. used.Select(variant => variant.Column).Distinct()];
     }
 
     /// <summary>Lists the matches of any rank for a field, with the known heading of each, the preferred heading first.</summary>
     public (string Heading, int Column)[] AllMatchesFor(RosterField field) =>
-        [.. ReadingsFor(field).Select(reading => (reading.Letters, reading.Column))];
+        [.. VariantsMatching(field).Select(variant => (variant.Letters, variant.Column))];
 
-    private IEnumerable<Reading> ReadingsFor(RosterField field) =>
-        RosterWords.Headings[field].SelectMany(known => _readings[known]).Where(reading => reading.Fields.Contains(field));
+    // The result is in the order of the known headings, which is the order of preference.
+    private IEnumerable<Variant> VariantsMatching(RosterField field) =>
+        RosterWords.Headings[field].SelectMany(known => _variantsByLetters[known])
+            .Where(variant => variant.Fields.Contains(field));
 
-    private Reading[] ReadingsOf(int column, string heading)
+    private Variant[] VariantsOf(int column, string heading)
     {
         var rank = RankIfShortened(heading);
         string withoutZone = ZoneIn(heading) is [_, ..] zone ? Typography.Plain(heading).Replace(zone, " ") : heading;
@@ -82,9 +94,9 @@ internal sealed partial class HeadingMatcher
         return
         [
             new(column, Names.Letters(heading), Rank.Exact, AllFields),
-            new(column, string.Concat(withoutLab), rank, DifferingByLab),
+            new(column, string.Concat(withoutLab), rank, PerLabFields),
             new(column, string.Concat(withoutUnit), rank, [RosterField.ExtraDays]),
-            new(column, Names.Letters(withoutRemark), rank, AllButTimes, DropsRemark: true),
+            new(column, Names.Letters(withoutRemark), rank, NonTimeFields, DropsRemark: true),
         ];
     }
 
@@ -94,7 +106,8 @@ internal sealed partial class HeadingMatcher
         return _labs.NamesOwn(heading) ? Rank.NamesLab : Rank.Shortened;
     }
 
-    // If only some parts of a lab are graded, the D of 'Extension D' may be another part, and not 'days'.
+    // Whether a word of the heading is a unit of time. If only some parts of the lab are graded, the D in 'Extension D' may name a part, so
+    // it means days only in unmistakable forms.
     private bool IsUnit(string word, string heading)
     {
         bool isPlainlyDays = ((string[])["(d)", "[d]", " in d"]).Any(form => heading.Contains(form, StringComparison.Ordinal));
@@ -102,8 +115,11 @@ internal sealed partial class HeadingMatcher
         return TimeUnit.Of(word) is not null && !mayBeOtherPart;
     }
 
-    // For example, 'UTC+2', 'Europe/Berlin', '(+02:00)', or what may be an abbreviation (the group 'short'), as in 'CEST' or '(ET)'.
-    // A name is taken with all of its offset, so that a zone such as 'UTC+5.5' is refused, and not cut short.
+    // Matches three forms of a time zone:
+    // - UTC, GMT or a possible abbreviation such as 'CEST' or '(ET)', with an optional offset. The group 'short' captures the
+    //   abbreviation, which ZoneIn then checks. The whole offset is consumed, so that 'UTC+5.5' is rejected later, not read as 'UTC+5'.
+    // - An IANA name, such as 'Europe/Berlin'.
+    // - A bare offset in parentheses or brackets, such as '(+02:00)'.
     [GeneratedRegex(
         @"(?<![A-Za-z])((?i:UTC|GMT)|(?<short>[A-Z]{3,4}|AoE|北京时间|(?<=[(\[])[A-Z]{2}(?=[)\]])))(?![A-Za-z])"
         + @"( ?[+-] ?[0-9]+([:.,h][0-9]+)*)?|[A-Z][a-z]+(/[A-Z][A-Za-z_]+)+([+-][0-9]+)?|(?<=[(\[])[+-][0-9]{1,2}:?[0-9]{2}(?=[)\]])",
@@ -111,6 +127,8 @@ internal sealed partial class HeadingMatcher
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex ZoneName();
 
-    /// <summary>One way to read a column's heading, and the fields for which it may be read so.</summary>
-    private sealed record Reading(int Column, string Letters, Rank Rank, RosterField[] Fields, bool DropsRemark = false);
+    /// <summary>One reduced form of a column's heading, and the fields that it may match.</summary>
+    /// <param name="Letters">What is left of the heading, as lowercase letters and digits.</param>
+    /// <param name="DropsRemark">Whether this is the variant that ends before the first parenthesis.</param>
+    private sealed record Variant(int Column, string Letters, Rank Rank, RosterField[] Fields, bool DropsRemark = false);
 }

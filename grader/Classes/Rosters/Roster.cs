@@ -1,21 +1,23 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>The students of a course.</summary>
+/// <summary>The students of a course, with the lookups by id, name and group that are needed to match submissions with them.</summary>
 /// <remarks>
-/// <para><see cref="RosterFile"/> reads them from a table, such as a registrar's list or the grade file of a learning platform.
-/// <see cref="RosterColumns"/> finds out what each column means, and <see cref="StudentReader"/> reads the rows. <c>People</c> finds a
-/// student by id or name, and <c>Sheets</c> has each platform's grade file. To add a platform there, derive from <see cref="GradeSheet"/>,
-/// call the new class in its <c>Of</c>, and add the name of the platform's import file to its <c>FileNames</c>. Then describe its file in
+/// <para><see cref="RosterFile"/> reads a roster from a table, such as a registrar's list or a <i>grade file</i> (the table of grades from
+/// a learning platform). <see cref="RosterColumns"/> works out what each column means, and <see cref="StudentReader"/> reads the rows. That
+/// involves guessing, and the instructor must be able to check the guesses. So a roster also says how it was read (<see cref="Facts"/>),
+/// which rows were skipped (<see cref="LeftOut"/>), and what is doubtful (<see cref="Notes"/>).</para>
+/// <para>A <i>section</i> is a subdivision of the class, such as the Monday tutorial. A <i>group</i> is the students who have the same
+/// group name. It is a <i>team</i> only if its members submit together, since a group may also be just a tutorial.</para>
+/// <para>To support another platform's grade file, derive from <see cref="GradeSheet"/>, call the new class in <c>GradeSheet.Of</c>, and
+/// add the name of the platform's import file to <c>GradeSheet.FileNames</c>. Then describe the file in
 /// <c>grader/reference/classes.md</c>.</para>
-/// <para>A change must preserve this: the instructor can check how a file was understood. So a roster also says how it was read
-/// (<see cref="Facts"/>), which rows were skipped (<see cref="LeftOut"/>), and what is doubtful (<see cref="Notes"/>).</para>
 /// </remarks>
 internal sealed class Roster(IReadOnlyList<RosterStudent> members)
 {
-    /// <summary>The roster of a course without one: each submission counts separately.</summary>
+    /// <summary>The empty roster, for a class that is graded without one. Each submission then counts separately.</summary>
     public static readonly Roster None = new([]);
 
-    private readonly Dictionary<string, RosterStudent[]> _groups = GroupsOf(members);
+    private readonly Dictionary<string, RosterStudent[]> _groupsByName = IndexGroups(members);
 
     /// <summary>The students, in the order of the file.</summary>
     public IReadOnlyList<RosterStudent> Members => members;
@@ -29,7 +31,9 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     /// <summary>The columns of the file that the students were read from; null unless there is exactly one file.</summary>
     public RosterColumns? Columns => Sources is [var only] ? only.Columns : null;
 
-    /// <summary>The grade file's columns; null without one, or if --roster-sheet has chosen a sheet that may not get the scores.</summary>
+    /// <summary>The columns of the grade file that gets the scores; null if there is no such file.</summary>
+    /// <remarks>It is also null if <c>--roster-sheet</c> has chosen a sheet of that file, because the scores may go to another
+    /// sheet.</remarks>
     public RosterColumns? GradeFileColumns =>
         Sources.FirstOrDefault(source => source.Columns.Options is { TakesScores: true, Sheet: null })?.Columns;
 
@@ -43,21 +47,22 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     public IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>Whether any student is in a group.</summary>
-    public bool HasGroups => _groups.Count > 0;
+    public bool HasGroups => _groupsByName.Count > 0;
 
     /// <summary>Whether any group has several students, so that it matters whether the groups are teams.</summary>
-    public bool HasSharedGroups => _groups.Values.Any(group => group.Length > 1);
+    public bool HasSharedGroups => _groupsByName.Values.Any(group => group.Length > 1);
 
-    /// <summary>Returns the members of a group; none if there is no such group.</summary>
+    /// <summary>Returns the members of a group; empty if there is no such group. Case and punctuation in the name don't matter.</summary>
     public IReadOnlyList<RosterStudent> Group(string name) =>
-        !HasGroups ? [] : _groups.GetValueOrDefault(Names.Slug(name)) ?? _groups.GetValueOrDefault(Names.Letters(name)) ?? [];
+        !HasGroups ? [] : _groupsByName.GetValueOrDefault(Names.Slug(name)) ?? _groupsByName.GetValueOrDefault(Names.Letters(name)) ?? [];
 
-    /// <summary>Whether teams are mostly formed within sections, so that teams of several sections may have one name.</summary>
+    /// <summary>Whether teams are mostly formed within sections, so that different sections may be using the same team names.</summary>
     public bool HasTeamsBySection { get; } = AreMostTeamsWithinSections(members);
 
-    /// <summary>Lists the teams that a group's name may stand for: one for each section, if several sections have such a team.</summary>
-    /// <remarks>For example, Monday and Tuesday may each have a 'Team 1'. Otherwise the list has only the group, which may be
-    /// empty.</remarks>
+    /// <summary>Lists the teams that a group name may stand for. Usually that is just the whole group, which is empty for an unknown
+    /// name.</summary>
+    /// <remarks>But the Monday and Tuesday sections may each have a 'Team 1'. If <see cref="HasTeamsBySection"/>, and at least two sections
+    /// have several of the group's members each, the group is split by section.</remarks>
     public IReadOnlyList<IReadOnlyList<RosterStudent>> TeamsCalled(string name)
     {
         var group = Group(name);
@@ -69,7 +74,8 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     /// <summary>Whether a text is the id or the name of a student, or the name of a group.</summary>
     public bool Knows(string text) => members.Count > 0 && (Index.Find(Person.Called(text)).Rows.Count > 0 || Group(text).Count > 0);
 
-    /// <summary>Whether a name is that of a section, or of a group that doesn't sound like a team.</summary>
+    /// <summary>Whether a name stands for a section. If a group has this name, the name must sound like a tutorial's, as 'Monday'
+    /// does.</summary>
     public bool IsSection(string name) => Group(name) is [var first, ..]
         ? RosterWords.SoundsLikeTutorial(first.Group)
         : Names.Slug(name) is { Length: > 0 } slug && members.Any(member => Names.Slug(member.Section) == slug);
@@ -78,11 +84,11 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     public bool HasOwnId(string text) => Index.Find(Person.Called(text)).Rows
         .Any(member => member.Person.Ids.Any(id => id.Kind is IdKind.Number or IdKind.Login && id.Value == text));
 
-    /// <summary>Adds the ids, times and students of a platform's grade file.</summary>
+    /// <summary>Returns this roster merged with the ids, submission times and additional students of a platform's grade file.</summary>
     public Roster With(Roster gradeFile) => members.Count == 0 ? gradeFile : new RosterMerger(this, gradeFile).Merge();
 
-    // Each group is split by section. At least half of the pieces must have more than one student. Without sections, there are no pieces,
-    // and nothing speaks against it.
+    // Splits each group by section. Teams that span sections tend to break into single students, so at least half of the pieces must have
+    // more than one student. Without sections there are no pieces, and the result is true.
     private static bool AreMostTeamsWithinSections(IReadOnlyList<RosterStudent> members)
     {
         int[] sizes =
@@ -93,18 +99,20 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
         return sizes.Count(size => size > 1) >= sizes.Count(size => size == 1);
     }
 
-    // 'Team 7' is also found as 'team7', unless that could be two groups, like 'Team 1-1' and 'Team 11'.
-    private static Dictionary<string, RosterStudent[]> GroupsOf(IReadOnlyList<RosterStudent> members)
+    // Each group is indexed by its slug, as in 'team-7', and also by its compact name, 'team7'. The compact name is left out if it is
+    // ambiguous, as for 'Team 1-1' and 'Team 11'.
+    private static Dictionary<string, RosterStudent[]> IndexGroups(IReadOnlyList<RosterStudent> members)
     {
         var groups = members.GroupBy(member => Names.Slug(member.Group)).Where(group => group.Key.Length > 0)
             .ToDictionary(group => group.Key, group => group.ToArray());
-        var spellings = groups.ToLookup(group => Names.Letters(group.Key), group => group.Value);
-        foreach (var spelling in spellings.Where(spelling => spelling.Count() == 1)) groups.TryAdd(spelling.Key, spelling.Single());
+        var byCompactName = groups.ToLookup(group => Names.Letters(group.Key), group => group.Value);
+        foreach (var sameName in byCompactName.Where(sameName => sameName.Count() == 1))
+            groups.TryAdd(sameName.Key, sameName.Single());
         return groups;
     }
 }
 
 /// <summary>A file from which students were read.</summary>
 /// <param name="Sheet">The name of the sheet that was read; null for a text file.</param>
-/// <param name="UnreadSheets">The workbook's other sheets, unless the instructor has chosen a sheet or has them ignored.</param>
+/// <param name="UnreadSheets">The workbook's other sheets, unless the instructor has chosen a sheet or said to ignore them.</param>
 internal sealed record RosterSource(UserPath File, RosterColumns Columns, string? Sheet, IReadOnlyList<string> UnreadSheets);

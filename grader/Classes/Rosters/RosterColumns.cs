@@ -4,36 +4,45 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The header of a roster, and the meaning of its columns.</summary>
-/// <remarks>A field gets the columns that the instructor has named with <c>--roster-column</c>, or else those with a known heading (see
-/// <see cref="HeadingMatcher"/>), or else those that a platform's file has in a fixed place. A column for another lab or part, such as
-/// 'Extension (paxos)' while 'raft' is graded, is used only if the instructor names it. Each column that nothing accounts for is listed as
-/// <see cref="Unknown"/>, so that the batch can ask about it.</remarks>
+/// <summary>Works out which columns of a roster hold which <see cref="RosterField"/>, such as the login or the deadline
+/// extension.</summary>
+/// <remarks>
+/// <para>Rosters come from registrars, learning platforms and instructors' own spreadsheets, so they have no fixed layout. A field gets the
+/// columns that the instructor has named with <c>--roster-column</c>, or else those with a known heading (see
+/// <see cref="HeadingMatcher"/>). If the table is a <i>grade file</i>, the table of grades from a platform, the platform's fixed positions
+/// are the last resort. Columns are identified by their zero-based indexes.</para>
+/// <para>One roster may serve all labs. A column for another lab or part, such as 'Extension (paxos)' while 'raft' is graded, is used only
+/// if the instructor names it. A column that nothing accounts for might still affect a score, so it is listed as <see cref="Unknown"/>, and
+/// the instructor can be asked about it.</para>
+/// </remarks>
 internal sealed class RosterColumns
 {
     /// <summary>The fields that identify a student.</summary>
     public static readonly RosterField[] Ids = [RosterField.Login, RosterField.Email, RosterField.Number, RosterField.Id];
 
-    private readonly Dictionary<RosterField, int[]> _columns = [];
+    private readonly Dictionary<RosterField, int[]> _columnsByField = [];
+
+    // Each heading reduced to its lowercase letters and digits, as in 'sisuserid' for 'SIS User ID'.
     private readonly string[] _headingLetters;
 
-    // The order of the steps matters: each one looks at what those before it have found.
+    // The order of the steps matters, because each depends on the columns that the earlier steps have assigned.
     private RosterColumns(TableRow header, TableRow? rowBelow, RosterOptions options, GradeSheet? sheet)
     {
         (Header, Sheet, Options) = (header, sheet, options);
         _headingLetters = [.. header.Cells.Select(Names.Letters)];
-        int[] passedOver = [.. All.Where(column => options.Labs.NamesOtherWork(header[column]) || options.Ignores(header[column]))];
-        var named = options.Columns.Values.SelectMany(Called);
-        var matcher = new HeadingMatcher(header, All.Except(passedOver).Except(named), options.Labs);
+        int[] excluded = [.. All.Where(column => options.Labs.NamesOtherWork(header[column]) || options.Ignores(header[column]))];
+        var named = options.Columns.Values.SelectMany(ColumnsNamed);
+        var matcher = new HeadingMatcher(header, All.Except(excluded).Except(named), options.Labs);
 
         AssignByHeading(matcher);
         Extensions = new ExtensionColumns(header, options, this[RosterField.ExtraDays], matcher.AllMatchesFor(RosterField.ExtraDays));
-        _columns[RosterField.ExtraDays] = [.. Extensions.Levels.SelectMany(level => level)];
-        AssignByPlaceInSheet(passedOver);
+        // Extensions also use the more general columns, as fallbacks for an empty cell.
+        _columnsByField[RosterField.ExtraDays] = [.. Extensions.Levels.SelectMany(level => level)];
+        AssignByPosition(excluded);
         AssignMoodleParticipants(rowBelow);
         ReassignNameBesideFirstName();
 
-        Used = [.. _columns.Values.SelectMany(columns => columns).Distinct().Order()];
+        Used = [.. _columnsByField.Values.SelectMany(columns => columns).Distinct().Order()];
         Assignment = FindAssignment();
     }
 
@@ -43,16 +52,18 @@ internal sealed class RosterColumns
     /// <summary>The row with the headings.</summary>
     public TableRow Header { get; }
 
-    /// <summary>The platform's grade file that the table is; null for any other table.</summary>
+    /// <summary>The table as a platform's grade file; null if it is any other table.</summary>
     public GradeSheet? Sheet { get; }
 
-    /// <summary>The columns that have a meaning, from left to right.</summary>
+    /// <summary>The columns that are assigned to a field, from left to right.</summary>
     public IReadOnlyList<int> Used { get; }
 
-    /// <summary>The column with the lab's scores in a platform's grade file; null if there is none.</summary>
+    /// <summary>The column for this lab's scores in a grade file; null if there is none, or if it is not certain which it is.</summary>
     public int? Assignment { get; }
 
-    /// <summary>The assignments that mention the lab in their names, if it is not stated which assignment is the lab.</summary>
+    /// <summary>The grade file's assignments that may be this lab, because their names mention it.</summary>
+    /// <remarks>It is empty if <see cref="Assignment"/> is known, or if the instructor has named a column with
+    /// <c>--grade-column</c>.</remarks>
     public IReadOnlyList<GradeColumn> PossibleAssignments => field ??= Assignment is not null || Options.GradeColumn is not null ? [] :
     [
         .. from column in Sheet?.Assignments ?? []
@@ -61,10 +72,10 @@ internal sealed class RosterColumns
            select column,
     ];
 
-    /// <summary>The columns that are not read, although neither the instructor nor the platform accounts for them.</summary>
+    /// <summary>The columns that are not read, and that are not known to be harmless.</summary>
     public IReadOnlyList<UnknownColumn> Unknown => field ??= [.. UnknownColumn.In(this)];
 
-    /// <summary>The columns with extensions.</summary>
+    /// <summary>The columns with deadline extensions, by precedence.</summary>
     public ExtensionColumns Extensions { get; }
 
     /// <summary>Whether some column identifies the students.</summary>
@@ -74,12 +85,13 @@ internal sealed class RosterColumns
     public IEnumerable<int> All => Enumerable.Range(0, _headingLetters.Length);
 
     /// <summary>The columns of a field, the preferred one first.</summary>
-    public int[] this[RosterField field] => _columns[field];
+    public int[] this[RosterField field] => _columnsByField[field];
 
     /// <summary>Finds the columns of a platform's grade file.</summary>
     public static RosterColumns Of(GradeSheet sheet, RosterOptions options) => new(sheet.Columns.Head, rowBelow: null, options, sheet);
 
-    /// <summary>Finds the columns of any other table, supposing that a row is its header.</summary>
+    /// <summary>Finds the columns of any other table, assuming that the given row is its header.</summary>
+    /// <param name="rowBelow">The next row, by which Moodle's column of participants is recognized; null if it is not available.</param>
     public static RosterColumns Of(TableRow header, TableRow? rowBelow, RosterOptions options) =>
         new(header, rowBelow, options, sheet: null);
 
@@ -93,59 +105,63 @@ internal sealed class RosterColumns
     /// <summary>Returns the kind of the ids in a column of the field <see cref="RosterField.Id"/>.</summary>
     public IdKind KindOf(int column) => Sheet?.KindOf(column) ?? (HasCanvasIds(column) ? IdKind.Canvas : IdKind.Any);
 
-    /// <summary>Lists the columns that may have the unit of an extension: the next one, and a 'Unit' beside no extension.</summary>
+    /// <summary>Lists the columns that may hold the unit for an extension column, as with '48' and 'hours', the preferred one
+    /// first.</summary>
+    /// <remarks>These are the next column, and any 'Unit' column that doesn't directly follow a column of extensions, to which it would
+    /// belong. Columns that are assigned to a field are left out.</remarks>
     public IEnumerable<int> UnitColumnsOf(int extensionColumn)
     {
-        var headedUnit = All.Where(column => RosterWords.IsOfUnits(Header[column]) && !FollowsExtension(column));
-        return headedUnit.Prepend(extensionColumn + 1).Except(Used);
+        var unitColumns = All.Where(column => RosterWords.IsOfUnits(Header[column]) && !FollowsExtension(column));
+        return unitColumns.Prepend(extensionColumn + 1).Except(Used);
 
         bool FollowsExtension(int column) => column > 0 && RosterWords.SuggestsExtension(Header[column - 1]);
     }
 
-    /// <summary>Returns the name of the zone in a column's heading; empty if it has none.</summary>
+    /// <summary>Returns the time zone that a column's heading mentions; empty if there is none.</summary>
     public string ZoneOf(int column) => HeadingMatcher.ZoneIn(Header[column]);
 
-    /// <summary>Gives a time without a zone the one in its column's heading, as in 'Submitted (UTC)'.</summary>
+    /// <summary>If a time has no zone, applies the zone in its column's heading, as in 'Submitted (UTC)'.</summary>
     /// <exception cref="FormatException">The zone is unknown or ambiguous.</exception>
     public Moment InZoneOf(int column, Moment time) =>
         time.Zone is null && ZoneOf(column) is { Length: > 0 } name ? time with { Zone = Zones.Find(name, time.Clock) } : time;
 
-    /// <summary>Lists the columns in which Moodle's worksheet has extensions; none for any other table.</summary>
+    /// <summary>Lists the status and due-date columns, in which Moodle's worksheet reports extensions; empty for any other table.</summary>
     public IEnumerable<int> MoodlesExtensionColumns() =>
         Sheet is MoodleSheet { DueColumn: { } due } ? Sheet.StatusColumns.Append(due) : Sheet?.StatusColumns ?? [];
 
     /// <summary>Whether a row repeats the header.</summary>
     public bool IsHeader(TableRow row) => Used.All(column => Names.Letters(row[column]) == _headingLetters[column]);
 
-    /// <summary>Names the columns that are used and ignored.</summary>
+    /// <summary>Tells the instructor which columns are used for what, and which are ignored.</summary>
     public string Describe()
     {
         int[] read = [.. Used.Union(MoodlesExtensionColumns()).Order()];
-        var used = read.Select(UseOf);
+        var used = read.Select(DescribeUse);
         if (Assignment is { } scores) used = used.Append($"{Heading(scores)} as the lab's assignment");
         var others = All.Where(column => Header[column].Trim().Length > 0 && column != Assignment).Except(read);
         string ignored = NameList.Of(others.Select(Heading), ", ");
         return $"Columns used: {string.Join(", ", used)}. Ignored: {(ignored.Length > 0 ? ignored : "none")}.";
     }
 
-    /// <summary>Returns a column's heading in quotation marks.</summary>
+    /// <summary>Returns a column's heading for a message, in quotation marks and shortened if it is long.</summary>
     public string Heading(int column) => $"'{PlainText.Line(Header[column].Trim(), most: 60)}'";
 
     private void AssignByHeading(HeadingMatcher matcher)
     {
         foreach (var field in RosterWords.Headings.Keys)
-            _columns[field] = Options.Columns.TryGetValue(field, out string? named) ? [.. Called(named)] : matcher.BestColumnsFor(field);
+            _columnsByField[field] =
+                Options.Columns.TryGetValue(field, out string? named) ? [.. ColumnsNamed(named)] : matcher.BestColumnsFor(field);
     }
 
-    // A platform's file has its columns in the same places in all languages. The platform's id column is used beside any other ids. Any
-    // other column is used only if no heading has matched its field.
-    private void AssignByPlaceInSheet(int[] passedOver)
+    // A platform's grade file has its columns in the same positions in every language. The platform's id column is used in addition to any
+    // other ids, and any other column only if no heading has matched its field. A field that the instructor has named is left alone.
+    private void AssignByPosition(int[] excluded)
     {
-        foreach (var (field, place) in Sheet?.Fields ?? [])
+        foreach (var (field, position) in Sheet?.Fields ?? [])
         {
-            if (place is not { } column || passedOver.Contains(column) || IsAssigned(column)) continue;
+            if (position is not { } column || excluded.Contains(column) || IsAssigned(column)) continue;
             bool isWanted = !Options.Columns.ContainsKey(field) && (field == RosterField.Id || !Has(field));
-            if (isWanted) _columns[field] = [column, .. this[field]];
+            if (isWanted) _columnsByField[field] = [column, .. this[field]];
         }
     }
 
@@ -153,24 +169,25 @@ internal sealed class RosterColumns
     private void AssignMoodleParticipants(TableRow? rowBelow)
     {
         bool beginsWithParticipant = rowBelow is not null && MoodleParticipant.NumberIn(rowBelow[0].Trim()) is not null;
-        if (beginsWithParticipant && !IsAssigned(0)) _columns[RosterField.Id] = [0, .. this[RosterField.Id]];
+        if (beginsWithParticipant && !IsAssigned(0)) _columnsByField[RosterField.Id] = [0, .. this[RosterField.Id]];
     }
 
-    // Beside 'Vorname', 'Name' is the family name.
+    // If there is a column of first names but none of last names, 'Name' means the last name, as in the German 'Vorname' and 'Name'.
     private void ReassignNameBesideFirstName()
     {
         if (!Has(RosterField.FirstName) || Has(RosterField.LastName) || Options.Columns.ContainsKey(RosterField.Name)) return;
-        _columns[RosterField.LastName] = this[RosterField.Name];
-        _columns[RosterField.Name] = [];
+        _columnsByField[RosterField.LastName] = this[RosterField.Name];
+        _columnsByField[RosterField.Name] = [];
     }
 
-    // Moodle's worksheet doesn't say which assignment it is from, so as a mere roster it may be another lab's.
+    // Moodle's worksheet covers one assignment, but doesn't say which. If it serves only as the roster, it may be from another lab, so its
+    // score column counts only if the file also gets this lab's scores.
     private int? FindAssignment() =>
         (Sheet is not MoodleSheet || Options.TakesScores) && Sheet?.AssignmentsFor(Options.Labs, Options.GradeColumn) is [var only]
             ? only.Index
             : null;
 
-    // A plain 'ID' is Canvas's only in a header like that of Canvas's gradebook.
+    // A column called just 'ID' holds Canvas ids only if the header looks like that of Canvas's gradebook.
     private bool HasCanvasIds(int column)
     {
         bool isHeaderOfCanvas = _headingLetters.Any(heading => heading is "sisuserid" or "sisloginid")
@@ -178,16 +195,16 @@ internal sealed class RosterColumns
         return _headingLetters[column] is "canvasid" or "canvasuserid" || (_headingLetters[column] == "id" && isHeaderOfCanvas);
     }
 
-    private string UseOf(int column)
+    private string DescribeUse(int column)
     {
         string heading = Heading(column);
         if (!Used.Contains(column)) return $"{heading} for Moodle's extensions";
-        var field = _columns.First(entry => entry.Value.Contains(column)).Key;
+        var field = _columnsByField.First(entry => entry.Value.Contains(column)).Key;
         string use = Names.Letters(heading) == Names.Letters(NameOf(field)) ? heading : $"{heading} as {NameOf(field)}";
         return AssumptionAbout(field, column) is { } assumption ? $"{use} ({assumption})" : use;
     }
 
-    // A heading may name a unit or a zone in words that are unknown here, so the instructor is told what applies.
+    // A heading may state a unit or a time zone in words that Labs doesn't recognize, so the instructor is told what was assumed.
     private string? AssumptionAbout(RosterField field, int column) => field switch
     {
         RosterField.ExtraDays when ExtensionHeading.Read(Header[column]).Unit is { } unit => $"plain numbers count as {unit.Name}",
@@ -195,10 +212,11 @@ internal sealed class RosterColumns
         _ => null,
     };
 
-    private bool IsAssigned(int column) => _columns.Values.Any(columns => columns.Contains(column));
+    private bool IsAssigned(int column) => _columnsByField.Values.Any(columns => columns.Contains(column));
 
-    // Case, spaces and punctuation don't matter, unless the heading has nothing else, as '#' does. An empty heading names no column.
-    private IEnumerable<int> Called(string heading)
+    // Finds the columns for a heading that the instructor has typed. Case, spaces and punctuation don't matter, unless the heading is only
+    // punctuation, such as '#'. An empty heading, which switches a field off, matches no column.
+    private IEnumerable<int> ColumnsNamed(string heading)
     {
         if (heading.Length == 0) return [];
         string letters = Names.Letters(heading);

@@ -4,26 +4,31 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The page with one student's failures for the instructor, including all seeds and replay commands.</summary>
+/// <summary>Renders the page on which the instructor sees one submission's failures, with the commands that replay them.</summary>
+/// <remarks>The page reveals the seeds and the hidden scenarios, so it is not for students. The layout is in <c>failures.liquid</c>, which
+/// reads the properties of the anonymous objects below by name.</remarks>
 internal static class FailuresPage
 {
-    /// <summary>The file's name in the student's folder.</summary>
+    /// <summary>The page's file name in the submission's folder.</summary>
     public const string Name = "failures.html";
 
-    /// <summary>Writes the page.</summary>
-    /// <param name="report">The student's report, whose points the page repeats.</param>
-    /// <param name="pictures">The pictures of failed runs, as file names by scenario.</param>
-    /// <param name="replay">The writer of the replay commands; null if the sources are gone.</param>
+    /// <summary>Returns the page's HTML. For each scenario, it shows the first failure of each kind.</summary>
+    /// <param name="report">The student's report, which supplies the result and the final points.</param>
+    /// <param name="pictures">The paths of the pictures of failed trials, by scenario name.</param>
+    /// <param name="replay">Builds the replay commands; null if the results folder no longer has the submission's sources.</param>
     public static string Write(StudentReport report, IReadOnlyDictionary<string, string> pictures, SuggestedCommands? replay)
     {
         var result = report.Result;
-        var first = result.Tests.Index().SelectMany(test => test.Item.Failures, (test, failure) => (test.Index, failure.Reason))
-            .DistinctBy(one => one.Reason).ToDictionary(one => one.Reason, one => one.Index);
+        var firstScenarioByReason = result.Tests.Index()
+            .SelectMany(test => test.Item.Failures, (test, failure) => (test.Index, failure.Reason))
+            .DistinctBy(failure => failure.Reason).ToDictionary(failure => failure.Reason, failure => failure.Index);
         return HtmlPage.Write($"{result.Submission}: {report.FinalPoints}", "failures", new
         {
             Release = result.Framework,
             IsOfOtherRelease = result.Framework != Release.Current,
+            // Whether this release would run the same trials from the same seeds as the release that graded the submission.
             HasSameTrials = Release.HasSameTrials(result.Framework),
+            // Why the submission was not run, such as a compiler error.
             Refusal = result.Refusal ?? "",
             Scenarios = result.Tests.Index().Where(test => test.Item.Failures.Count > 0).Select(test => new
             {
@@ -37,13 +42,16 @@ internal static class FailuresPage
                     failure.Reason,
                     Replay = replay?.For(test.Item.Name, failure.Seed)
                         ?? $"The seed was {Hex.Format(failure.Seed)}, but the results folder lacks the sources of this attempt.",
-                    Earlier = first[failure.Reason] == test.Index ? "" : Anchor(first[failure.Reason]),
+                    // If an earlier scenario failed with the same text, the page links there instead of repeating the text.
+                    Earlier = firstScenarioByReason[failure.Reason] == test.Index
+                        ? ""
+                        : Anchor(firstScenarioByReason[failure.Reason]),
                 }),
             }),
         });
     }
 
-    /// <summary>Returns the URL of a failed scenario, from the page of the class.</summary>
+    /// <summary>Returns the URL of a scenario's section on a submission's page, relative to the results folder.</summary>
     /// <param name="student">The submission's name.</param>
     /// <param name="index">The scenario's index in the result.</param>
     public static string Link(string student, int index) => $"{HtmlPage.Link(student, Name)}#{Anchor(index)}";

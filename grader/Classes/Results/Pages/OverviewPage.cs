@@ -5,17 +5,29 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The page of a class: what to check, points by part, each student's scenarios, and similar failures.</summary>
+/// <summary>Renders the instructor's overview of a graded class: what to check before uploading the grades, statistics, a table of all
+/// students, and the failures that several students share.</summary>
+/// <remarks>This class only computes the data. The layout is in <c>overview.liquid</c>, which reads the properties of the anonymous objects
+/// below by name, so the compiler won't notice if a renamed property breaks the template.</remarks>
+/// <param name="rows">All submissions, including those without a result.</param>
+/// <param name="others">The grades of the students for whom no submission counts.</param>
 internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others, CourseRules rules)
 {
-    private const int AlikeMax = 50;
-    private const int NamesMax = 80;
-    private const int BarHeight = 80;
+    private const int SimilarFailuresMax = 50;
+    private const int NamesPerFailureMax = 80;
+    private const int TallestBarPixels = 80;
 
     private readonly GradedSubmission[] _graded = [.. rows.Where(row => row.Result is not null)];
-    private readonly LabResult[] _run = [.. rows.Select(row => row.Result).OfType<LabResult>().Where(result => result.Refusal is null)];
-    private readonly StudentGrade[] _final = [.. rows.SelectMany(row => row.Grades).Concat(others).Where(grade => grade.Score is not null)];
-    private readonly Dictionary<string, string> _names = rows.ToDictionary(row => row.Submission.Name, row => row.Names);
+
+    // A result has a Refusal if the submission was not run, for example because it doesn't compile.
+    private readonly LabResult[] _resultsThatRan =
+        [.. rows.Select(row => row.Result).OfType<LabResult>().Where(result => result.Refusal is null)];
+
+    private readonly StudentGrade[] _finalGrades =
+        [.. rows.SelectMany(row => row.Grades).Concat(others).Where(grade => grade.Score is not null)];
+
+    private readonly Dictionary<string, string> _authorsBySubmission =
+        rows.ToDictionary(row => row.Submission.Name, row => row.Names);
 
     /// <summary>Messages at the top, for example that the results are preliminary.</summary>
     public IReadOnlyList<string> Notices { get; init; } = [];
@@ -23,45 +35,51 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
     /// <inheritdoc cref="Checklist.Notes"/>
     public IReadOnlyList<string> Checks { get; init; } = [];
 
-    /// <summary>The causes of scores that are missing in the platform's grade file, one sentence each.</summary>
+    /// <summary>The reasons why scores are missing from the file for the learning platform, one sentence each.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 
-    /// <summary>Writes the page.</summary>
+    /// <summary>Returns the page's HTML.</summary>
     public string Write()
     {
         var scenarios = ScenarioColumn.Of(_graded.Select(row => row.Result!));
-        var alike = Alike().ToList();
+        var similarFailures = SimilarFailures().ToList();
         var questions = rules.Questions(rows);
         var model = new
         {
-            Unresolved = questions.GroupBy(open => open.Fix).SelectMany(WithOneFix).Concat(Problems).ToArray(),
+            Unresolved = questions.GroupBy(open => open.Fix).SelectMany(DescribeQuestions).Concat(Problems).ToArray(),
+            // A suggestion for an option that would settle open questions at once.
             Shortcuts = OpenQuestion.Shortcut(questions).ToArray(),
             Checklist = new Checklist(rows, others) { Notes = Checks },
             Notices,
             Submissions = rows.Count,
-            Run = _run.Length,
-            NotRun = _graded.Length - _run.Length,
+            Run = _resultsThatRan.Length,
+            NotRun = _graded.Length - _resultsThatRan.Length,
             Failed = rows.Count(row => row.Absence == GradeState.Failed),
             Deadline = rules.Deadline?.ToString() ?? "",
             Parts = Parts(scenarios).ToArray(),
             Histogram = Histogram(),
             Scenarios = scenarios,
             Students = new StudentTable(rows, others, scenarios).Model(),
-            Alike = alike.Take(AlikeMax).ToArray(),
-            AlikeLeftOut = alike.Count - AlikeMax,
-            Identical = _run.GroupBy(result => result.SubmissionHash).Where(same => same.Count() > 1)
-                .Select(same => same.Select(result => _names[result.Submission]).ToArray()).ToArray(),
+            Alike = similarFailures.Take(SimilarFailuresMax).ToArray(),
+            // Negative if all fit. The template shows only a positive number.
+            AlikeLeftOut = similarFailures.Count - SimilarFailuresMax,
+            // Groups of submissions with exactly the same sources.
+            Identical = _resultsThatRan.GroupBy(result => result.SubmissionHash).Where(same => same.Count() > 1)
+                .Select(same => same.Select(result => _authorsBySubmission[result.Submission]).ToArray()).ToArray(),
         };
         return HtmlPage.Write(lab.Title, "overview", model, "class.js");
     }
 
-    // Cases with the same advice have it once, after the last of them.
-    private static IEnumerable<string> WithOneFix(IGrouping<string, OpenQuestion> same)
+    // Returns a list item for each open question. The advice that they share appears only once, in the last item.
+    private static IEnumerable<string> DescribeQuestions(IGrouping<string, OpenQuestion> withSameFix)
     {
-        string cases = same.Count() > 1 ? $" these {same.Count():N0} cases" : "";
-        return same.SkipLast(1).Select(open => $"{open.Problem}.").Append($"{same.Last().Problem}. To decide{cases}, {same.Key}.");
+        string cases = withSameFix.Count() > 1 ? $" these {withSameFix.Count():N0} cases" : "";
+        return withSameFix.SkipLast(1).Select(open => $"{open.Problem}.")
+            .Append($"{withSameFix.Last().Problem}. To decide{cases}, {withSameFix.Key}.");
     }
 
+    // Returns a table row for each part of the lab, and one for the final scores. A part counts each submission once, before penalties and
+    // adjustments. The final scores count each student.
     private IEnumerable<object> Parts(IReadOnlyList<ScenarioColumn> scenarios)
     {
         if (_graded.Length == 0) yield break;
@@ -70,15 +88,17 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
             var tests = _graded.Select(row => row.Result!.Tests.Where(test => test.Part == name));
             yield return Statistics(
                 lab.Parts.FirstOrDefault(part => part.Name == name) is { } known ? $"{name}: {known.Title}" : name,
-                [.. tests.Select(own => ((decimal)own.Sum(test => test.Score), own.Sum(test => test.Points)))]);
+                [.. tests.Select(testsOfPart => ((decimal)testsOfPart.Sum(test => test.Score), testsOfPart.Sum(test => test.Points)))]);
         }
 
-        if (_final.Length > 0) yield return Statistics("Final scores", [.. _final.Select(grade => (grade.Score ?? 0, grade.MaxScore))]);
+        if (_finalGrades.Length > 0)
+            yield return Statistics("Final scores", [.. _finalGrades.Select(grade => (grade.Score ?? 0, grade.MaxScore))]);
     }
 
     private static object Statistics(string title, (decimal Score, int Max)[] scores) => new
     {
         Title = title,
+        // The maximum may differ between results, for example if they come from different releases.
         Points = string.Join(" or ", scores.Select(one => one.Max).Distinct().Order()),
         Median = PointsText.Write(MedianOf([.. scores.Select(one => one.Score).Order()])),
         Mean = scores.Average(one => one.Score).ToString("0.0", CultureInfo.InvariantCulture),
@@ -88,37 +108,40 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
 
     private static decimal MedianOf(decimal[] sorted) => (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
 
+    // Returns the bars of the histogram of final scores. Each is labeled with the lowest percentage that it covers.
     private IEnumerable<object> Histogram()
     {
         int[] counts = new int[StudentTable.Shares + 1];
-        foreach (var grade in _final) counts[StudentTable.ShareOf(grade)]++;
+        foreach (var grade in _finalGrades) counts[StudentTable.ShareOf(grade)]++;
         return counts.Select((count, share) => new
         {
             Title = share == StudentTable.Shares ? "all" : $"{share * 100 / StudentTable.Shares} %",
             Count = count,
-            Height = count * BarHeight / Math.Max(1, counts.Max()),
+            Height = count * TallestBarPixels / Math.Max(1, counts.Max()),
         });
     }
 
-    // Failures of several students that probably have the same bug. Each student links to the first scenario that fails in this way.
-    private IEnumerable<object> Alike() =>
-        from result in _run
+    // Finds the failures that several submissions share, the most widespread first. Failures with the same mark (a signature of the cause)
+    // probably come from the same bug. Each student's name links to their first scenario that fails in this way.
+    private IEnumerable<object> SimilarFailures() =>
+        from result in _resultsThatRan
         from test in result.Tests.Index()
+        // Skip optional scenarios whose code the student hasn't written.
         where !test.Item.IsLeftOut
         from failure in test.Item.Failures
-        group (result.Submission, test.Index, test.Item.Name, failure.Reason) by FailureCause.MarkOf(failure) into same
-        let students = same.DistinctBy(one => one.Submission).ToList()
-        let scenarios = same.DistinctBy(one => one.Name).Count()
+        group (result.Submission, test.Index, test.Item.Name, failure.Reason) by FailureCause.MarkOf(failure) into sameCause
+        let students = sameCause.DistinctBy(one => one.Submission).ToList()
+        let scenarioCount = sameCause.DistinctBy(one => one.Name).Count()
         where students.Count > 1
-        orderby students.Count descending, scenarios descending, same.Key.Kind, students[0].Reason
+        orderby students.Count descending, scenarioCount descending, sameCause.Key.Kind, students[0].Reason
         select new
         {
-            same.Key.Kind,
+            sameCause.Key.Kind,
             students[0].Reason,
             students.Count,
-            Scenario = ScenarioColumn.TitleOf(students[0].Name, _run),
-            OtherScenarios = scenarios - 1,
-            Students = students.Take(NamesMax)
-                .Select(one => new { Name = _names[one.Submission], Link = FailuresPage.Link(one.Submission, one.Index) }),
+            Scenario = ScenarioColumn.TitleOf(students[0].Name, _resultsThatRan),
+            OtherScenarios = scenarioCount - 1,
+            Students = students.Take(NamesPerFailureMax)
+                .Select(one => new { Name = _authorsBySubmission[one.Submission], Link = FailuresPage.Link(one.Submission, one.Index) }),
         };
 }

@@ -2,23 +2,29 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The table of a class, with a map of each student's scenarios whose cells link to the failures.</summary>
+/// <summary>Computes the table of students on the instructor's <see cref="OverviewPage"/>.</summary>
+/// <remarks>
+/// <para>There is one line for each submission, which a team shares, and one for each student without a submission. Besides the points, a
+/// line has a strip of colored cells, one for each scenario. The cell of a failed scenario links to the <see cref="FailuresPage"/>.</para>
+/// <para><c>overview.liquid</c> reads the properties of the anonymous objects below by name, and <c>class.js</c> filters the lines by some
+/// of their values.</para>
+/// </remarks>
+/// <param name="others">The grades of the students for whom no submission counts.</param>
 internal sealed class StudentTable(
     IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others, IReadOnlyList<ScenarioColumn> scenarios)
 {
-    /// <summary>The number of equal ranges of points in the histogram. Each range has a bar, and one more bar is for students with full
-    /// points.</summary>
+    /// <summary>The number of equal ranges into which the histogram divides the scores. Full points get an additional bar.</summary>
     public const int Shares = 10;
 
-    private const int StatesMax = 8;
+    private const int StateFiltersMax = 8;
 
     private readonly string[] _parts = [.. scenarios.Select(scenario => scenario.Test.Part).Distinct()];
 
-    /// <summary>Returns the index of a final score's bar in the histogram.</summary>
+    /// <summary>Returns the index of the histogram bar for a final score, from 0 to <see cref="Shares"/>.</summary>
     public static int ShareOf(StudentGrade grade) =>
         grade.MaxScore > 0 ? (int)Math.Min(Shares, (grade.Score ?? 0) * Shares / grade.MaxScore) : 0;
 
-    /// <summary>Returns what the template shows.</summary>
+    /// <summary>Returns the data for the template.</summary>
     public object Model()
     {
         Line[] lines = [.. rows.Select(row => new Line(row, row.Grades)).Concat(others.Select(grade => new Line(Work: null, [grade])))
@@ -28,9 +34,11 @@ internal sealed class StudentTable(
             Rows = lines.Select(RowOf),
             Parts = _parts,
             Sections = lines.SelectMany(line => line.Sections).Where(section => section.Length > 0).Distinct().Order().ToArray(),
+            // The most common states, such as "not started", get a filter button each.
             States = lines.CountBy(line => line.State).Where(state => state.Key.Length > 0)
-                .OrderByDescending(state => state.Value).Take(StatesMax)
+                .OrderByDescending(state => state.Value).Take(StateFiltersMax)
                 .Select(state => new { Name = state.Key, Count = state.Value }),
+            // Whether the optional columns "Days late" and "Release" are shown.
             HasDays = rows.Any(row => row.Lateness.Days > 0),
             HasReleases = rows.Select(row => row.Result?.Framework ?? "").Except([""]).Count() > 1,
         };
@@ -39,30 +47,36 @@ internal sealed class StudentTable(
     private object RowOf(Line line)
     {
         var (work, result, folder) = (line.Work, line.Work?.Result, line.Work?.Submission.Name ?? "");
-        StudentGrade[] final = [.. line.Grades.Where(grade => grade.Score is not null)];
-        var sums = final.Where(grade => grade.Reason is not null).Select(grade => grade.Arithmetic).Distinct();
-        var tests = (result?.Tests ?? []).Index().ToLookup(test => test.Item.Name);
+        StudentGrade[] scoredGrades = [.. line.Grades.Where(grade => grade.Score is not null)];
+        // A grade has a Reason if the instructor should check it, for example because of a late penalty.
+        var calculationsToCheck = scoredGrades.Where(grade => grade.Reason is not null)
+            .Select(grade => grade.Arithmetic).Distinct();
+        var testsByName = (result?.Tests ?? []).Index().ToLookup(test => test.Item.Name);
         return new
         {
             line.Name,
             line.State,
             Section = line.Sections.FirstOrDefault(""),
-            Points = final.Max(grade => grade.Score) is { } score ? PointsText.Write(score) : "",
+            // Members of a team can have different scores. The line shows the highest, but matches the histogram bar of each member.
+            Points = scoredGrades.Max(grade => grade.Score) is { } score ? PointsText.Write(score) : "",
             Parts = _parts.Select(part => $"{result?.Tests.Where(test => test.Part == part).Sum(test => test.Score)}"),
-            Share = string.Join(' ', final.Select(ShareOf).Distinct()),
+            Share = string.Join(' ', scoredGrades.Select(ShareOf).Distinct()),
             DaysLate = work?.Lateness.Days ?? 0,
             Release = result?.Framework ?? "",
             Report = result is null ? "" : HtmlPage.Link(folder, "report.txt"),
             Failures = result is null ? "" : HtmlPage.Link(folder, FailuresPage.Name),
-            Fails = scenarios.Index().Where(one => result?.Refusal is null && tests[one.Item.Test.Name].Any(test => test.Item.IsOpen))
-                .Select(one => one.Index).ToArray(),
-            Cells = scenarios.Select(scenario => CellOf(folder, scenario, tests[scenario.Test.Name].FirstOrDefault())),
-            // These are shown in place of the cells.
+            // The column indexes of the scenarios that didn't pass; empty if the submission was refused, as when it doesn't compile.
+            Fails = scenarios.Index()
+                .Where(column => result?.Refusal is null && testsByName[column.Item.Test.Name].Any(test => test.Item.IsOpen))
+                .Select(column => column.Index).ToArray(),
+            Cells = scenarios.Select(scenario => CellOf(folder, scenario, testsByName[scenario.Test.Name].FirstOrDefault())),
+            // Text such as "not started". Unless it is empty, it is shown instead of the cells.
             Words = work is null ? Standing.Of(line.Grades[0]) : Standing.StateOf(work).Words,
-            Notes = work is null ? string.Concat(sums) : Standing.Of(work, state: "", sums),
+            Notes = work is null ? string.Concat(calculationsToCheck) : Standing.Of(work, state: "", calculationsToCheck),
         };
     }
 
+    // 'found' is the scenario's result with its index in the submission's result. Its Test is null if that result lacks the scenario.
     private static object CellOf(string folder, ScenarioColumn scenario, (int Index, TestResult? Test) found) => new
     {
         Scenario = scenario,
@@ -76,34 +90,38 @@ internal sealed class StudentTable(
         },
     };
 
-    // A submission with its authors, or a student without one.
+    // A submission with the grades of its authors. For a student without a submission, Work is null and there is exactly one grade.
     private sealed record Line(GradedSubmission? Work, IReadOnlyList<StudentGrade> Grades)
     {
         public string Name => Work?.Names ?? Grades[0].Recipient.Name;
 
         public IEnumerable<string> Sections => Grades.Select(grade => grade.Recipient.Member?.Section ?? "");
 
+        // The name by which the line can be filtered; empty for an ordinary result. A student without a submission may still have a score,
+        // for example one that the instructor has set, but is filed under "no submission".
         public string State => Work is not null ? Work.Question is null ? Standing.StateOf(Work).Name : GradeState.Unresolved
             : Grades[0].State == GradeState.Graded ? GradeState.NoSubmission : Grades[0].State;
     }
 }
 
-/// <summary>A scenario in the map of a class.</summary>
-/// <param name="Test">One result of the scenario, for its name, part and points.</param>
-/// <param name="Run">The number of submissions that ran it.</param>
-/// <param name="Failed">The number of submissions that fail it.</param>
+/// <summary>A scenario's column in the <see cref="StudentTable"/>, with its statistics for the whole class.</summary>
+/// <param name="Test">Any one submission's result of the scenario. It supplies the name, part and points.</param>
+/// <param name="Run">The number of submissions that ran the scenario.</param>
+/// <param name="Failed">How many of those didn't pass it.</param>
 internal sealed record ScenarioColumn(TestResult Test, int Run, int Failed)
 {
-    /// <summary>The name as a sentence; see <see cref="TitleOf"/>.</summary>
+    /// <summary>The name for display; see <see cref="TitleOf"/>.</summary>
     public required string Title { get; init; }
 
-    /// <summary>The share of the submissions that fail it.</summary>
+    /// <summary><see cref="Failed"/> as a percentage of <see cref="Run"/>.</summary>
     public int Percent => Failed * 100 / Math.Max(1, Run);
 
-    /// <summary>Whether it is the first scenario of a later part.</summary>
+    /// <summary>Whether the scenario is the first of its part of the lab, so that a separator precedes it. False in the first
+    /// part.</summary>
     public bool BeginsPart { get; private init; }
 
-    /// <summary>Lists the scenarios of a class by part. Results of different releases may have different ones.</summary>
+    /// <summary>Lists the scenarios that occur in any result, grouped by part. Results of different releases may have different
+    /// scenarios.</summary>
     public static IReadOnlyList<ScenarioColumn> Of(IEnumerable<LabResult> results) =>
     [
         .. results.SelectMany(result => result.Tests, (result, test) => (IsRun: result.Refusal is null, Test: test, Result: result))
@@ -114,16 +132,19 @@ internal sealed record ScenarioColumn(TestResult Test, int Run, int Failed)
                 Title = TitleOf(same.Key, same.Select(one => one.Result)),
             })
             .GroupBy(column => column.Test.Part)
-            .SelectMany((part, earlier) => part.Select((column, i) => column with { BeginsPart = earlier > 0 && i == 0 })),
+            .SelectMany((part, partIndex) => part.Select((column, i) => column with { BeginsPart = partIndex > 0 && i == 0 })),
     ];
 
-    /// <summary>Returns a scenario's name as a sentence. A hidden scenario also gets its number in the reports of these results.</summary>
+    /// <summary>Returns a scenario's name with spaces instead of underscores, followed by its number if it is hidden.</summary>
+    /// <remarks>A student's report may call a hidden scenario only "Hidden scenario 2", and the number lets the instructor identify it. The
+    /// number may differ between results, and then all numbers are listed.</remarks>
     public static string TitleOf(string name, IEnumerable<LabResult> results)
     {
         string title = name.Replace('_', ' ');
         int[] numbers = [.. results.Select(NumberIn).Where(number => number > 0).Distinct().Order()];
         return numbers.Length == 0 ? title : $"{title} (Hidden scenario {string.Join(" or ", numbers)})";
 
+        // Counts from 1. Returns 0 if the result has no hidden scenario of this name.
         int NumberIn(LabResult result) =>
             result.Shown.Tests.Where(test => test.IsHidden).Select(test => test.Name).ToList().IndexOf(name) + 1;
     }
