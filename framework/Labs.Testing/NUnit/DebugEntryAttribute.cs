@@ -24,7 +24,7 @@ public abstract class DebugEntryAttribute : Attribute
         ArgumentNullException.ThrowIfNull(output);
         try
         {
-            // A debugger needs the code as it was compiled, so nothing is instrumented ("woven") here.
+            // A debugger needs the code as it was compiled, so nothing is instrumented here.
             var tested = new TestedSuite(suite);
             var (loaded, place) = (tested.Load(weave: false), tested.Place);
             var last = place.Root is null ? null : new ShownTrials(place.Root).Last();

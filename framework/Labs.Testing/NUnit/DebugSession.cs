@@ -3,7 +3,7 @@ namespace Labs.Testing;
 /// <summary>Runs a single trial of a scenario under a debugger, normally the failed trial whose report the student has just read.</summary>
 /// <remarks>
 /// <para>Reports save their trials in <see cref="ShownTrials"/>. With <c>labs debug --event N</c>, the student can also choose an event of
-/// that trial, before which the debugger then stops. This class serves both a debugged NUnit test and the program that F5 starts.</para>
+/// that trial, before which the debugger then stops.</para>
 /// <para>Labs normally reruns a failed trial, to trace its events or to inspect (<i>probe</i>) its servers. That would hit each breakpoint
 /// several times, so both are turned off here. The trial is rerun only after an exception in the suite, or if a saved list of steps has
 /// passed with a step cut short.</para>

@@ -26,7 +26,7 @@ internal static class LoggerRows
         List<string> rows = startsBelowHead ? [line.Head.TrimEnd(), Indented(words[0], Width)] : [line.Head + words[0]];
         for (int i = 1; i < words.Length; i++)
         {
-            // Every row but the last needs space for the continuation character.
+            // The row may have to end with the continuation character, unless this is the last word.
             int room = i == words.Length - 1 ? Width : Width - continuation.Length;
             if (rows[^1].Length + 1 + words[i].Length <= room)
             {

@@ -61,6 +61,6 @@ internal enum TestOutcome
     /// <summary>The scenario passed, but with fewer trials than grading runs, so it could still fail there.</summary>
     PassedFewTrials,
 
-    /// <summary>The scenario passed with at least as many trials as grading runs.</summary>
+    /// <summary>The scenario passed with at least as many trials as grading runs, or needs only one trial.</summary>
     Passed,
 }

@@ -10,7 +10,7 @@ namespace Labs.Testing;
 internal sealed class ScenarioCommand(Test test) : TestCommand(test)
 {
     // If the session can't be created, for example because a setting is invalid, every test gets the same exception object. Only the first
-    // test fails with it, and the others are skipped, so that the message appears once. The dictionary serves as a set.
+    // test fails with it, and the others are skipped, so that the message appears once.
     private static readonly ConcurrentDictionary<Exception, bool> ReportedErrors = new();
 
     public override TestResult Execute(TestExecutionContext context)
@@ -22,8 +22,8 @@ internal sealed class ScenarioCommand(Test test) : TestCommand(test)
             root = parent;
         try
         {
-            // A test without a method of its own, such as a generated scenario, uses a placeholder in the framework's class Plans. So take
-            // the assembly from the root of the test tree, and that scenario's name from the test instead of the method.
+            // A test without a method of its own, such as a generated scenario, uses a placeholder in the framework's class Plans. So the
+            // method tells neither the assembly nor the scenario's name. Take these from the root of the test tree, and from the test.
             SuiteSession.Of((root as TestAssembly)?.Assembly ?? method.DeclaringType!.Assembly)
                 .Run(method.DeclaringType == typeof(Plans) ? Test.Name : method.Name, result);
         }

@@ -236,7 +236,7 @@ internal sealed class SuiteSession
         return TestOutcome.Unwritten;
     }
 
-    /// <summary>Lists the seeds that are derived from the base seed and the scenario's name, one for each trial.</summary>
+    /// <summary>Lists one seed for each trial, derived from the base seed and the scenario's name in the same way as in a grade.</summary>
     private IEnumerable<ulong> RegularSeedsOf(Scenario scenario)
     {
         ulong start = _settings.Seed ?? Seeds.OfLab(_suite.Lab.Name);

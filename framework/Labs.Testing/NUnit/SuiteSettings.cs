@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// <summary>The settings with which a student can change what <c>dotnet test</c> runs, such as only one part of a lab, or fewer
 /// trials.</summary>
 /// <remarks>They come from environment variables and from the test parameters in the repository's <c>.runsettings</c>. If both have a
-/// setting, the variable wins. An empty value counts as not set.</remarks>
+/// setting, the variable wins.</remarks>
 /// <param name="Trials">The number of trials for each scenario; null for the number in lab.json.</param>
 /// <param name="Seed">The base seed, from which the seeds of all trials are derived; null for the lab's default.</param>
 /// <param name="TimeLimit">The wall-clock time after which a trial is abandoned.</param>

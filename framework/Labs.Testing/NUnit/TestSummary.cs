@@ -110,7 +110,7 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
         if (partsRun.Exists(part => part.HasFewTrials))
             return [Sentence($"Next, run the tests without {settings.TrialsName}.")];
 
-        // A part that gives no points is optional, so it is never suggested.
+        // A part that gives no points is optional, so don't suggest going on with it.
         string lastPart = partsRun[^1].Name;
         var later =
             suite.Scenarios.FirstOrDefault(scenario => scenario.Points > 0 && string.CompareOrdinal(scenario.Part, lastPart) > 0);

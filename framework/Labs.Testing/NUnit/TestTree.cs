@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// <summary>Edits NUnit's tree of discovered tests, so that <c>dotnet test</c> and editors show the scenarios that the course uses, in the
 /// lab's order.</summary>
 /// <remarks>
-/// <para>NUnit finds all scenario methods, and nothing else. But the course's <c>lab.json</c> may leave some methods out. And two kinds of
+/// <para>NUnit finds every scenario that is a method. But the course's <c>lab.json</c> may leave some methods out. And two kinds of
 /// scenario have no method: those that Labs generates, and <i>plans</i>, which are files with the steps of one trial.</para>
 /// <para>This code runs during discovery. It doesn't report errors, but leaves that to the first test, which loads the suite again.</para>
 /// </remarks>
@@ -117,8 +117,8 @@ internal static class TestTree
         return fixture;
     }
 
-    // An optional part of a lab has its own interface (Scenario.Needs), and is unwritten if the submission doesn't implement it. The
-    // submission is loaded only if some scenario needs such an interface.
+    // An optional part of a lab may have its own interface (Scenario.Needs). It is then unwritten if the submission doesn't implement that
+    // interface.
     private static IEnumerable<Scenario> ScenariosOfUnwrittenParts(Scenario[] scenarios, TestedSuite tested)
     {
         if (Array.TrueForAll(scenarios, scenario => scenario.Needs is null))
