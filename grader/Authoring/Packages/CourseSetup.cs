@@ -7,8 +7,8 @@ namespace Labs.Grader.Authoring;
 /// <summary>Assembles the files that a repository needs to build and grade labs with the NuGet packages of Labs, whichever labs it
 /// contains.</summary>
 /// <remarks>A clone of Labs builds the framework from source. The students' repository, and a course created by <c>labs new</c>, use the
-/// packages instead. Both get the same setup from here: launcher scripts, build settings, reference documents, and the feed and version of
-/// the packages. The fixed files come from <see cref="Kit"/>.</remarks>
+/// packages instead. Both get their setup from here, such as launcher scripts, build settings, and the feed and version of the packages.
+/// The fixed files come from <see cref="Kit"/>.</remarks>
 internal static class CourseSetup
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };

@@ -42,7 +42,6 @@ internal static partial class LooseChecks
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Check();
 
-    // Matches a call of one of Rule's factory methods.
     [GeneratedRegex(
         @"\bRule\.(Safety|Progress|Within|AtMost|AtLeast)(?=\()", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex NewRule();

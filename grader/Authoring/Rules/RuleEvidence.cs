@@ -63,9 +63,9 @@ internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? 
         return lines.TrueForAll(line => line.IsFound);
     }
 
-    // Chooses among the searches or, for a rule that only staged scenarios can check, among those. To save time, it narrows them down to
-    // the scenario that the mutant's file names, or else to those of the rule's part of the lab. If there are none, it keeps them all. A
-    // rule's Table is the README's table that states it, which is usually named after a part.
+    // The candidates are the searches, or the staged scenarios if only they can check the rule. To save time, prefer the candidate that the
+    // mutant's file names, and then those of the rule's part of the lab. A rule's Table is the README's table that states it, which is
+    // usually named after a part.
     private List<Scenario> ScenariosFor(Rule rule, Mutant mutant, Subject loadedMutant)
     {
         bool needsSearch = rule.OnlyStaged is null;

@@ -130,8 +130,8 @@ internal sealed class UnstatedTimeLimits
         return usesLimit ? null : $"{call.Expression} checks a rule without waiting for the rule's time; wait with WithinAsync({rule}, ...) instead";
     }
 
-    // [Scenario(LimitSeconds = ...)] limits the virtual time of the whole trial. A hidden scenario may not set it below both the default
-    // and the limits of all visible scenarios.
+    // [Scenario(LimitSeconds = ...)] limits the virtual time of the whole trial. A hidden scenario must allow at least the default time, or
+    // as much as some visible scenario.
     private bool EndsTrialEarly(AttributeArgumentSyntax setting, SemanticModel model) =>
         setting.NameEquals?.Name.Identifier.Text == nameof(ScenarioAttribute.LimitSeconds)
         && model.GetConstantValue(setting.Expression).Value is int seconds

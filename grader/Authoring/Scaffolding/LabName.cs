@@ -31,8 +31,7 @@ internal sealed partial record LabName
             .Replace("$Name$", InCode, StringComparison.Ordinal)
             .Replace("$title$", Title, StringComparison.Ordinal);
 
-    // Lower-case words joined by single hyphens. Each word begins with a letter, so none is empty, which InCode and Title rely on. The last
-    // argument is a timeout in milliseconds.
+    // Lower-case words joined by single hyphens. Each word begins with a letter, so none is empty, which InCode and Title rely on.
     [GeneratedRegex("^[a-z][a-z0-9]*(-[a-z][a-z0-9]*)*\\z", RegexOptions.ExplicitCapture, 60_000)]
     private static partial Regex KebabCase();
 }

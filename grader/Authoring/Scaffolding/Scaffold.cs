@@ -73,7 +73,6 @@ internal sealed partial class Scaffold(LabCatalog catalog)
         }
     }
 
-    // Adds the new projects to the .sln file, grouped under a solution folder.
     private void AddToSlnFile(string folder, IEnumerable<string> written)
     {
         // The project for a student's own tests belongs only in the .sln file of the students' repository.

@@ -19,7 +19,7 @@ namespace Labs.Grader.Authoring;
 /// <param name="Servers">The number of servers; null for the number that each scenario asks for.</param>
 internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong Seed, int Subsets, int? Servers)
 {
-    // The number of trials of a scenario that CanSavePlans checks, at most.
+    // CanSavePlans checks the plans of this many of a scenario's first trials.
     private const int PlansMax = 100;
 
     private static readonly int[] KeepPercentages = [0, 10, 50, 90, 100];
@@ -44,7 +44,7 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
             {
                 threads.Run($"Scenario {index + 1} of {scenarios.Count}", TrialsOf(scenario), trial =>
                 {
-                    // RunsOf is lazy, so each iteration performs one run, and is timed separately.
+                    // A trial with subsets has several runs. They are performed lazily, so each can be timed separately.
                     long runStart = Stopwatch.GetTimestamp();
                     foreach (var result in RunsOf(scenario, Seeds.Derive(Seed, scenario.SeedName, trial)))
                     {

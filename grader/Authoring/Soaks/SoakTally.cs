@@ -23,7 +23,7 @@ internal sealed class SoakTally
     // For each state that the scenario's author has named as worth reaching, the number of trials that reached it, which may be 0.
     private readonly SortedDictionary<string, long> _situations = new(StringComparer.Ordinal);
 
-    // The number of large trials (stress tests), by the reason why they ended without a verdict; None if they reached one.
+    // The number of large trials (stress tests), by the reason why they ended early; None for those that ran to their end.
     private readonly SortedDictionary<EarlyEnd, long> _largeTrials = [];
 
     // For each advisory rule, which warns but costs no points, the number of trials that reported it, and their lowest seed.
