@@ -18,7 +18,7 @@ internal static class TrialReplay
         TrialResult[] firstRuns = [.. pool.RunInOrder(job, [asGraded, asTraced], cancel)];
         cancel.ThrowIfCancellationRequested();
 
-        // A run that was killed gets a second chance. A retry may use twice the memory, so the second chances don't run in parallel.
+        // A run that was killed may be retried. A retry may use twice the memory, so the retries don't run in parallel.
         var graded = pool.Retries.RetryIfKilled(firstRuns[0], job, asGraded, cancel);
         var traced = KilledOrDied.Is(graded) ? graded : pool.Retries.RecordLessIfOverLimit(firstRuns[1], job, asTraced, cancel);
         return (graded, traced);

@@ -18,7 +18,7 @@ internal static class FailureEvidence
         WithEvidenceOnlyForChosen(result, (test, failure) => failure with { Evidence = EvidenceOf(failures.Show(test, failure)) });
 
     /// <summary>Removes the surplus evidence from a result that was merged from <i>shards</i>, the shares of a grade that ran on different
-    /// machines. Each shard stores evidence for all its scenarios, but only the first bugs of the whole grade keep it.</summary>
+    /// machines. A shard doesn't limit its evidence to the first bugs, because only the whole grade shows which those are.</summary>
     public static LabResult AfterMerge(LabResult result) => WithEvidenceOnlyForChosen(result, (_, failure) => failure);
 
     // Passes each chosen failure through "explain", and clears the evidence of all other failures.

@@ -4,8 +4,9 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Draws a <i>picture</i>, an HTML diagram of the failed run, for each of a result's first bugs, and later finds these files
 /// again.</summary>
-/// <remarks>A bug has one picture, however many scenarios it fails. The file's name is the only link to the result: it has the position of
-/// the scenario that was drawn. So a result's scenarios must keep their order between <see cref="Make"/> and <see cref="Find"/>.</remarks>
+/// <remarks>A bug has one picture, however many scenarios it fails. The file's name, which has the position of the scenario that was drawn,
+/// is its only link to the result. So a result's scenarios must keep their order between <see cref="Make"/> and
+/// <see cref="Find"/>.</remarks>
 internal static class FailurePictures
 {
     /// <summary>Returns the name of a picture's file.</summary>

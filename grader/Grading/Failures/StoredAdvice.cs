@@ -4,8 +4,7 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Turns the <i>advice</i> that a result stores, which is its findings that cost no points, into blocks of text for a
-/// report.</summary>
+/// <summary>Turns a result's <i>advice</i>, the findings that cost no points, into blocks of text for a report.</summary>
 /// <remarks>A scenario can have two findings: a wrong state that the student's <i>probe</i> (an optional inspection method) showed in a
 /// passing trial, and a broken rule that is only advisory. A result stores no seed for them, so this class recomputes the seed from the
 /// trial's number, for the command that replays the finding.</remarks>

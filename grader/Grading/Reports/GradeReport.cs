@@ -38,7 +38,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private readonly ReportPlace _place =
         request.Submission.InTerminal(catalog) with { Root = request.Secret is null ? catalog.Root : null };
 
-    // The failure that PrintEarly has shown, or null. The final report starts with the same failure, so that the two agree.
+    // The failure that PrintEarly has shown, or null. If its scenario doesn't pass, the final report starts with the same failure.
     private ShownFailure? _earlyFailure;
 
     // The title and reason of the failure to fix first, with a count of the rows that were printed since.
@@ -127,7 +127,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         PrintBlock(Edits);
     }
 
-    // Advice is the findings that cost no points.
+    // Prints the findings that cost no points.
     private void PrintAdvice(LabResult result)
     {
         var suite = request.Suite.Suite with { Scenarios = request.Scenarios };

@@ -39,7 +39,7 @@ internal sealed class GradeSummary(LabResult result, bool areOwnTests)
     private bool HasFewTrials => IsClean && result.Tests.All(test => test.Trials <= FewTrials);
 
     // Passing every trial doesn't rule out a rare bug, so say how rare it would have to be, as in "fails in fewer than 3 % of runs". The
-    // bound must hold for every scenario, so it comes from the one with the fewest checked trials. It is null if there is none to state.
+    // bound must hold for every scenario, so it comes from the one with the fewest checked trials.
     private string? FailureRateBound => IsClean && result.Tests.Min(test => test.Trials - test.NotChecked) is > FewTrials and var fewest
         ? $"{FailureRate.Describe(0, fewest)}, with 95 % confidence"
         : null;
@@ -65,7 +65,6 @@ internal sealed class GradeSummary(LabResult result, bool areOwnTests)
         if (HasFewTrials) yield return "These are too few trials to find rare failures.";
         if (FailsOnlyInOptionalParts) yield return "Only optional parts have failures, which cost no points.";
         string last = $"{Points}; {Failures}.";
-        // If the line is too wide, move the counts of trials to a line of their own above it.
         if (last.Length > Screen.Width)
         {
             yield return $"{char.ToUpperInvariant(Failures[0])}{Failures[1..]}.";

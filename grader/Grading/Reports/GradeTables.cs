@@ -59,7 +59,6 @@ internal sealed class GradeTables(Lab lab, LabResult result, bool areOwnTests)
         AddRow("bold", "All", result.Tests);
         return table;
 
-        // Adds one row with the sums over some scenarios.
         void AddRow(string style, string name, IReadOnlyList<TestResult> tests)
         {
             string[] cells =

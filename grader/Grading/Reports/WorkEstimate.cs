@@ -42,7 +42,8 @@ internal sealed class WorkEstimate(GradeRequest request)
     }
 
     // Estimates the events of the scenarios that have not begun, as the average of one guess for each neighbour. If the neighbour will end
-    // early, each waiting scenario costs as much as that whole scenario. Otherwise, each waiting run costs as much as its mean trial.
+    // early, each waiting scenario costs as much as that whole scenario. Otherwise, each waiting run costs as much as the neighbour's mean
+    // trial.
     private double EventsNotBegun()
     {
         if (_begun.Count == _scenarios.Count) return 0;
