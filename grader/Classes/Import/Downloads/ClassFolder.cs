@@ -50,8 +50,10 @@ internal static class ClassFolder
         ClassSubmission[] submissions = [.. byIsIgnored[false].Select(named => Open(named.Name, named.Attempts))];
         string names = download.ArchivePath is not null ? $", with names in {download.Names?.EncodingName ?? "UTF-8"}" : "";
         string fact = $"{PlainText.Line(path.Shown)} is read as {platform.Title}{names}: {Count(submissions.Length, "submission")}.";
-        return new ClassListing(
-            submissions, leftOut, [.. byIsIgnored[true].Select(named => named.Name)], fact, unpacker) { Platform = platform };
+        return new ClassListing(submissions, leftOut, [.. byIsIgnored[true].Select(named => named.Name)], fact, unpacker)
+        {
+            Platform = platform
+        };
 
         ClassSubmission Open(string name, IReadOnlyList<Upload[]> attempts)
         {
