@@ -11,8 +11,8 @@ namespace Labs.Grader.Grading;
 /// <para>There are two sets of tests: the lab's scenarios, and the <i>own tests</i>, which the student has written. Usually the lab's
 /// scenarios get the detailed report, and a failure of the own tests gets one line (<see cref="ShowLab"/>). A student who saves the own
 /// tests is working on them, so the roles are swapped until those tests pass (<see cref="ShowOwnTestsFirst"/>).</para>
-/// <para>A run that a save has interrupted also returns no failure. So check <see cref="SavedFiles.HaveChanged"/> before showing or
-/// recording a pass, as <see cref="OutcomeOf"/> does.</para>
+/// <para>A run that a save has interrupted returns no failure, just like a run that has passed. So check
+/// <see cref="SavedFiles.HaveChanged"/> before showing or recording a pass, as <see cref="OutcomeOf"/> does.</para>
 /// </remarks>
 internal sealed class WatchSession : IDisposable
 {
@@ -20,8 +20,7 @@ internal sealed class WatchSession : IDisposable
     private readonly WorkerPool _pool;
     private readonly PassedParts _passedParts = new();
 
-    // A lab's scenarios are grouped into parts, such as "A". These are the optional parts whose code this round has found to be unwritten.
-    // Their failures are ignored.
+    // The lab's optional parts, such as "D", whose code this round has found to be unwritten.
     private readonly SortedSet<string> _leftOutParts = [];
 
     private readonly BuiltSuite _suite;
@@ -233,7 +232,8 @@ internal sealed class WatchSession : IDisposable
     }
 
     // Records which parts have passed or failed, for the screen and for 'labs status'. The scenarios ran in order, so those before the
-    // failure have passed. A part passes only if all its scenarios did, including any that the user has filtered out.
+    // failure have passed. A part counts as passed only if all its scenarios have passed, so never if the user has filtered some of them
+    // out.
     private void RecordParts(
         LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, (Scenario Scenario, TrialResult Result)? failure)
     {

@@ -84,7 +84,6 @@ internal sealed class TraceEventJson : JsonConverter<TraceEvent>
         else JsonSerializer.Serialize(writer, nested, options);
     }
 
-    // Like the other helpers for reading, this first advances to the next element.
     private static long ReadNumber(ref Utf8JsonReader reader)
     {
         reader.Read();

@@ -4,8 +4,8 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>The message with which the grader asks a worker process to run one trial.</summary>
-/// <remarks>It is sent as JSON. Most properties are passed on as the <see cref="TrialOptions"/> of the same name, which
-/// <see cref="TrialExecutor"/> copies one by one. Callers leave <see cref="Images"/>, <see cref="Models"/> and <see cref="MyTests"/> unset:
+/// <remarks>It is sent as JSON. <see cref="TrialExecutor"/> copies the properties that <see cref="TrialOptions"/> also has, one by one, so
+/// a new option must be added there. Callers leave <see cref="Images"/>, <see cref="Models"/> and <see cref="MyTests"/> unset:
 /// <see cref="WorkerProcess"/> fills them in, so that code is sent only if the worker doesn't have it yet.</remarks>
 /// <param name="Number">The trial's number in its scenario, from 0.</param>
 /// <param name="KeepTrace">Whether the run records all its events, for a report.</param>
@@ -14,7 +14,8 @@ namespace Labs.Grader.Grading;
 internal sealed record TrialRequest(
     string Scenario, int Number, ulong Seed, bool KeepTrace = false, IReadOnlyList<SubmissionAssembly>? Images = null)
 {
-    /// <summary>The earlier labs whose code the suite replaces with its own test doubles. Used with <see cref="Images"/>.</summary>
+    /// <summary>The earlier labs whose code the suite replaces with its <i>models</i> (test doubles). Used with
+    /// <see cref="Images"/>.</summary>
     public IReadOnlyList<string> Models { get; init; } = [];
 
     /// <summary>A new build of the student's own tests, to load first; null to keep the current build.</summary>

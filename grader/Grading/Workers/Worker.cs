@@ -56,7 +56,7 @@ internal sealed partial class WorkerJson : JsonSerializerContext;
 /// <param name="Images">The compiled submission: the lab's assembly, then those of the labs that it builds on.</param>
 internal sealed record WorkerJob(SuiteFiles Suite, IReadOnlyList<SubmissionAssembly> Images)
 {
-    /// <summary>The earlier labs whose code the suite replaces with its own test doubles.</summary>
+    /// <summary>The earlier labs whose code the suite replaces with its <i>models</i> (test doubles).</summary>
     public IReadOnlyList<string> Models { get; init; } = [];
 
     /// <summary>The student's own tests, whose scenarios a request may also name; null in every grade that gives points.</summary>

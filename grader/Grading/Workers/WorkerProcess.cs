@@ -31,8 +31,8 @@ internal sealed class WorkerProcess : IDisposable
     // which changes stack traces. Code that looks at a stack trace would then behave differently in a process that has run longer.
     private static readonly ChildKind Short = new(Verb, WorkerJson.Default)
     {
-        // Most objects die with their trial, so a big generation 0 (32 MB) saves collections. The threshold for large objects is raised to
-        // 1 MB, because a server's saved state would often exceed the default, and only a full collection frees large objects.
+        // Most objects die with their trial, so a big generation 0 saves collections. The threshold for large objects is raised, because a
+        // server's saved state would often exceed the default, and only a full collection frees large objects.
         Settings = [("DOTNET_TieredCompilation", 0), ("DOTNET_GCgen0size", 32 << 20), ("DOTNET_GCLOHThreshold", 1 << 20)],
     };
 
@@ -86,7 +86,8 @@ internal sealed class WorkerProcess : IDisposable
     /// <param name="limit">The limit of its processor time, and of the time that it may wait without using any.</param>
     /// <param name="cancel">Cancels the wait; the worker can't be used afterwards.</param>
     /// <returns>The worker's report; if the trial hung or the process died, a report with that failure.</returns>
-    /// <exception cref="WorkerCrashException">The process failed to start, or the runtime crashed. The worker is then unusable.</exception>
+    /// <exception cref="WorkerCrashException">The process died through no fault of the submission, for example because it failed to start
+    /// or the runtime crashed. A kill by the system is reported as a failure instead.</exception>
     public TrialReport Run(WorkerJob job, TrialRequest request, TimeSpan limit, CancellationToken cancel)
     {
         // Assume the worst until a report arrives, so that an exception or a cancellation also marks the worker as unusable.
