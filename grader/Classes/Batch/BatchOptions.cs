@@ -5,49 +5,58 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The submissions of a class, and the options with which their trials run.</summary>
+/// <summary>The input of <c>labs batch</c>, which grades one lab for a whole class: the submissions, and the options with which their
+/// trials run.</summary>
+/// <remarks>A batch can be resumed, and all of its results must be comparable. So an option that affects the trials must also go into
+/// <see cref="Settings"/>, by which a later run notices that the option has changed.</remarks>
 internal record BatchOptions : GradeSettings
 {
-    /// <summary>The course, with the reference solutions and the models that replace lower labs.</summary>
+    /// <summary>The course's repository, and the choice of which earlier labs are replaced by reference solutions or models, so that the
+    /// student's own code for them isn't used.</summary>
     public required SubmissionChoice Course { get; init; }
 
     /// <summary>The course's files that the submissions are compiled with.</summary>
     public required CourseSources CourseSources { get; init; }
 
-    /// <summary>All submissions of the class, by name, even if only a share is graded.</summary>
+    /// <summary>All submissions of the class, sorted by name, even if this run grades only some of them.</summary>
     public required IReadOnlyList<ClassSubmission> Submissions { get; init; }
 
-    /// <summary>Whether results of another release or an earlier suite are replaced.</summary>
+    /// <summary>Whether to grade again the submissions whose results are from another release of Labs, or from an earlier version of the
+    /// suite.</summary>
     public bool Regrade { get; init; }
 
     /// <summary>Whether students' reports contain seeds and replay commands.</summary>
     public required bool ShowsSeeds { get; init; }
 
-    /// <summary>The number of students that are graded at the same time.</summary>
+    /// <summary>The number of submissions that are graded at the same time.</summary>
     public required int Jobs { get; init; }
 
-    /// <summary>The share of the students to grade; null for all.</summary>
+    /// <summary>The slice of the class to grade if several runs divide the work (<c>--shard</c>); null for the whole class.</summary>
     public Shard? Shard { get; init; }
 
-    /// <summary>The submissions to grade again, even if they have results; null to grade all that need it.</summary>
+    /// <summary>The submissions named with <c>--only</c>, which are graded even if they already have results; null to grade all that need
+    /// it.</summary>
     public IReadOnlyList<ClassSubmission>? Only { get; init; }
 
-    /// <summary>The submissions that this run grades.</summary>
+    /// <summary>The submissions that this run is responsible for, including those whose stored results it will keep.</summary>
     public IReadOnlyList<ClassSubmission> Share => Only ?? Shard?.Of(Submissions) ?? Submissions;
 
     /// <summary>Whether students can run the same seeds at home, because the default seeds are used.</summary>
     public bool HasOpenSeeds => Secret is null && BaseSeed == Seeds.OfLab(Suite.Suite.Lab.Name);
 
-    /// <summary>The points of the course's hidden scenarios that this suite lacks.</summary>
+    /// <summary>The points of the hidden scenarios that can't be graded, because this is a student's copy of the course, which lacks them.
+    /// It is 0 in the instructor's copy.</summary>
     public int MissingPoints => Suite.Suite.HiddenPointsBeside(Scenarios);
 
-    /// <summary>Returns the settings that the results are stored with.</summary>
+    /// <summary>Returns the settings that are stored with the results, for comparison with those of later runs.</summary>
     public BatchSettings Settings()
     {
         var lab = Suite.Suite.Lab;
-        var rules = Suite.Suite.Scenarios.Select(scenario => $"{scenario.SeedName} {scenario.Tolerance}")
+        // The last of the settings is a hash of the suite without its points, so that the instructor can change points without regrading.
+        // That hash covers the suite's code, and these other parts of lab.json.
+        var gradingRules = Suite.Suite.Scenarios.Select(scenario => $"{scenario.SeedName} {scenario.Tolerance}")
             .Concat(lab.BuildsOn).Concat(lab.Demands);
-        if (MissingPoints > 0) rules = rules.Append($"without {MissingPoints} hidden points");
+        if (MissingPoints > 0) gradingRules = gradingRules.Append($"without {MissingPoints} hidden points");
         return new BatchSettings(
             lab.Name,
             Suite.SourceHash,
@@ -57,6 +66,6 @@ internal record BatchOptions : GradeSettings
             $"{Scenarios.Count} {Shard.HashOf(Scenarios, Trials)}",
             string.Join(',', Course.ModelsOf(lab).Select(BatchSettings.ModelOf).Concat(Course.WithReference).Append(ReferenceHash)),
             $"{Limits.Time.TotalSeconds}",
-            SourceHash.Of([new SourceFile(Suite.CodeHash, Encoding.UTF8.GetBytes(string.Join('\n', rules)))])[..16]);
+            SourceHash.Of([new SourceFile(Suite.CodeHash, Encoding.UTF8.GetBytes(string.Join('\n', gradingRules)))])[..16]);
     }
 }

@@ -7,22 +7,31 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Prints the progress of a class, as a bar on a terminal or as one line per student, and a summary.</summary>
+/// <summary>Prints the console output of <c>labs batch</c>, which grades a whole class: the work ahead, the progress, and a
+/// summary.</summary>
+/// <remarks>Progress is shown as a bar on a terminal, and otherwise as one line per submission. Note the two ways to print:
+/// <see cref="Print"/> is silenced by <c>--quiet</c>, and <see cref="Write"/> is not.</remarks>
+/// <param name="folder">The results folder, as it is shown in messages.</param>
 internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, string folder, bool isQuiet)
 {
     // The time to compile a submission and start a worker for it.
-    private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan StartupCost = TimeSpan.FromSeconds(3);
 
+    // Submissions finish on several threads at once.
     private readonly Lock _lock = new();
+
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private IReadOnlySet<string> _pending = new HashSet<string>();
-    private TimeLeft? _left;
-    private ProgressTask? _progress;
-    private int _done;
+    private TimeLeft? _timeLeft;
 
-    /// <summary>Prints how the class is read, and which submission counts for whom.</summary>
-    /// <param name="hasFolder">Whether the table was written to the folder for the results.</param>
-    /// <param name="checklist">What will change the points.</param>
+    // Null if no bar is shown.
+    private ProgressTask? _progressBar;
+
+    private int _finishedCount;
+
+    /// <summary>Prints the outcome of a dry run: how the class was read, and which submission counts for which student.</summary>
+    /// <param name="hasFolder">Whether the dry run has a results folder, to which it has written the table of these matches.</param>
+    /// <param name="checklist">The students whose scores will be unusual, for example because of a late penalty.</param>
     public void PrintDryRun(ImportReport import, bool hasFolder, Checklist checklist)
     {
         foreach (string line in import.Facts.Append("").Concat(import.Table.Lines()).Concat(import.Warnings())) Print(line);
@@ -33,12 +42,12 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
         Write($"{request.Suite.Suite.Lab.Name}: {Count(request.Submissions.Count, "submission")} to grade; no trial was run.{table}");
     }
 
-    /// <summary>Prints the work ahead, with an estimate of the time.</summary>
+    /// <summary>Prints the work ahead, with an estimate of the time if it will take long.</summary>
     /// <param name="pending">The names of the submissions that need trials.</param>
     public void Begin(IReadOnlySet<string> pending)
     {
         _pending = pending;
-        _left = new TimeLeft(request.Share.Count, kept: request.Share.Count - pending.Count);
+        _timeLeft = new TimeLeft(request.Share.Count, kept: request.Share.Count - pending.Count);
         Print(
             $"Grading {Count(request.Share.Count, "submission")} for {request.Suite.Suite.Lab.Name}: "
             + $"{Count(request.Scenarios.Count, "scenario")}, "
@@ -47,16 +56,19 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
         if (pending.Count == 0) return;
 
         long trials = pending.Count * request.Scenarios.Sum(scenario => (long)request.TrialsOf(scenario));
+
+        // If the lab doesn't state what a trial costs, assume a tenth of the average time that trials are always allowed.
         var trialTime = request.Suite.Suite.Lab.TrialCost ?? TimeLimits.TrialMean / 10;
-        var time = ((trials * trialTime) + (pending.Count * StartTime)) / Math.Min(request.Jobs, Environment.ProcessorCount);
+        var time = ((trials * trialTime) + (pending.Count * StartupCost)) / Math.Min(request.Jobs, Environment.ProcessorCount);
         string which = pending.Count == request.Share.Count ? "all submissions" : "all submissions that still need trials";
         if (time >= TimeSpan.FromMinutes(2))
             Print($"If {which} were correct, their {trials:N0} trials would take about {TimeLeft.InWords(time)}; submissions that hang take longer.");
     }
 
-    /// <summary>Shows the progress of the preview, and where to find it.</summary>
+    /// <summary>Runs the preview, a quick first pass with few trials, while showing its progress. Then says where its results
+    /// are.</summary>
     /// <param name="trials">The number of trials of each scenario.</param>
-    /// <param name="run">The work, which gets a callback for each finished student.</param>
+    /// <param name="run">Does the work, and calls the given action for each finished submission.</param>
     public void WatchPreview(int trials, Action<Action<ClassSubmission>> run)
     {
         Print($"First each submission gets {Count(trials, "trial")} of each scenario, for preliminary results.");
@@ -64,46 +76,48 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
         Print($"{Path.Combine(folder, "index.html")} has preliminary results after {TimeLeft.InWords(_watch.Elapsed)}; the full grade continues from there.");
     }
 
-    /// <summary>Shows the progress of the grading.</summary>
+    /// <summary>Runs the full grading while showing its progress, which <see cref="Finished"/> advances.</summary>
     public void Watch(Action run) => console.Watch(isQuiet, "Starting", request.Share.Count, bar =>
     {
-        _progress = bar;
+        _progressBar = bar;
         run();
     });
 
-    /// <summary>Prints that a submission is finished, with the points that count.</summary>
+    /// <summary>Reports that a submission is finished, by advancing the bar or by printing its score. Any thread may call this.</summary>
+    /// <param name="existed">Whether the result of an earlier run was kept.</param>
     public void Finished(GradedSubmission graded, bool existed)
     {
         var (submission, result) = graded;
         lock (_lock)
         {
-            if (_progress is null)
+            if (_progressBar is null)
             {
-                Print($"{++_done}/{request.Share.Count} {submission.Name}: {Outcome(graded)}");
-                // Submissions that can't run don't help to estimate the time of the others.
+                Print($"{++_finishedCount}/{request.Share.Count} {submission.Name}: {Outcome(graded)}");
+                // A kept result takes no time, and nor does a refusal (a submission that can't be run, as after a compile error). So these
+                // say nothing about how long the other submissions will take.
                 bool isQuick = existed || result is { Refusal: not null };
-                string? left = _pending.Contains(submission.Name) ? _left?.Finished(isQuick) : null;
+                string? left = _pending.Contains(submission.Name) ? _timeLeft?.Finished(isQuick) : null;
                 if (left is not null) Print(left);
                 return;
             }
 
-            _progress.Increment(1);
-            _progress.Description = Markup.Escape(submission.Name);
+            _progressBar.Increment(1);
+            _progressBar.Description = Markup.Escape(submission.Name);
         }
     }
 
-    /// <summary>Prints the summary line.</summary>
+    /// <summary>Prints the totals of the run, what the instructor must still do, and where the results are.</summary>
     public void PrintSummary(IReadOnlyList<GradedSubmission> rows)
     {
-        int full = rows.Count(row =>
+        int withFullPoints = rows.Count(row =>
             row.Result is { } result && row.Question is null && (row.FinalScore ?? row.Lateness.ScoreOf(result.Score)) >= result.MaxScore);
         int refused = rows.Count(row => row.Result?.Refusal is not null);
         int failed = rows.Count(row => row.Absence == GradeState.Failed);
-        int waiting = rows.Count(row => row.Absence == GradeState.NotGraded);
-        string grader = failed == 0 ? "" : $"; the grader failed on {failed:N0}";
-        if (waiting > 0) Write($"{Count(waiting, "submission")} {(waiting == 1 ? "has" : "have")} no result yet; --resume without --only grades them.");
+        int notGraded = rows.Count(row => row.Absence == GradeState.NotGraded);
+        string aboutFailures = failed == 0 ? "" : $"; the grader failed on {failed:N0}";
+        if (notGraded > 0) Write($"{Count(notGraded, "submission")} {(notGraded == 1 ? "has" : "have")} no result yet; --resume without --only grades them.");
         Write(
-            $"{request.Suite.Suite.Lab.Name}: {Count(rows.Count, "submission")}, {full:N0} with all points, {refused:N0} not run{grader}; "
+            $"{request.Suite.Suite.Lab.Name}: {Count(rows.Count, "submission")}, {withFullPoints:N0} with all points, {refused:N0} not run{aboutFailures}; "
             + $"in {_watch.Elapsed.TotalSeconds:0.0} s.");
         var questions = request.Rules.Questions(rows);
         if (questions.Count > 0)
@@ -130,10 +144,11 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     /// <summary>Prints a line, even if only the summary is wanted.</summary>
     public void Write(string line) => console.Print(line);
 
+    // Describes a submission's score, followed by anything unusual about it.
     private string Outcome(GradedSubmission graded)
     {
-        string words = Standing.Of(graded);
-        if (graded.Result is not { } result) return words;
-        return new ReportTerms(request.Rules, graded, result).Heading + (words.Length == 0 ? "" : $"; {words}");
+        string standing = Standing.Of(graded);
+        if (graded.Result is not { } result) return standing;
+        return new ReportTerms(request.Rules, graded, result).Heading + (standing.Length == 0 ? "" : $"; {standing}");
     }
 }

@@ -4,29 +4,33 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>A class to grade: the options, and the rules that were built from them.</summary>
+/// <summary>Everything that <c>labs batch</c> needs to grade a class: the options, and the rules that were built from them.</summary>
 internal sealed record BatchRequest : BatchOptions
 {
     [SetsRequiredMembers]
     public BatchRequest(BatchOptions options, CourseRules rules, KeptResults kept)
         : base(options) => (Rules, Kept) = (rules, kept);
 
-    /// <summary>The course's rules about authors and deadlines.</summary>
+    /// <summary>The rules that turn results into scores: who wrote a submission, which of its versions counts, and the late
+    /// penalty.</summary>
     public CourseRules Rules { get; }
 
-    /// <summary>The rules that say which stored results need no new trials.</summary>
+    /// <summary>Decides which results of earlier runs are still valid, and so need no new trials.</summary>
     public KeptResults Kept { get; }
 
-    /// <summary>Returns the writer of commands that replay a submission's result; null if its sources are gone.</summary>
-    /// <remarks>A command that a result has stored may name a folder that now has another attempt.</remarks>
+    /// <summary>Returns a builder of the command lines that replay a submission's failures; null if there is no result, or if only the
+    /// result has survived and the sources are lost.</summary>
+    /// <remarks>The commands stored in a result can't be used, because the folder that they name may since have been overwritten by a newer
+    /// upload.</remarks>
     public SuggestedCommands? ReplayOf(GradedSubmission graded)
     {
         if (graded is not { Result: { } result, Counted.StandInResult: null }) return null;
-        var line = new SuggestedCommands(result.Lab, Rules.PathOf(graded.Submission, graded.Counted).Shown, Course.WithReference);
-        return line.WithModels(Suite.Suite.Lab, result.Models) with { Plans = Suite.Plans, NamedRelease = result.Framework };
+        var commands = new SuggestedCommands(result.Lab, Rules.PathOf(graded.Submission, graded.Counted).Shown, Course.WithReference);
+        return commands.WithModels(Suite.Suite.Lab, result.Models) with { Plans = Suite.Plans, NamedRelease = result.Framework };
     }
 
-    /// <summary>Makes the report that the student gets, if the submission has a result.</summary>
+    /// <summary>Makes the report that the student gets, with the final score and its explanation. The submission must have a
+    /// result.</summary>
     public StudentReport Report(GradedSubmission graded)
     {
         var terms = new ReportTerms(Rules, graded, graded.Result!);

@@ -3,59 +3,70 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Starts a batch in a results folder, or resumes it. It refuses to mix results that can't be compared.</summary>
+/// <summary>Starts or resumes a batch (the grading of one lab for a whole class) in a results folder, and refuses a run whose results would
+/// not be comparable with those already there.</summary>
+/// <remarks>The folder records the <see cref="BatchSettings"/> of earlier runs in <see cref="ResultsFolder.Batches"/>, with one entry for
+/// each release of Labs and each version of the suite. Other options for the trials, such as other seeds, need a new folder. Changed tests
+/// need <c>--regrade</c>. A new release or changed points are accepted, and add an entry.</remarks>
 internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
 {
-    private readonly BatchSettings _now = request.Settings();
+    private readonly BatchSettings _settings = request.Settings();
 
     private Suite Suite => request.Suite.Suite;
 
-    /// <summary>Refuses to continue complete results with a suite that lacks the hidden scenarios. This writes nothing.</summary>
+    /// <summary>Refuses to resume with a suite that lacks the hidden scenarios if the folder has results that include them. This writes
+    /// nothing.</summary>
+    /// <remarks>The <i>handout</i>, the students' copy of the course, has no hidden scenarios. An instructor who ran the batch there by
+    /// mistake would replace complete grades with incomplete ones.</remarks>
     /// <exception cref="InputException">The folder has such results.</exception>
     public void ProtectCompleteResults()
     {
-        // A handout from before the hidden scenarios were written doesn't know that it lacks them.
+        // MissingPoints usually reveals a handout. But a handout made before the hidden scenarios were written doesn't know that it lacks
+        // them, so the stored results must be searched for scenarios that it doesn't have.
         bool mayLackHidden = !request.Course.Catalog.IsInstructors && !Suite.Scenarios.Any(scenario => scenario.IsHidden);
         if (request.MissingPoints == 0 && !mayLackHidden)
             return;
 
         var stored = results.Graded().Select(name => new SubmissionFolder(results, name).Find()).OfType<LabResult>();
-        var complete = stored.Where(result => result.Lab == _now.Lab && result.HiddenPoints == 0);
+        var complete = stored.Where(result => result.Lab == _settings.Lab && result.HiddenPoints == 0);
         if (!complete.Any(HasScenariosThatSuiteLacks))
             return;
 
         throw new InputException(
-            $"{results.Folder} has complete results, but this copy of {_now.Lab} lacks the hidden scenarios, so its grades would be "
+            $"{results.Folder} has complete results, but this copy of {_settings.Lab} lacks the hidden scenarios, so its grades would be "
             + $"incomplete; run the command in your own course, not in a handout, or name a new folder. {ResultsLayout.CopyAdvice}");
     }
 
-    /// <summary>Starts a new batch in the folder, or adds this run's settings to the batch that it has.</summary>
-    /// <param name="resume">Whether the folder may have results.</param>
-    /// <exception cref="InputException">The folder has results of another batch, or has results although none should be kept.</exception>
+    /// <summary>Starts a new batch in the folder, or checks this run's settings against the existing batch and records them.</summary>
+    /// <param name="resume">Whether the instructor has asked to continue. If not, the folder must have no results.</param>
+    /// <exception cref="InputException">The folder has incompatible results, or has results although <paramref name="resume"/> is
+    /// false.</exception>
     public void Open(bool resume)
     {
-        results.Open(_now.ToString(), resume);
+        results.Open(_settings.ToString(), resume);
         foreach (var earlier in results.Batches)
         {
-            if (_now.DifferenceFrom(earlier) is { } difference) throw AnotherBatch(difference, $"\n  then: {earlier}\n  now:  {_now}");
+            if (_settings.DifferenceFrom(earlier) is { } difference) throw AnotherBatch(difference, $"\n  then: {earlier}\n  now:  {_settings}");
         }
 
-        if (results.Batches.Contains(_now))
+        if (results.Batches.Contains(_settings))
             return;
 
-        if (!results.Batches.Any(_now.HasSameReleaseAndCode))
+        // If the release or the suite's code is new, DifferenceFrom could not compare the scenarios, so other checks are needed.
+        if (!results.Batches.Any(_settings.HasSameReleaseAndCode))
         {
             RefuseChangedSuite();
             RefuseOtherParts();
         }
 
-        results.Add(_now);
+        results.Add(_settings);
     }
 
     private bool HasScenariosThatSuiteLacks(LabResult complete) =>
         request.MissingPoints > 0 || complete.Tests.Any(test => test.IsHidden && Suite.Find(test.Name) is null);
 
-    // After an upgrade, old results stay. But if the suite has changed within one release, all students must get the same tests.
+    // An upgrade of Labs may change the suite, and the old results are then kept. But if this release has already graded with other tests,
+    // the instructor has changed them, and must regrade so that all students get the same tests.
     private void RefuseChangedSuite()
     {
         if (request.Regrade || !results.Batches.Any(settings => settings.Release == Release.Current))
@@ -63,22 +74,24 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
 
         string cause = request.MissingPoints == 0 && request.Kept.AllCounted().Any(result => result.HiddenPoints > 0)
             ? $"{results.Folder} was graded without the hidden scenarios"
-            : $"the suite of {_now.Lab} has changed since {results.Folder} was graded";
+            : $"the suite of {_settings.Lab} has changed since {results.Folder} was graded";
         throw new InputException($"{cause}; add --regrade to grade all submissions again");
     }
 
-    // Two suites have different scenarios, so only a stored result shows whether --part has changed.
+    // Refuses a change of --part. The settings have only a hash of the scenarios, which differs between two suites anyway. So this looks at
+    // a stored result to see which parts were graded.
     private void RefuseOtherParts()
     {
         if (request.Kept.AllCounted().FirstOrDefault() is not { } stored)
             return;
 
-        // A part that today's suite lacks doesn't show what the instructor chose.
+        // Ignore the parts that today's suite no longer has, because the instructor can't select them any more.
         var partsThen = stored.Tests.Select(test => test.Part).Intersect(Suite.Scenarios.Select(scenario => scenario.Part)).ToHashSet();
         var partsNow = request.Scenarios.Select(scenario => scenario.Part).ToHashSet();
         int pointsNow = request.MissingPoints + request.Scenarios.Sum(scenario => scenario.Points);
 
-        // The suite may have gained a part, such as an optional one, while the total has stayed the same.
+        // More parts with the same total of points mean that the suite has gained a part, such as an optional one, and not that the
+        // instructor has selected more.
         bool hasOnlyGainedParts = partsThen.IsSubsetOf(partsNow) && stored.MaxScore + stored.HiddenPoints == pointsNow;
         if (!partsThen.SetEquals(partsNow) && !hasOnlyGainedParts)
             throw AnotherBatch($"other scenarios (--part {string.Join(',', partsThen.Order(StringComparer.Ordinal))})", "");

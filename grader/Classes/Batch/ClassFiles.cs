@@ -3,33 +3,44 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Writes the files about a whole class.</summary>
-/// <remarks>Apart from the preview, they are written only after all grading, so interrupting and resuming the batch doesn't change
-/// them.</remarks>
+/// <summary>Writes what the instructor gets from grading a class: the gradebook, the overview page, the students' reports, and the file to
+/// import into the learning platform. It also words the warnings and notes that go with them.</summary>
+/// <remarks>
+/// <para>Apart from the preview, these files are written only after all grading, so they come out the same if the batch is interrupted and
+/// resumed. The gradebook and <c>inputs.csv</c> must be written last.</para>
+/// <para>A grade is <i>incomplete</i> if it was made with a copy of the course that lacks the hidden scenarios. Such a grade must not reach
+/// the platform.</para>
+/// </remarks>
 internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
 {
+    // Null unless there is something to say about graded parts of the lab that are not due.
     private readonly UndueParts? _undue = UndueParts.Of(request);
 
-    /// <summary>The platform's grade file to fill; null if there is none.</summary>
+    /// <summary>The table of grades that the instructor has exported from the learning platform, to be filled in; null if there is
+    /// none.</summary>
     public GradeFile? GradeFile { get; init; }
 
     /// <summary>The folder for the students' reports; null for none.</summary>
     public UserPath? Feedback { get; init; }
 
-    /// <summary>The record of the files that the scores are computed from, as they were read; see <see cref="BatchInputs"/>.</summary>
+    /// <summary>The content for <c>inputs.csv</c>, by which <c>labs course</c> notices that the gradebook is out of date.</summary>
+    /// <remarks>Each row has the path of an input such as the roster (<c>file</c>), and a hash of its content when it was read
+    /// (<c>hash</c>). For the grade file, a row covers only the column whose heading is in <c>column</c>. See
+    /// <see cref="BatchInputs"/>.</remarks>
     public required string Inputs { get; init; }
 
-    /// <summary>The warning about the options of an earlier run that this one lacks.</summary>
+    /// <summary>The lines of a warning about the options that an earlier run had, but this run lacks.</summary>
     public IReadOnlyList<string> DroppedOptions { get; set; } = [];
 
-    /// <summary>The warnings about the decisions that have no effect, for the list to check.</summary>
+    /// <summary>The warnings about rows of <c>decisions.csv</c> that have no effect, which go into the <see cref="Checklist"/>.</summary>
     public IReadOnlyList<string> IneffectiveDecisions { get; set; } = [];
 
     /// <summary>The warnings about the command's options, for the top of the overview.</summary>
     public IEnumerable<string> Warnings =>
         DroppedOptions.Concat(_undue is { IsWarning: true } ? [_undue.Text] : []).Concat(GradeFile?.Warnings ?? []);
 
-    /// <summary>Refuses an input that lies where the batch writes, such as a grade file that is saved as the results' own.</summary>
+    /// <summary>Refuses an input file that the batch would overwrite, such as an export saved as <c>canvas.csv</c> in the results
+    /// folder.</summary>
     /// <exception cref="InputException">There is such an input.</exception>
     public void ProtectInputs(IEnumerable<UserPath> inputs)
     {
@@ -40,19 +51,21 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
             if (Feedback is not null) Protect(input, Feedback, name => name == FeedbackFolder.CommentsName);
         }
 
-        void Protect(UserPath input, UserPath folder, Predicate<string> isFileOfClass)
+        // The batch writes some files with fixed names into the folder, and a subfolder for each submission. So the first segment of the
+        // input's relative path decides. It is ".." for an input outside the folder.
+        void Protect(UserPath input, UserPath folder, Predicate<string> isFixedName)
         {
             string entry = Path.GetRelativePath(RealPath.Of(folder), RealPath.Of(input)).Split(Path.DirectorySeparatorChar)[0];
-            if (isFileOfClass(entry) || submissions.Contains(entry))
+            if (isFixedName(entry) || submissions.Contains(entry))
                 throw new InputException($"{input} would be overwritten, because the batch writes {folder.Combine(entry)}; move your file out of {folder}, and give its new path");
         }
     }
 
-    /// <summary>Lists what a dry run knows of the scores to check.</summary>
+    /// <summary>Builds the list of scores that the instructor should check, as far as it is known without running trials.</summary>
     public Checklist ChecklistOfDryRun(IReadOnlyList<GradedSubmission> rows) =>
-        new(rows, GradesWithoutSubmission(rows)) { Notes = Checks(filled: null) };
+        new(rows, GradesWithoutSubmission(rows)) { Notes = ChecklistNotes(filled: null) };
 
-    /// <summary>Says which grades are incomplete, or will be, in one message; there is none if all are complete.</summary>
+    /// <summary>Returns one message about the grades that are or will be incomplete, or nothing if all are complete.</summary>
     public IEnumerable<string> Incomplete(IReadOnlyList<GradedSubmission> rows)
     {
         string effect = $"These scores are left out of grade files and course totals. {IncompleteGrade.Fix}";
@@ -62,7 +75,8 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
             .Select(note => $"{note} {effect}");
     }
 
-    /// <summary>Writes the preliminary page of a class after a few trials.</summary>
+    /// <summary>Writes a preliminary overview after a few trials, and preliminary reports for the submissions without a final
+    /// result.</summary>
     public void WritePreview(int trials, IReadOnlyList<GradedSubmission> rows)
     {
         string notice = $"Preliminary: {Count(trials, "trial")} of each scenario. Points may still be lost.";
@@ -79,31 +93,36 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     public IEnumerable<string> Write(IReadOnlyList<GradedSubmission> rows)
     {
         results.Tidy();
-        var others = GradesWithoutSubmission(rows);
-        var filled = GradeFile?.Fill(ScoresForGradeFile(rows, others), Teams(rows));
-        var notes = new Checklist(rows, others) { Notes = [.. Checks(filled), .. filled?.Problems ?? []] }.Lines().ToList();
-        string gradebook = Gradebook.Write(rows, others);
+        var withoutSubmission = GradesWithoutSubmission(rows);
+        var filled = GradeFile?.Fill(ScoresForGradeFile(rows, withoutSubmission), Teams(rows));
+        var notes = new Checklist(rows, withoutSubmission) { Notes = [.. ChecklistNotes(filled), .. filled?.Problems ?? []] }
+            .Lines().ToList();
+
+        // Tell the instructor what has changed since the last run, whose gradebook is still in the folder.
+        string gradebook = Gradebook.Write(rows, withoutSubmission);
         var seenInEarlierRun = rows.Where(WasSeenInEarlierRun).Select(row => row.Submission.Name).ToHashSet();
         notes.AddRange(ClassChanges.Between(results.LastGradebook(), gradebook, known: seenInEarlierRun));
         var rescored = ClassChanges.Rescored(results.LastGradebook(), gradebook);
         string[] aboutClones = [.. new ReleaseNotices(request, results).AboutDefaultForClones(rows, rescored)];
         notes.AddRange(aboutClones);
+
         var graded = rows.Where(row => row.Result is not null).Select(row => (Row: row, Report: request.Report(row))).ToList();
         foreach (var (row, report) in graded) Write(row, report, results.Of(row.Submission).PicturesOf(report.Result));
         if (filled is not null) results.Write(filled.Name, filled.Content);
         if (Feedback is not null) notes.AddRange(new FeedbackFolder(Feedback, results).Write(graded, request.Rules.Authorship.Roster));
         string[] outdated = Outdated([.. graded.Select(one => one.Row.Submission.Name)], gradebook, filled);
         notes.AddRange(outdated);
-        results.Write(ResultsLayout.PageName, Overview(rows, others, [.. aboutClones, .. outdated], filled));
+        results.Write(ResultsLayout.PageName, Overview(rows, withoutSubmission, [.. aboutClones, .. outdated], filled));
 
-        // The gradebook comes after the reports. If this is interrupted, the next run can still find all changes.
+        // Replace the old gradebook only after the reports. If this run is killed earlier, the next run still has the old gradebook to
+        // compare with, and so finds all changes.
         results.Write(ResultsLayout.GradebookName, gradebook);
         // This file marks the batch as finished.
         results.WriteShared(ResultsLayout.Inputs, Inputs);
         return notes;
     }
 
-    // An incomplete grade must not reach the platform.
+    // Leaves out incomplete grades. If this run lacks the hidden scenarios, that includes the grades of students without a submission.
     private FinalScore[] ScoresForGradeFile(IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> withoutSubmission) =>
     [
         .. rows.Where(row => !row.IsIncomplete).SelectMany(row => row.Grades).Concat(request.MissingPoints > 0 ? [] : withoutSubmission)
@@ -111,10 +130,13 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
             .Select(grade => new FinalScore(grade.Recipient.Person, grade.Score!.Value, grade.MaxScore)),
     ];
 
+    // Whether an earlier run already saw the version that counts. If so, a change of sources in the gradebook is not a resubmission.
     private bool WasSeenInEarlierRun(GradedSubmission row) =>
         row.Counted.Recorded is not null || request.Rules.Seen.Has(row.Submission.Name, row.Counted);
 
-    // The members of a team may each have a copy of its submission. Canvas's download shows this even if the roster has no teams.
+    // Groups the students into teams, so that the grade file can warn if Canvas would give one member's score to the others. Teammates may
+    // each have their own copy of the submission, which Canvas's download reveals even if the roster has no teams. All copies of a
+    // submission get the same key, the first of their names.
     private IEnumerable<Person[]> Teams(IReadOnlyList<GradedSubmission> rows)
     {
         var authorship = request.Rules.Authorship;
@@ -126,7 +148,8 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
                select team.ToArray();
     }
 
-    // Names all that earlier runs made from the grades, and that this run hasn't written again.
+    // Warns about the files that earlier runs made from the grades and that this run hasn't rewritten, since these may be out of date.
+    // "reported" names the submissions that got a report in this run.
     private string[] Outdated(string[] reported, string gradebook, FilledGradeFile? filled)
     {
         var oldResults = results.Graded().Except(reported);
@@ -140,7 +163,8 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         ];
     }
 
-    private string[] Checks(FilledGradeFile? filled) =>
+    // The general remarks at the end of the checklist. "filled" is null if there is no grade file, and in a dry run or a preview.
+    private string[] ChecklistNotes(FilledGradeFile? filled) =>
         [.. IneffectiveDecisions, .. FewerTrials(), .. Coverage(), .. Disclosures(), .. WhereScoresGo(filled), AboutLateness()];
 
     private IEnumerable<string> FewerTrials()
@@ -162,6 +186,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         : "Labs can't see extensions that were granted by mail or inside a platform such as Canvas, except in Moodle's worksheet. "
             + "Write them in a column 'extension' of the roster, which may be the exported gradebook. Turn off the platform's own late policy.";
 
+    // Says so if the grades cover only some parts of the lab.
     private IEnumerable<string> Coverage()
     {
         int points = request.Scenarios.Sum(scenario => scenario.Points) + request.MissingPoints;
@@ -169,6 +194,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         if (_undue is { IsWarning: false }) yield return _undue.Text;
     }
 
+    // Says what the students' reports reveal of secret seeds and hidden scenarios.
     private IEnumerable<string> Disclosures()
     {
         if (request.Secret is not null)
@@ -186,14 +212,15 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
         request.Rules.GradesWithoutSubmission(rows.Max(row => row.Result?.MaxScore));
 
     private string Overview(
-        IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> others, string[] notices, FilledGradeFile? filled) =>
-        new OverviewPage(request.Suite.Suite.Lab, rows, others, request.Rules)
+        IReadOnlyList<GradedSubmission> rows, IReadOnlyList<StudentGrade> withoutSubmission, string[] notices, FilledGradeFile? filled) =>
+        new OverviewPage(request.Suite.Suite.Lab, rows, withoutSubmission, request.Rules)
         {
             Notices = [.. Warnings, .. notices, .. Incomplete(rows), .. new ReleaseNotices(request, results).AfterGrading(rows)],
-            Checks = Checks(filled),
+            Checks = ChecklistNotes(filled),
             Problems = filled?.Problems ?? [],
         }.Write();
 
+    // Writes the student's report, and the instructor's page about the failures. "pictures" has the failures' pictures by scenario.
     private void Write(GradedSubmission row, StudentReport report, IReadOnlyDictionary<string, string> pictures)
     {
         results.Of(row.Submission).Write(report);

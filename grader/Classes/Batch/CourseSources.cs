@@ -3,11 +3,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The skeletons and reference solutions that the submissions of a class are compiled with.</summary>
-/// <remarks>They are read once, before grading begins. So no student loses points if a course file goes missing later.</remarks>
+/// <summary>The course's own source files with which each submission of a class is compiled: the labs' skeletons (starter code), and the
+/// reference solutions that replace the student's code for earlier labs.</summary>
+/// <remarks>They are read once, before grading begins, so that no student loses points if a course file goes missing during the
+/// run.</remarks>
 internal sealed class CourseSources
 {
     private readonly Lab[] _labs;
+
+    // By lab name. Each lab is in exactly one of these two dictionaries.
     private readonly Dictionary<string, SubmissionSources> _references = [];
     private readonly Dictionary<string, IReadOnlyList<SourceFile>> _skeletons = [];
 
@@ -23,7 +27,8 @@ internal sealed class CourseSources
         }
     }
 
-    /// <summary>Returns all sources that the compiler needs for a version of a submission.</summary>
+    /// <summary>Combines the course's files with one version of a student's work, which gives all sources that the compiler
+    /// needs.</summary>
     public ReadSubmission With(SubmittedVersion version) => new([.. _labs.Select(lab => SourcesOf(lab, version))], Root: null);
 
     private LabSources SourcesOf(Lab lab, SubmittedVersion version) => _references.TryGetValue(lab.Name, out var reference)

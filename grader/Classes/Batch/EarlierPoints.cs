@@ -3,14 +3,18 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides which points the results of an earlier release get, so that an upgrade changes no score.</summary>
+/// <summary>Decides which points apply to results that an earlier release of Labs has graded, so that an upgrade in mid-term changes no
+/// score.</summary>
 /// <remarks>
-/// <para>A result of this release gets the points that <c>lab.json</c> has today. A result of an earlier release usually keeps the points
-/// that are stored in it, because a new release may move points between scenarios.</para>
+/// <para>A stored result has each scenario's verdict, and the points that the scenario was worth at that time. A result of this release
+/// gets the points that <c>lab.json</c> has today, so the instructor can change points without regrading. A result of an earlier release
+/// usually keeps its stored points, because a new release may move points between scenarios.</para>
 /// <para>There is one exception. Suppose that release 1.10.0 graded a class, and the instructor then raised a scenario from 2 to 5 points,
 /// and resumed. The gradebook had 5, but the stored results still have 2. After an upgrade, only <c>lab.json</c> knows the 5. So such
 /// results get today's points, provided that they contain every scenario that has points today.</para>
-/// <para>A suite's hash covers its points and its code. <see cref="BatchSettings"/> also has a hash of the code alone.</para>
+/// <para>Such an edit is recognized from <see cref="ResultsFolder.Batches"/>, which has an entry for each release and each version of the
+/// suite that has graded the class. An entry has one hash of the whole suite, and another that leaves out the points. If only the first
+/// hash differs between two entries, only the points have changed. A result names its release in <c>Framework</c>.</para>
 /// </remarks>
 /// <param name="scenarios">The scenarios that this release grades.</param>
 internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenario> scenarios)
@@ -19,7 +23,8 @@ internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenari
     public bool GetsTodaysPoints(LabResult result) =>
         result.Framework == Release.Current || (MayHaveOutdatedPoints(result) && HasTodaysScenarios(result));
 
-    /// <summary>Whether the instructor must be told that a result is from another suite than the last one of its release.</summary>
+    /// <summary>Whether an earlier release graded a result, and later went on with a suite that differs enough to tell the
+    /// instructor.</summary>
     public bool IsFromEarlierSuite(LabResult result)
     {
         if (LastSettingsOf(result) is not { } last || last.Suite == result.SuiteHash)
@@ -30,7 +35,8 @@ internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenari
         return !hasSameCode || !HasTodaysScenarios(result);
     }
 
-    /// <summary>Explains the points of the results whose stored points may be outdated, one sentence for each release.</summary>
+    /// <summary>Tells the instructor which points apply to the results whose stored points may be outdated, once for each
+    /// release.</summary>
     public IEnumerable<string> Explain(IEnumerable<LabResult> counted) =>
         counted.Where(MayHaveOutdatedPoints).Select(Explain).Distinct().Order(StringComparer.Ordinal);
 
@@ -49,16 +55,18 @@ internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenari
         if (LastSettingsOf(result) is not { } last)
             return false;
 
-        // The folder lists each version of the suite only once, so it doesn't show whether the instructor went back to earlier points.
+        // Even a result with the last entry's hash may be outdated. Each version of the suite is listed only once, so if the instructor
+        // changed the points from A to B and back to A, the last entry is still B. Any change of points is therefore a reason for doubt.
         bool hadOtherPoints = results.Batches.Any(settings => settings.Suite != last.Suite && settings.HasSameReleaseAndCode(last));
         return last.Suite != result.SuiteHash || hadOtherPoints;
     }
 
-    // If points have moved to a scenario that the result lacks, today's points would cost a right solution some of its score.
+    // Whether a result has every scenario that is worth points today, under its current or a former name. If points have moved to a
+    // scenario that the result lacks, applying today's points would cost a correct solution some of its score.
     private bool HasTodaysScenarios(LabResult result) =>
         scenarios.All(scenario => scenario.Points == 0 || result.Tests.Any(test => scenario.Names.Contains(test.Name)));
 
-    // The last settings of the earlier release that has graded a result; null for a result of this release.
+    // Finds the last entry of the release that graded a result. Returns null if that is this release, or if it has no entry.
     private BatchSettings? LastSettingsOf(LabResult result) =>
         result.Framework == Release.Current ? null : results.Batches.LastOrDefault(settings => settings.Release == result.Framework);
 }

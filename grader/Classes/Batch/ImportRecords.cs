@@ -1,19 +1,33 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Writes what a run has seen of a class into the results folder, and adds its questions to <c>decisions.csv</c>.</summary>
-/// <remarks>Later runs depend on these records, because the next download may differ. So a batch writes them before its first trial,
-/// unless it grades only a share. A dry run with a results folder writes them, too. After the grading, a batch writes them again, because
-/// results can raise questions and settle times.</remarks>
+/// <summary>Records in the results folder what a run has seen of a class, and adds the run's questions for the instructor to
+/// <c>decisions.csv</c>.</summary>
+/// <remarks>
+/// <para>The next download from the learning platform may lack work that this one has, so later runs depend on these records:</para>
+/// <list type="bullet">
+/// <item><c>attempts.csv</c> lists the uploads (<see cref="AttemptLog"/>). A row has the submission's name (<c>student</c>), an author's
+/// <c>login</c>, the upload's name (<c>version</c>), a hash of its files (<c>submission_hash</c>), its time (<c>handed_in</c>), and whether
+/// Canvas marked it as <c>late</c>.</item>
+/// <item><c>times.csv</c> keeps a newer upload from inheriting an older one's time (<see cref="TimeBindings"/>). A row ties a time
+/// (<c>handed_in</c>) to the files that it belongs to (<c>submission_hash</c>). Its <c>source</c> is the roster or a decision, and
+/// <c>student</c> is accordingly a login, or the name of a submission or upload.</item>
+/// <item><c>versions.csv</c> shows whether work arrived after the instructor chose a version (<see cref="SeenWork"/>). <c>round</c> counts
+/// the runs that found new work. A row has either the hashes of a <c>submission</c>'s new <c>versions</c>, or the work that the instructor
+/// chose (<c>answer</c>) and the number of <c>rows</c> in <c>decisions.csv</c> that choose it.</item>
+/// </list>
+/// <para>A batch may be killed, so it writes the records before its first trial. It writes them again after the grading, because results
+/// can raise questions and settle times. A dry run with a results folder writes them too, but a run with <c>--shard</c> doesn't.</para>
+/// </remarks>
 internal sealed class ImportRecords(ClassImport import, CourseRules rules, ResultsFolder results)
 {
-    /// <summary>Writes the table of the matching, and the records of the versions, times and attempts.</summary>
-    /// <exception cref="InputException">The folder has no batch, but other files.</exception>
+    /// <summary>Writes the records and the <see cref="MatchingTable"/>, and prepares the two files that the instructor edits.</summary>
+    /// <exception cref="InputException">The folder has no batch yet, but contains unrelated files.</exception>
     public void Write(ImportReport report)
     {
         OutputFile.CreateFolder(results.Folder);
         RefuseOtherFiles();
 
-        // The instructor may have edited the file during the grading.
+        // Read decisions.csv again, because the instructor may have edited it during the grading, and those edits must not be lost.
         var decisions = Decisions.ReadToCompare(results.Folder);
         results.Write(ResultsLayout.Versions, rules.Seen.ToCsv(import.Listing.Submissions, decisions));
         results.Write(MatchingTable.FileName, report.Table.Write(report.Facts));
@@ -24,10 +38,13 @@ internal sealed class ImportRecords(ClassImport import, CourseRules rules, Resul
         if (!File.Exists(ResultsLayout.Find(results.Folder, ResultsLayout.Adjustments)))
             results.Write(ResultsLayout.Adjustments, AdjustmentFile.Empty);
 
+        // Also add the questions that matter only if "labs course" later spends the term's free late days on this lab.
         var aboutLateDays = report.Rows.SelectMany(row => row.Grades).Select(grade => grade.OpenLateDays?.Question).OfType<OpenQuestion>();
         if (decisions.ToCsv(report.Questions.Concat(aboutLateDays)) is { } changed) results.Write(Decisions.FileName, changed);
     }
 
+    // A new batch must not write into a folder that is used for something else. Hidden files and the batch's own file names are allowed; an
+    // earlier dry run may have written those.
     private void RefuseOtherFiles()
     {
         var files = new DirectoryInfo(results.Folder).EnumerateFileSystemInfos();

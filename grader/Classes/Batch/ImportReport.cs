@@ -2,24 +2,27 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Shows the instructor how a class was read, and asks for the decisions that are needed. It writes no file.</summary>
+/// <summary>Words the messages that let the instructor check how a class was read: which submission belongs to which student, what looks
+/// suspicious, and which questions need an answer. It neither prints nor writes files.</summary>
+/// <param name="import">The download from the learning platform, matched with the roster.</param>
 internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadOnlyList<GradedSubmission> rows)
 {
     private const int QuestionsMax = 20;
 
-    private const string OneAttempt = "Gradescope exports only each student's active attempt. So --attempts best compares that attempt "
+    private const string GradescopeWarning =
+        "Gradescope exports only each student's active attempt. So --attempts best compares that attempt "
         + "with those of your earlier downloads. To add one that no download had, activate it in Gradescope, and export again.";
 
-    /// <summary>The submissions, with the rules applied. Before the grading, they have no results.</summary>
+    /// <summary>The submissions with their authors, times and scores. Before the grading, they have no results.</summary>
     public IReadOnlyList<GradedSubmission> Rows => rows;
 
-    /// <summary>The table of all entries and rows.</summary>
+    /// <summary>The table that shows what became of each file in the download and each row of the roster.</summary>
     public MatchingTable Table => field ??= new(import, rows);
 
-    /// <summary>All that the instructor must decide.</summary>
+    /// <summary>The cases that the instructor must decide before the affected students get a score.</summary>
     public IReadOnlyList<OpenQuestion> Questions { get; } = rules.Questions(rows);
 
-    /// <summary>The rows of the decisions that don't do what they say.</summary>
+    /// <summary>Finds the instructor's answers in <c>decisions.csv</c> that have no effect.</summary>
     public IneffectiveDecisions Ineffective => new(import, rules.Stored, rows, Questions);
 
     /// <summary>Sentences that name the platform, the encodings and the columns, and the deadline with its time zone.</summary>
@@ -31,11 +34,15 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
     public IEnumerable<string> Warnings()
     {
         List<string> warnings = [.. import.Warnings()];
-        if (rules.Attempts == AttemptPolicy.Best && import.Listing.Platform is GradescopePlatform) warnings.Add(OneAttempt);
+        if (rules.Attempts == AttemptPolicy.Best && import.Listing.Platform is GradescopePlatform) warnings.Add(GradescopeWarning);
 
+        // A Git clone may come with a note, for example that its time is unknown. Clones with the same note share one warning.
         var byNoteOfClone = rows.Where(row => row.Counted.Git?.Value.Note is not null)
             .GroupBy(row => row.Counted.Git!.Value.Note, row => row.Submission.Name);
         warnings.AddRange(byNoteOfClone.Select(names => $"{NameList.Of(names)}: {names.Key}"));
+
+        // In Canvas's gradebook, N/A means that the lab is not assigned to a student. That excuses only students without work, which may
+        // surprise the instructor. IsSet means that the student is excused, or has a score that was set by hand.
         var unassigned = rows.SelectMany(row => row.Grades).Select(grade => grade.Recipient)
             .Where(student => !student.IsSet && student.Member?.Rows().Any(row => row.IsUnassigned) == true);
         warnings.AddRange(NameList.Note(
@@ -46,7 +53,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
     }
 
     /// <summary>Lists the lines that ask the questions, and that say where to answer them.</summary>
-    /// <param name="folder">The folder for the results; null if there is none.</param>
+    /// <param name="folder">The results folder; null in a dry run without one.</param>
     public IEnumerable<string> QuestionLines(string? folder)
     {
         if (Questions.Count == 0) yield break;
@@ -64,7 +71,9 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
             : $"{Decisions.FileName} and {ResultsLayout.Adjustments} are in {folder}. After you have answered, repeat the command, and add --resume unless this was a dry run.";
     }
 
-    /// <summary>Says which of the questions the grading has settled, in one sentence; none if it has settled none.</summary>
+    /// <summary>Returns a sentence that names the submissions whose questions the grading has made unnecessary, or nothing if there are
+    /// none. Call this on the report from before the grading.</summary>
+    /// <param name="graded">The submissions after the grading.</param>
     public IEnumerable<string> SettledBy(IReadOnlyList<GradedSubmission> graded)
     {
         var open = rows.Where(row => row.Question is not null).Select(row => row.Submission.Name);

@@ -3,52 +3,67 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the rows of <c>decisions.csv</c> that don't do what they say.</summary>
-/// <remarks>A row with a name that no download has had is refused: the name is probably misspelled or a login, and the student would keep
-/// a penalty that the instructor has forgiven. Any other row may just have been overtaken by events, and gets a warning.</remarks>
+/// <summary>Finds the rows of <c>decisions.csv</c> that have no effect, so that the instructor doesn't rely on a decision that was never
+/// applied.</summary>
+/// <remarks>
+/// <para>The instructor answers the grader's questions in that file. In a row, <c>submission</c> names some work: a submission
+/// (<c>ana</c>), an upload (<c>lab.zip</c>), an upload with particular sources (<c>lab.zip~3f2a91c</c>), or a commit (<c>ana~3f2a91c</c>).
+/// <c>student</c> has the authors, or 'counts', or 'ignore'. <c>submitted</c> overrides the submission time.</para>
+/// <para>A name that no download has ever had stops the batch (<see cref="UnknownNames"/>). It is probably a typo or a login, and the
+/// student would keep a penalty that the instructor has forgiven. Any other row may just have been overtaken by events, such as a newer
+/// upload, and gets only a warning.</para>
+/// </remarks>
+/// <param name="stored">The work that earlier runs have recorded; null only in tests.</param>
 /// <param name="rows">The submissions that this run grades.</param>
+/// <param name="questions">The questions that are still open. The <c>Rows</c> of a question are the names that need an answer.</param>
 internal sealed class IneffectiveDecisions(
     ClassImport import, StoredWork? stored, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<OpenQuestion> questions)
 {
-    /// <summary>Lists one sentence for each such row.</summary>
+    /// <summary>Returns a sentence for each row that has no effect, with the reason.</summary>
     public IEnumerable<string> Warnings() =>
         from decision in import.Settings.Decisions.All
         let problem = ProblemOf(decision)
         where problem is not null
         select $"{decision.Place} {problem}.";
 
-    /// <summary>Lists the rows to refuse, each with its fix. An 'ignore' is among them only if the download has a similar name.</summary>
+    /// <summary>Returns an error message for each row with an unknown name.</summary>
+    /// <remarks>A row that says 'ignore' is an error only if another name was probably meant.</remarks>
     public IEnumerable<string> UnknownNames() =>
         from decision in import.Settings.Decisions.All
         where !IsKnown(decision)
-        let meant = MeantBy(decision.Submission)
-        where !decision.Ignores || meant is not null
-        let fix = meant is null ? $"write a name from {MatchingTable.FileName}, or delete the row" : $"write '{PlainText.Line(meant)}' if you mean that, or delete the row"
+        let intended = GuessIntendedName(decision.Submission)
+        where !decision.Ignores || intended is not null
+        let fix = intended is null ? $"write a name from {MatchingTable.FileName}, or delete the row" : $"write '{PlainText.Line(intended)}' if you mean that, or delete the row"
         select $"{decision.Place}: no submission or version is called '{PlainText.Line(decision.Submission)}'; {fix}";
 
-    private static bool IsAbout(Decision decision, IEnumerable<string> names) => names.Any(name => name.Trim() == decision.Submission);
+    private static bool NamesAnyOf(Decision decision, IEnumerable<string> names) => names.Any(name => name.Trim() == decision.Submission);
 
     private bool IsKnown(Decision decision) =>
-        IsAbout(decision, NamesInDownload()) || NamesDownloadedAttemptByHash(decision) || NamesCommit(decision)
-        || IsAbout(decision, questions.SelectMany(question => question.Rows)) || NamesReplacedUpload(decision)
-        || IsAbout(decision, stored?.NamesOfAll() ?? []);
+        NamesAnyOf(decision, NamesInDownload()) || NamesDownloadedAttemptByHash(decision) || NamesCommit(decision)
+        || NamesAnyOf(decision, questions.SelectMany(question => question.Rows)) || NamesReplacedUpload(decision)
+        || NamesAnyOf(decision, stored?.NamesOfAll() ?? []);
 
-    private string? MeantBy(string name)
+    // If the name identifies a student, returns that student's submission. Otherwise returns a similarly spelled name, or null.
+    private string? GuessIntendedName(string name)
     {
         var student = import.Settings.Roster.Index.Find(Person.Called(name)).Rows is [var only] ? only : null;
-        var own = import.Submissions.FirstOrDefault(one => import.Authorship.StudentsOf(one).Any(author => author.Login == student?.Login));
-        return own?.Name ?? Spelling.Nearest(name, [.. NamesInDownload()]);
+        var ofStudent = import.Submissions
+            .FirstOrDefault(one => import.Authorship.StudentsOf(one).Any(author => author.Login == student?.Login));
+        return ofStudent?.Name ?? Spelling.Nearest(name, [.. NamesInDownload()]);
     }
 
+    // All names in the current download, including those of work that is left out or ignored.
     private IEnumerable<string> NamesInDownload() => import.Listing.Submissions.Concat(import.Submissions)
         .SelectMany(submission => submission.Names.Concat(submission.Labels))
         .Concat(import.Listing.LeftOut.Select(leftOut => leftOut.Name))
         .Concat(import.Listing.IgnoredNames);
 
-    // The problem depends on what the row names, and the first kind of name that fits decides. Null means that the row has its effect.
+    // Says why a row has no effect, or returns null if the row is fine. A name may fit several of these cases, and the first one decides.
     private string? ProblemOf(Decision decision)
     {
-        if (questions.FirstOrDefault(question => IsAbout(decision, question.Rows)) is { } open)
+        // If a question about this name is still open, the row has failed to answer it. The exception is a question that is being asked
+        // again, for example because of newer work, and so needs a new row.
+        if (questions.FirstOrDefault(question => NamesAnyOf(decision, question.Rows)) is { } open)
             return open.IsRepeated ? null : $"doesn't answer the question about {PlainText.Line(decision.Submission)}; {open.Fix}";
 
         if (NamesReplacedUpload(decision))
@@ -60,16 +75,19 @@ internal sealed class IneffectiveDecisions(
         if (NamesCommit(decision))
             return decision.Ignores ? "has no effect: a commit can't be ignored; write 'counts' beside another one" : null;
 
-        return rows.FirstOrDefault(row => IsAbout(decision, row.Submission.Names)) is { } graded
+        return rows.FirstOrDefault(row => NamesAnyOf(decision, row.Submission.Names)) is { } graded
             ? ProblemWithGraded(decision, graded.Submission)
             : ProblemWithUngraded(decision);
     }
 
-    private bool NamesReplacedUpload(Decision decision) => IsAbout(decision, rows.SelectMany(row => row.Replaced));
+    // Whether the row names an upload that an earlier run saw, but that is no longer in the download.
+    private bool NamesReplacedUpload(Decision decision) => NamesAnyOf(decision, rows.SelectMany(row => row.Replaced));
 
+    // Whether the row has a name such as lab.zip~3f2a91c for an upload (an attempt) that is still in the download.
     private bool NamesDownloadedAttemptByHash(Decision decision) =>
-        IsAbout(decision, import.Submissions.SelectMany(submission => submission.Versions).Select(version => version.LastingName));
+        NamesAnyOf(decision, import.Submissions.SelectMany(submission => submission.Versions).Select(version => version.LastingName));
 
+    // Whether the row has a name such as ana~3f2a91c that was matched with a commit of that submission's Git clone.
     private bool NamesCommit(Decision decision) => import.Submissions
         .Where(submission => decision.Submission.StartsWith($"{submission.Name}~", StringComparison.Ordinal))
         .SelectMany(submission => submission.Versions)
@@ -77,6 +95,7 @@ internal sealed class IneffectiveDecisions(
 
     private string? ProblemWithGraded(Decision decision, ClassSubmission submission)
     {
+        // An ignored version normally disappears from the submission's names. This name is still there, so nothing else was left to grade.
         if (decision.Ignores)
             return $"has no effect: no other version is left; to leave out the submission, write 'ignore' beside {submission.Name}";
 
@@ -87,14 +106,16 @@ internal sealed class IneffectiveDecisions(
         return isTimeUnused || areStudentsUnused ? "has no effect: another line or another version counts" : null;
     }
 
+    // The row names nothing that this run grades. That is fine if another run with --shard grades the work, or if the row ignores a
+    // submission that only an earlier download had.
     private string? ProblemWithUngraded(Decision decision)
     {
-        bool isOfAnotherShare = IsAbout(decision, import.Submissions.SelectMany(submission => submission.Names));
-        if (isOfAnotherShare || (decision.Ignores && IsAbout(decision, stored?.NamesOfRemoved() ?? [])))
+        bool isInAnotherShard = NamesAnyOf(decision, import.Submissions.SelectMany(submission => submission.Names));
+        if (isInAnotherShard || (decision.Ignores && NamesAnyOf(decision, stored?.NamesOfRemoved() ?? [])))
             return null;
 
         string shown = PlainText.Line(decision.Submission);
-        if (!IsAbout(decision, NamesInDownload()))
+        if (!NamesAnyOf(decision, NamesInDownload()))
             return $"has no effect: the download has no '{shown}'";
 
         return decision.Ignores ? null : $"has no effect: {shown} is not graded";

@@ -4,16 +4,20 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Tells the instructor about results that another release, or an earlier version of the suite, has graded.</summary>
+/// <summary>Tells the instructor if some results of a class were graded by another release of Labs, or with an earlier version of the
+/// suite.</summary>
+/// <remarks>After an upgrade, a resumed batch keeps the old results and grades only new work (see <see cref="KeptResults"/>). Students may
+/// then have been graded by different tests, which the instructor should know, and can fix with <c>--regrade</c>. A result names its
+/// release in <c>Framework</c>, and is <i>current</i> if both its release and its suite's code are those of this run.</remarks>
 internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results)
 {
-    // Before this release, a clone's latest commit counted unless --attempts said otherwise.
+    // Since this release, the best commit of a Git clone counts by default. Before it, the latest commit did.
     private const string BestCommitSince = "1.19.0";
 
     private readonly KeptResults _kept = request.Kept;
     private readonly EarlierPoints _points = new(results, request.Scenarios);
 
-    /// <summary>Says what this run will do with such results; null if there are none.</summary>
+    /// <summary>Says whether this run will keep or replace the results that are not current; null if there are none.</summary>
     public string? BeforeGrading()
     {
         if (results.Batches.All(request.Settings().HasSameReleaseAndCode))
@@ -29,9 +33,11 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
             : $"{found}. Release {Release.Current} keeps existing results, and grades only new and changed submissions.";
     }
 
-    /// <summary>Says which release graded which results, in sentences; none if this one graded all.</summary>
+    /// <summary>Says which release graded which results, and which points apply to them. Returns nothing if all results are
+    /// current.</summary>
     public IEnumerable<string> AfterGrading(IReadOnlyList<GradedSubmission> rows)
     {
+        // A stand-in result is all that is left of work whose sources are lost. These are listed apart, because --regrade can't help.
         var withoutSources = rows.Where(row => row.Counted.StandInResult is { } only && !_kept.IsCurrent(only)).ToList();
         var aboutLostSources = NameList.Note(
             "These results are from an earlier release or suite, and can't be regraded, because the folder lacks their sources",
@@ -41,12 +47,15 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
         return aboutOrigins.Concat(aboutLostSources).Concat(aboutPoints);
     }
 
-    /// <summary>Names the clones whose scores have changed because an earlier release had another default; none for most batches.</summary>
+    /// <summary>Names the Git clones whose scores have changed because the best commit counts by default, while the release that began this
+    /// batch took the latest commit. Returns nothing for most batches.</summary>
     /// <param name="rescored">The submissions whose final scores this run has changed.</param>
     public IEnumerable<string> AboutDefaultForClones(IReadOnlyList<GradedSubmission> rows, IEnumerable<string> rescored)
     {
         if (results.Batches.All(settings => ReleaseOrder.OldestFirst.Compare(settings.Release, BestCommitSince) >= 0)) return [];
 
+        // A submission's rule differs from the value of --attempts only if the default for clones applies. That default has made a
+        // difference if there is an open question, or if the sources that count are not the latest ones handed in.
         var affected = rows.Where(row => request.Rules.AttemptsOf(row.Submission) != request.Rules.Attempts)
             .Where(row => row.Question is not null || row.Counted.ResultKey != row.HandedIn[0].Open().ResultKey);
         return NameList.Note(
@@ -75,6 +84,7 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
         return aboutMissingHashes.Prepend(origins);
     }
 
+    // Names what graded a result, as a phrase for a message, such as "release 1.10.0".
     private string OriginOf(LabResult result)
     {
         if (result.Framework == Release.Current && !_kept.IsCurrent(result))

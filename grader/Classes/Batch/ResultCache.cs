@@ -2,13 +2,17 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Supplies the results of one submission's versions during a run: from memory, from the results folder, or by grading.</summary>
-/// <remarks>A kill must lose no finished grade. While a version is the only one, the submission's journal has all its trials. But the next
-/// version takes over that journal, so from then on each result is saved in a file of its own.</remarks>
+/// <summary>Supplies the results of one submission's versions (its uploads or commits) during a run, and grades a version only if neither
+/// memory nor the results folder has a valid result for it.</summary>
+/// <remarks>Killing the batch must not lose a finished result. A submission usually has one version, whose trials stay in the submission's
+/// journal until <c>result.json</c> is written. But there is only one journal, and grading another version overwrites it. So as soon as
+/// there are several versions, each result is also saved in a file of its own, <c>candidate-HASH.json</c>.</remarks>
 internal sealed class ResultCache(
     ClassSubmission submission, SubmissionFolder folder, BatchRequest request, IVersionGrader grader, CancellationToken cancel)
 {
-    private readonly Dictionary<string, CachedResult> _byKey = [];
+    private readonly Dictionary<string, CachedResult> _byResultKey = [];
+
+    // The versions whose results are in memory, but not yet in their own files.
     private readonly List<SubmittedVersion> _unsaved = [];
 
     /// <summary>The result that counted in the last run; null if there is none.</summary>
@@ -17,28 +21,32 @@ internal sealed class ResultCache(
     /// <summary>Returns a version's result. It runs the version's trials unless a stored result can be kept.</summary>
     public CachedResult GetOrGrade(SubmittedVersion version)
     {
-        if (_byKey.GetValueOrDefault(version.ResultKey) is { } cached)
+        if (_byResultKey.GetValueOrDefault(version.ResultKey) is { } cached)
             return cached;
 
-        Flush();
+        // Save the previous version's result before its journal is overwritten.
+        SavePending();
         var inOwnFile = folder.Find(version);
         var found = ReuseOrGrade(version, FindKept(version, inOwnFile));
-        _byKey[version.ResultKey] = found;
+        _byResultKey[version.ResultKey] = found;
 
+        // The file is named after the hash of the sources, so a version that could not be read, and has no hash, is never saved.
         bool isSaved = found.Origin != ResultOrigin.New && CanKeep(inOwnFile, version);
         if (version.Hash.Length > 0 && !isSaved) _unsaved.Add(version);
 
-        bool hasSeveralVersions = _byKey.Count > 1 || submission.Candidates.Count > 1 || version.IsOtherCommit;
-        if (hasSeveralVersions) Flush();
+        bool hasSeveralVersions = _byResultKey.Count > 1 || submission.Candidates.Count > 1 || version.IsOtherCommit;
+        if (hasSeveralVersions) SavePending();
         return found;
     }
 
-    private void Flush()
+    private void SavePending()
     {
-        foreach (var version in _unsaved) folder.Write(version, _byKey[version.ResultKey].Graded.Result);
+        foreach (var version in _unsaved) folder.Write(version, _byResultKey[version.ResultKey].Graded.Result);
         _unsaved.Clear();
     }
 
+    // Looks for a valid stored result: in result.json, in the version's own file, and in the work that earlier runs have recorded for the
+    // submission's students. Returns null if there is none.
     private CachedResult? FindKept(SubmittedVersion version, LabResult? inOwnFile)
     {
         if (LastResult is not null && CanKeep(LastResult, version))
@@ -48,6 +56,7 @@ internal sealed class ResultCache(
         return other is null ? null : new CachedResult(new Graded(other), ResultOrigin.Stored);
     }
 
+    // With --only, the instructor has asked to grade this submission again, so nothing is kept.
     private bool CanKeep(LabResult? result, SubmittedVersion version) =>
         request.Only is null
         && result is not null
@@ -56,11 +65,13 @@ internal sealed class ResultCache(
 
     private CachedResult ReuseOrGrade(SubmittedVersion version, CachedResult? kept)
     {
-        // Its sources are lost, so it can't be graded.
-        if (version.StandInResult is { } only)
-            return kept ?? new CachedResult(new Graded(only), ResultOrigin.New);
+        // The version's sources are lost, so it can't be graded, and its old result must do.
+        if (version.StandInResult is { } standIn)
+            return kept ?? new CachedResult(new Graded(standIn), ResultOrigin.New);
 
-        // A stored refusal may have been the machine's fault, and compiling again costs little. So a regrade checks it.
+        // A valid stored result is normally reused. The exception is a refusal (the version could not be run, as after a compile error)
+        // during --regrade: it may have been the machine's fault, and compiling again costs little. If the same refusal comes back, the
+        // stored result stays.
         string? keptRefusal = kept?.Graded.Result.Refusal;
         if (kept is not null && (keptRefusal is null || !request.Regrade))
             return kept;
@@ -70,16 +81,16 @@ internal sealed class ResultCache(
     }
 }
 
-/// <summary>A version's result, and where this run has got it from.</summary>
+/// <summary>A version's result, and where this run got it from.</summary>
 internal sealed record CachedResult(Graded Graded, ResultOrigin Origin);
 
 /// <summary>The places from which a run can get a version's result.</summary>
 internal enum ResultOrigin
 {
-    /// <summary>It is the submission's <c>result.json</c>, which was kept.</summary>
+    /// <summary>The submission's <c>result.json</c>, which is still valid.</summary>
     CountedInLastRun,
 
-    /// <summary>It is another stored result, which was kept.</summary>
+    /// <summary>Another stored result that is still valid, such as that of a version that didn't count in the last run.</summary>
     Stored,
 
     /// <summary>This run has graded the version, or uses an old result only because the sources are lost.</summary>

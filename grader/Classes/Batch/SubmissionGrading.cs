@@ -3,10 +3,16 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Grades one submission of a class, and writes the files of the version that counts.</summary>
+/// <summary>Grades one submission of a class, and writes its result, report and log into the results folder.</summary>
+/// <remarks>
+/// <para>A submission may have several <i>versions</i>, such as uploads or Git commits. <see cref="CourseRules"/> chooses the one that
+/// counts, and asks a <see cref="ResultCache"/> for just the results that it needs for that choice.</para>
+/// <para>The batch may be killed at any moment. The submission's <i>journal</i> keeps the finished trials for a resumed run, so it must be
+/// deleted only after the result has been written.</para>
+/// </remarks>
 internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder results, IVersionGrader grader)
 {
-    /// <summary>Grades the versions of a submission that may count, unless they have results for their current sources.</summary>
+    /// <summary>Grades the versions of a submission that may count, except those that already have a valid result.</summary>
     /// <param name="existed">Whether the result of the last run still counts, so that it was not written again.</param>
     /// <returns>The result that counts.</returns>
     public LabResult Run(ClassSubmission submission, out bool existed, CancellationToken cancel)
@@ -16,22 +22,23 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         var cache = new ResultCache(submission, folder, request, grader, cancel);
 
         var counted = GradeAndChoose(submission, cache);
-        // The chosen version has only a stored result. If this run has saved newer results of other versions, that one is outdated now.
+
+        // The chosen version's sources may be lost, so that an old result stands in for it. If the first pass has just saved newer results
+        // of other versions, that old result has become outdated, so choose again.
         if (counted.StandInResult is not null) counted = GradeAndChoose(submission, cache);
 
         var (graded, origin) = cache.GetOrGrade(counted);
         existed = origin == ResultOrigin.CountedInLastRun;
-        if (counted.IsOtherCommit) WriteCopy(counted);
+        if (counted.IsOtherCommit) WriteSourcesOfCommit(counted);
         if (!existed) WriteFiles(submission, counted, graded, cancel);
 
-        // Until the result is written, a resumed batch needs the journal.
         File.Delete(journal);
         return graded.Result;
     }
 
-    /// <summary>Runs a few trials of each scenario.</summary>
-    /// <remarks>They stay in the journal, and the full grading reuses them.</remarks>
-    /// <returns>The preliminary result of the first version, or its final one if that exists.</returns>
+    /// <summary>Runs a few trials of each scenario, for an early result. The trials stay in the journal, and the full grading reuses
+    /// them.</summary>
+    /// <returns>The preliminary result of the version that would count if none had a result, or its final result if that exists.</returns>
     public LabResult Preview(ClassSubmission submission, int trials, CancellationToken cancel)
     {
         var version = request.Rules.GradeAndChoose(submission, grade: _ => null).Counted.Open();
@@ -48,7 +55,9 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         Notes = version.Git?.Value.Note is { } note ? [.. result.Notes.Union([note])] : result.Notes,
     };
 
-    // Neither an override nor a time without a zone is stored, because the decision and the deadline's zone may still change.
+    // Returns the time from the download or, if there is none, the date of the commit. Later runs rely on the stored time, so it must not
+    // be one that can still change. That rules out a time that the instructor has entered in decisions.csv, and a time without a zone,
+    // whose meaning depends on the deadline's zone.
     private static DateTimeOffset? TimeToStore(SubmittedVersion version) => version.At switch
     {
         { Zone: { } zone } at => at.In(zone),
@@ -56,8 +65,8 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         _ => null,
     };
 
-    // The commands that replay a failure need the sources in a folder.
-    private static void WriteCopy(SubmittedVersion version) =>
+    // The commands that replay a failure need the sources in a folder, and a commit that is not checked out has none.
+    private static void WriteSourcesOfCommit(SubmittedVersion version) =>
         OutputFile.WriteAll(version.Path, version.Files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
 
     private SubmittedVersion GradeAndChoose(ClassSubmission submission, ResultCache cache) =>
@@ -68,7 +77,8 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         var folder = results.Of(submission);
         graded = graded with { Result = WithCommitAndTime(graded.Result, counted) };
 
-        // Without sources, no failure can be replayed, and the pictures of another version must go.
+        // Replay the failures to explain and draw them. If the sources are lost, that is impossible, but any pictures of another version
+        // must still be deleted.
         if (counted.StandInResult is null)
             graded = grader.Explain(submission, counted, graded, cancel);
         else
@@ -79,12 +89,13 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         folder.Write(graded.Result, report, log);
     }
 
+    // The lines of log.txt, which is for the instructor. "compiled" is null if this run didn't compile the version.
     private IEnumerable<string> Log(UserPath sources, Graded graded)
     {
-        var (result, grade) = graded;
+        var (result, compiled) = graded;
         yield return $"submission: {PlainText.Line(Path.GetFileName(sources))}";
         yield return $"graded as: {request.Settings()}";
-        if (grade is not null) yield return $"sources: {grade.Submission.Files} files, hash {grade.Submission.SourceHash}";
+        if (compiled is not null) yield return $"sources: {compiled.Submission.Files} files, hash {compiled.Submission.SourceHash}";
         foreach (var (test, failure) in result.Tests.SelectMany(test => test.Failures, (test, failure) => (test, failure)))
             yield return $"{test.Name} trial {failure.Trial} seed {Hex.Format(failure.Seed)}: {failure.Kind}: {failure.Reason}";
         yield return result.Refusal is { } reason ? $"not run: {reason}" : $"trials: {result.Tests.Sum(test => test.Trials)}";

@@ -2,27 +2,34 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds the unknown columns and the unread sheets that could change a score.</summary>
-/// <remarks>Labs doesn't know what such input means, so it asks whether any meaning would matter. As an extension, a cell matters only if
-/// its student's work came after the deadline. As a time, it matters only if that time is late. As a team or a section, it matters only if
-/// there may be teams. So a column 'Major' costs the instructor nothing while all students are punctual and work alone.</remarks>
-/// <param name="rows">All submissions, with the rules applied. They are listed only if there is something to judge.</param>
+/// <summary>Finds the columns and sheets of a roster that Labs doesn't understand, but that could change a score, so that the instructor
+/// can be asked about them before grading.</summary>
+/// <remarks>An unrecognized column might contain extensions, submission times or teams, and ignoring it would silently give wrong scores.
+/// But asking about every such column would be a nuisance. So this class tests whether any of those meanings would matter. As an extension,
+/// a cell matters only if its student's work is late. As a submission time, it matters only if that time is late. As a team or a section,
+/// it matters only if there may be teams. A column 'Major' therefore raises no question while all students are on time and work
+/// alone.</remarks>
+/// <param name="rows">All submissions, with their times and authors. They are computed only if there is unknown input to judge.</param>
 internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, Lazy<IReadOnlyList<GradedSubmission>> rows)
 {
-    // A date in a later term, such as that of a graduation, is no submission's time.
+    // A date that is more than this after the deadline, such as that of a graduation, is not taken for a submission time.
     private static readonly TimeSpan TermLength = TimeSpan.FromDays(180);
 
-    private Deadline? Penalty => rules.Deadline is { HasPenalty: true } deadline ? deadline : null;
+    // Null if lateness costs nothing, in which case neither times nor extensions matter.
+    private Deadline? DeadlineWithPenalty => rules.Deadline is { HasPenalty: true } deadline ? deadline : null;
 
-    private IEnumerable<(RosterStudent Student, UnknownColumn Column, string Text)> Cells =>
+    // The non-empty cells of the unknown columns, except those of Canvas's test student.
+    private IEnumerable<(RosterStudent Student, UnknownColumn Column, string Text)> UnknownCells =>
         from student in settings.Roster.Members
         where !student.IsTest
         from cell in student.Rows().SelectMany(row => row.UnknownCells)
         select (student, cell.Column, cell.Text);
 
-    // A known extension doesn't take a student off this list, because an unknown column may say that it is for another lab. Nor does an
-    // excuse while a teammate needs a score, because one member's extension holds for the whole team.
-    private HashSet<string> LateLogins => field ??= Penalty is null ? [] :
+    // The students for whom an extension could matter: the authors of work that is late by the class's deadline or, if it has no time, that
+    // Canvas marks as late. A submission is skipped only if each of its authors is excused or has a score set by hand (IsSet), because one
+    // member's extension holds for the whole team. A student with a known extension stays on the list, because an unknown column may say
+    // that this extension is for another lab.
+    private HashSet<string> LateLogins => field ??= DeadlineWithPenalty is null ? [] :
     [
         .. from row in rows.Value
            where row.HandedIn.Any(version => version.Lateness.At is { } at ? CostsPoints(at) : version.Lateness.Version.IsLate == true)
@@ -31,20 +38,22 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
            select student.Login,
     ];
 
-    /// <summary>Returns the first unknown column that has times; null if none has.</summary>
-    public UnknownColumn? FindColumnOfTimes() => Cells.Where(cell => TimesIn(cell.Text).Any()).Select(cell => cell.Column).FirstOrDefault();
+    /// <summary>Returns the first unknown column that contains a date or time with a year; null if there is none.</summary>
+    public UnknownColumn? FindColumnOfTimes() =>
+        UnknownCells.Where(cell => TimesIn(cell.Text).Any()).Select(cell => cell.Column).FirstOrDefault();
 
-    /// <summary>Lists the unknown columns that could change a score, each with the first of its cells that could.</summary>
-    /// <param name="mayAnyoneBeLate">Whether the times of the submissions are still to be named.</param>
+    /// <summary>Lists the unknown columns that could change a score, each with its first such cell as an example.</summary>
+    /// <param name="mayAnyoneBeLate">True if the submission times are not known yet, so that any student's extension could matter.</param>
     public IEnumerable<(RosterStudent Student, UnknownColumn Column, string Text)> Columns(bool mayAnyoneBeLate)
     {
-        var mattering =
-            from cell in Cells
+        var relevant =
+            from cell in UnknownCells
             let zone = cell.Column.Columns.ZoneOf(cell.Column.Index)
+            // A gradebook's column for an assignment may record extensions, but not times or teams.
             let mayBeTimeOrTeam = !cell.Column.IsAssignment && (MayHaveTeams(cell.Column.Heading) || MayBeLateTime(cell.Text, zone))
             where mayAnyoneBeLate || mayBeTimeOrTeam || LateLogins.Contains(cell.Student.Login)
             select cell;
-        return mattering.DistinctBy(cell => cell.Column).OrderBy(cell => cell.Column.Index);
+        return relevant.DistinctBy(cell => cell.Column).OrderBy(cell => cell.Column.Index);
     }
 
     /// <summary>Whether the unread sheets of a workbook could change a score. Their rows can't be tied to students, so any late student is
@@ -57,21 +66,26 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
             && (mayAnyoneBeLate || LateLogins.Count > 0 || cells.Any(cell => MayHaveTeams(cell) || MayBeLateTime(cell, zone: "")));
     }
 
+    // Parses a cell as a time in both orders of day and month, since 10/11/2026 could mean either.
     private static IEnumerable<Moment> TimesIn(string text) => RosterCell.HasYear(text)
         ? new[] { Moment.TryParse(text, DateOrder.DayFirst), Moment.TryParse(text, DateOrder.MonthFirst) }.OfType<Moment>()
         : [];
 
+    // --teams decides if it is given. Otherwise, a group with several students in the roster, or a heading such as 'Partner', suggests
+    // teams.
     private bool MayHaveTeams(string heading) =>
         settings.HasTeams ?? (settings.Roster.HasSharedGroups || RosterWords.SuggestsTeams(heading));
 
+    // Whether a cell can be parsed as a late time. "zone" is the time zone in the column's heading, or empty. To be safe, text that
+    // can't be parsed counts as late if it has both a year and a time of day.
     private bool MayBeLateTime(string text, string zone)
     {
-        if (Penalty is not { } deadline) return false;
+        if (DeadlineWithPenalty is not { } deadline) return false;
         var times = TimesIn(text).Concat(TimesIn($"{text} {zone}")).Select(time => time.In(deadline.Zone)).ToList();
         return times.Count == 0
             ? RosterCell.HasYear(text) && RosterCell.HasTimeOfDay(text)
             : times.Exists(at => CostsPoints(at) && at - deadline.End <= TermLength);
     }
 
-    private bool CostsPoints(DateTimeOffset at) => Penalty?.ScoreOf(rules.MaxScore, at) < rules.MaxScore;
+    private bool CostsPoints(DateTimeOffset at) => DeadlineWithPenalty?.ScoreOf(rules.MaxScore, at) < rules.MaxScore;
 }

@@ -2,13 +2,16 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The HTML pages about similar submissions: a list, and a comparison of each pair.</summary>
+/// <summary>Renders the HTML pages of <c>labs copies</c>, the check for plagiarism: a list of similar pairs of submissions, and a
+/// side-by-side comparison of each pair.</summary>
+/// <remarks>The anonymous objects are the data for the templates <c>copies.liquid</c> and <c>pair.liquid</c>, which refer to their
+/// properties by name.</remarks>
 internal static class CopyPages
 {
-    /// <summary>Writes the list of pairs.</summary>
+    /// <summary>Returns the page that lists the most similar pairs, with the median similarity of all pairs for comparison.</summary>
     /// <param name="lab">The lab's title.</param>
     /// <param name="pairs">All pairs, the most similar first.</param>
-    /// <param name="shown">The number of pairs with a page.</param>
+    /// <param name="shown">The number of pairs to list, each of which must get a page of its own.</param>
     public static string List(string lab, IReadOnlyList<SimilarPair> pairs, int shown) =>
         HtmlPage.Write($"{lab}: similar submissions", "copies", new
         {
@@ -22,7 +25,7 @@ internal static class CopyPages
     /// <param name="index">The pair's index in the list.</param>
     public static string NameOf(int index) => $"pair-{index + 1}.html";
 
-    /// <summary>Writes a pair side by side.</summary>
+    /// <summary>Returns the page that shows the sources of a pair side by side.</summary>
     /// <remarks>Each shared line links to the same code on the other side.</remarks>
     public static string Pair(SimilarPair pair)
     {
@@ -32,8 +35,12 @@ internal static class CopyPages
         return HtmlPage.Write($"{first.Name} and {second.Name}: {pair.Percent} %", "pair", new { Sides = sides });
     }
 
+    // Builds the data for one half of the page. A line's anchor consists of the side, the file's index and the line number, as in "a0-17".
+    // Its Twin is the anchor of the matching code on the other side, or empty if the line isn't shared. "shared" has the fingerprints
+    // (hashes of short runs of tokens) that both submissions contain.
     private static object Side(string side, ComparedSubmission own, string otherSide, ComparedSubmission other, ulong[] shared)
     {
+        // A line may be covered by several fingerprints, and each may occur several times on the other side. The first match is used.
         var twins = new Dictionary<(int File, int Line), SourceLines>();
         foreach (ulong hash in shared)
         {
