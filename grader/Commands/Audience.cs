@@ -3,12 +3,14 @@ using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>A kind of user, and the commands for it.</summary>
-/// <param name="Name">The users, in the plural.</param>
+/// <summary>A group of users, such as students, and the commands that <c>labs --help</c> lists for that group.</summary>
+/// <param name="Name">The group's name in the help, in the plural.</param>
 /// <param name="Commands">The commands, in the order in which they are usually needed.</param>
 internal sealed record Audience(string Name, IReadOnlyList<Command> Commands)
 {
-    /// <summary>Creates all commands. A command can be for several kinds of users.</summary>
+    /// <summary>Creates every command of <c>labs</c>, grouped by audience. A new command must be registered here.</summary>
+    /// <remarks>The students must come first, because <see cref="Overview"/> relies on that. A command for several audiences must be the
+    /// same object in each list, so that <see cref="CommandsOf"/> returns it only once.</remarks>
     public static IReadOnlyList<Audience> All(CommandContext context)
     {
         var quiz = new QuizCommand(context).Make();
@@ -51,7 +53,7 @@ internal sealed record Audience(string Name, IReadOnlyList<Command> Commands)
         return [new("students", forStudents), new("instructors", forInstructors), new("lab authors", forAuthors)];
     }
 
-    /// <summary>Lists the commands of some users, each once.</summary>
+    /// <summary>Lists the commands of the given audiences, without duplicates.</summary>
     public static IEnumerable<Command> CommandsOf(IEnumerable<Audience> audiences) =>
         audiences.SelectMany(audience => audience.Commands).Distinct();
 }

@@ -6,7 +6,8 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs check LAB</c>: compiles a submission and checks it against the rules, without running a trial.</summary>
+/// <summary>Implements <c>labs check LAB</c>, which compiles a submission and looks for forbidden code, such as threads or the real clock,
+/// without running a trial.</summary>
 internal sealed class CheckCommand(CommandContext context)
     : LabsCommand(context, "check", "Compiles a submission, and lists its errors, warnings and forbidden code.")
 {
@@ -18,6 +19,7 @@ internal sealed class CheckCommand(CommandContext context)
         var (submission, violations) = LoadedSubmission.Check(suite, ChoiceOf(parsed), Context.Cancel);
         foreach (string line in WarningLines.WithCode(submission)) Context.Print(line);
         if (submission.Warnings.Count > 0) Context.Print("");
+        // FromHere rewrites the source paths in a message, so that they can be opened from the current directory.
         foreach (string line in BrokenRules.Lines(violations)) Context.Print(submission.FromHere(line));
         foreach (string note in submission.Notes) Context.Print($"Note: {submission.FromHere(PlainText.Line(note))}");
         if (violations.Count > 0) return ExitStatus.WrongInput;

@@ -4,7 +4,10 @@ using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>The options that say how to read a download and a roster.</summary>
+/// <summary>The command-line options that say how to read a class, for the commands that work on all students' submissions.</summary>
+/// <remarks>A class is read from a <i>download</i>, the submissions as exported from a platform such as Canvas, and an optional
+/// <i>roster</i>, the table of students. A command adds <see cref="All"/> to its options, and calls <see cref="Read"/> for the settings
+/// with which to import the download.</remarks>
 internal sealed class ClassOptions
 {
     private readonly Option<string?> _roster = Inputs.Value(
@@ -41,17 +44,18 @@ internal sealed class ClassOptions
     /// <summary>The option for the roster's file.</summary>
     public Option RosterOption => _roster;
 
-    /// <summary>Returns the roster's file; null if there is none.</summary>
+    /// <summary>Returns the path of the roster; null if <c>--roster</c> is not given.</summary>
     public UserPath? RosterOf(ParseResult parsed, CommandContext context) => context.PathOf(parsed.GetValue(_roster));
 
     /// <summary>Returns the values of <c>--roster-column</c>.</summary>
     public string[] RosterColumnsOf(ParseResult parsed) => parsed.GetValue(_columns) ?? [];
 
-    /// <summary>Reads the options, and the roster.</summary>
-    /// <param name="gradeFile">A platform's grade file, if any. It adds ids to the roster, or is the roster if there is no other.</param>
-    /// <param name="labs">The lab, and the others of the course.</param>
+    /// <summary>Checks the options, reads the roster, and returns the settings for importing the download.</summary>
+    /// <param name="gradeFile">A gradebook that was exported from the platform, if any. It adds student ids to the roster, or serves as the
+    /// roster if there is no other.</param>
+    /// <param name="labs">The names of this lab and of the course's other labs, which tell to which lab a column heading refers.</param>
     /// <param name="gradeColumn">The name or number of the lab's assignment in the grade file; null to look for the lab's name.</param>
-    /// <param name="deadline">The deadline; null if there is none.</param>
+    /// <param name="deadline">When the lab is due; null if it has no deadline.</param>
     public ImportSettings Read(
         ParseResult parsed, CommandContext context, UserPath? gradeFile, LabNames labs, string? gradeColumn = null, Moment? deadline = null)
     {
@@ -62,12 +66,13 @@ internal sealed class ClassOptions
             Deadline = deadline,
             GradeColumn = gradeColumn,
         };
-        var file = RosterOf(parsed, context);
-        if (file is null && options.Sheet is not null) throw NeedsRoster(_sheet);
-        if (file is null && gradeFile is null && options.Written.Count > 0) throw NeedsRoster(_columns);
+        var rosterFile = RosterOf(parsed, context);
+        if (rosterFile is null && options.Sheet is not null) throw NeedsRoster(_sheet);
+        // "Written" holds the values of --roster-column. They also apply to a grade file that serves as the roster.
+        if (rosterFile is null && gradeFile is null && options.Written.Count > 0) throw NeedsRoster(_columns);
 
         var platform = parsed.GetValue(_platform) is { } name ? PlatformNamed(name) : null;
-        var roster = RosterFiles.Read(file, gradeFile, options);
+        var roster = RosterFiles.Read(rosterFile, gradeFile, options);
         if (gradeColumn is not null && gradeFile is null && roster.Columns?.Assignment is null)
             throw new InputException("--grade-column needs a grade file, or a roster that is a gradebook with this assignment; add --grade-file FILE");
 
@@ -76,6 +81,7 @@ internal sealed class ClassOptions
             Roster = roster,
             Platform = platform,
             Encoding = context.Encoding,
+            // Null means "not stated", which is not the same as "no": a batch then refuses a roster with groups.
             HasTeams = parsed.GetValue(_teams) is { } teams ? teams == "yes" : null,
             Cancel = context.Cancel,
         };

@@ -8,30 +8,38 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>The command line: parses arguments and reports errors.</summary>
+/// <summary>The front end of the <c>labs</c> tool: parses the arguments, runs the chosen command, and turns any exception into a message
+/// and an exit status.</summary>
+/// <remarks>System.CommandLine does the parsing. This class rewords its errors, with suggestions for typos, and rejects some mistakes that
+/// the parser would accept, such as those that an unset shell variable causes. The commands are registered in
+/// <see cref="Audience.All"/>.</remarks>
 internal static class CommandLine
 {
-    private const int MessageMax = 100_000;
+    private const int MessageLengthMax = 100_000;
 
+    // Response files are switched off, so an argument that begins with '@' is an ordinary value.
     private static readonly ParserConfiguration Parser = new() { ResponseFileTokenReplacer = null };
 
     /// <summary>Runs the command that the arguments name.</summary>
     /// <returns>The process's exit status.</returns>
     public static int Run(string[] arguments, CommandContext context)
     {
+        // Fit the output to the terminal's width.
         context = context.InWindow();
         try
         {
-            var root = Root(context);
+            var root = BuildRoot(context);
             var parsed = root.Parse(WithHelpOption(root, arguments), Parser);
             RefuseMissingValues(parsed.CommandResult.Command, arguments);
-            if (parsed.Errors.Count > 0) throw new InputException(Explain(parsed, arguments, new MeantCommand(root, Parser, context)));
-            RefuseEmpty(parsed);
-            RefuseOptions(parsed, context);
+            if (parsed.Errors.Count > 0)
+                throw new InputException(ExplainParseError(parsed, arguments, new MeantCommand(root, Parser, context)));
+            RefuseEmptyValues(parsed);
+            RefuseUnknownOptions(parsed, context);
             return parsed.Invoke(new InvocationConfiguration
             {
                 Output = context.Output,
                 Error = context.Error,
+                // Switch off the library's own handling of exceptions and Ctrl+C. Both arrive at the catch clauses below.
                 EnableDefaultExceptionHandler = false,
                 ProcessTerminationTimeout = null,
             });
@@ -61,12 +69,12 @@ internal static class CommandLine
         int Fail(string message, int status)
         {
             // A compiler's message may quote a student's text, which may contain control characters.
-            context.Error.WriteLine($"labs: {PlainText.Lines(message, MessageMax)}");
+            context.Error.WriteLine($"labs: {PlainText.Lines(message, MessageLengthMax)}");
             return status;
         }
     }
 
-    private static RootCommand Root(CommandContext context)
+    private static RootCommand BuildRoot(CommandContext context)
     {
         var root = new RootCommand("Grades labs in distributed systems.");
         var audiences = Audience.All(context);
@@ -75,7 +83,7 @@ internal static class CommandLine
         return root;
     }
 
-    // 'help grade' means 'grade --help'.
+    // Rewrites 'help grade' to 'grade --help'. A bare 'help', 'help help', and 'help' followed by an option all become '--help'.
     private static string[] WithHelpOption(RootCommand root, string[] arguments)
     {
         if (arguments is not ["help", .. var rest]) return arguments;
@@ -84,18 +92,21 @@ internal static class CommandLine
         return [rest[0], "--help"];
     }
 
-    // The instructors' repository has Instructor.props, also if it uses the packages.
+    // Whether the command runs in a handout, the repository that students get. A handout uses Labs as packages, and so has a file with
+    // their version. An instructor's repository may use the packages too, but only that repository has Instructor.props.
     private static bool IsInHandout(CommandContext context) => LabCatalog.Find(context).Root is var root
         && CourseLayout.VersionIn(root) is not null && !File.Exists(Path.Combine(root, "Instructor.props"));
 
-    // An unset variable in a script turns '--out $DIR --dry-run' into '--out --dry-run', and the parser would take the second option for
-    // the value. This looks at the words themselves, because the parser's result doesn't show whether the user wrote '--out=--dry-run'.
+    // An unset variable in a script turns '--out $DIR --dry-run' into '--out --dry-run', and the parser would take the second option as the
+    // first one's value. This check looks at the raw arguments, because the parse result looks the same for a deliberate '--out=--dry-run'.
     private static void RefuseMissingValues(Command command, string[] arguments)
     {
         var options = command.Options.Concat(command.Parents.OfType<Command>().SelectMany(parent => parent.Options)).ToList();
         foreach (var (word, next) in arguments.TakeWhile(word => word != "--").Zip(arguments.Skip(1)))
         {
+            // The next word is '--', or looks like a long option (even a misspelled one), or is a known option or alias.
             bool isOptionNext = next is "--" or ['-', '-', >= 'a' and <= 'z', ..] || OptionCalled(next.Split('=')[0]) is not null;
+            // A repeatable option has an array type, and needs a value whatever its arity says.
             if (isOptionNext && OptionCalled(word) is { Arity.MinimumNumberOfValues: > 0 } or { ValueType.IsArray: true })
                 throw new InputException($"{word} has no value, because {PlainText.Line(next)} follows it; give it a value or remove it");
         }
@@ -104,7 +115,7 @@ internal static class CommandLine
     }
 
     // An empty value usually comes from an unset variable in a script.
-    private static void RefuseEmpty(ParseResult parsed)
+    private static void RefuseEmptyValues(ParseResult parsed)
     {
         foreach (var option in parsed.CommandResult.Children.OfType<OptionResult>())
         {
@@ -119,8 +130,9 @@ internal static class CommandLine
         }
     }
 
-    // Without this, an unknown option would be treated as a file.
-    private static void RefuseOptions(ParseResult parsed, CommandContext context)
+    // The parser hands an unknown option to a positional argument if one is free, where it would be treated as a file name. So reject an
+    // argument that begins with '--', unless such a file or folder exists.
+    private static void RefuseUnknownOptions(ParseResult parsed, CommandContext context)
     {
         var values = parsed.CommandResult.Children.OfType<ArgumentResult>()
             .SelectMany(argument => argument.Tokens)
@@ -130,13 +142,13 @@ internal static class CommandLine
             throw new InputException(ExplainUnknown(parsed.CommandResult.Command, unknown));
     }
 
-    private static string Explain(ParseResult parsed, string[] arguments, MeantCommand meant)
+    private static string ExplainParseError(ParseResult parsed, string[] arguments, MeantCommand meant)
     {
         var command = parsed.CommandResult.Command;
         if (parsed.UnmatchedTokens is [var unknown, ..])
         {
             return meant.For(arguments) is { } guess
-                ? $"{Unknown(command, unknown)}; did you mean this?\n  {guess}"
+                ? $"{DescribeUnknown(command, unknown)}; did you mean this?\n  {guess}"
                 : ExplainUnknown(command, unknown);
         }
 
@@ -144,14 +156,16 @@ internal static class CommandLine
         return $"{parsed.Errors[0].Message.TrimEnd('.')}; {SeeHelp(command)}";
     }
 
-    private static string ExplainUnknown(Command command, string unknown) => $"{Unknown(command, unknown)}; {Hint(command, unknown)}";
+    private static string ExplainUnknown(Command command, string unknown) =>
+        $"{DescribeUnknown(command, unknown)}; {Hint(command, unknown)}";
 
-    private static string Unknown(Command command, string word)
+    private static string DescribeUnknown(Command command, string word)
     {
         if (word.StartsWith('-')) return $"unknown option '{word}'";
         return command is RootCommand ? $"unknown command '{word}'" : $"unexpected argument '{word}'";
     }
 
+    // Suggests a similar option or command, or else points to the help. NameFor maps other tools' words for a command to ours.
     private static string Hint(Command command, string word)
     {
         string help = SeeHelp(command);

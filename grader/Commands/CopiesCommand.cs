@@ -8,10 +8,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs copies LAB DIR --out DIR</c>: finds similar submissions.</summary>
+/// <summary>Implements <c>labs copies LAB DIR --out DIR</c>, a plagiarism check that writes HTML pages about the most similar pairs of
+/// submissions.</summary>
+/// <remarks>Each submission is reduced to <see cref="Fingerprints"/>: hashes of short runs of tokens, which survive renaming and
+/// reformatting. Code from the <i>skeleton</i>, the starter code that every student gets, is left out. Submissions are compared with each
+/// other, with any outside work from <c>--against</c>, and with the course's own solutions.</remarks>
 internal sealed class CopiesCommand(CommandContext context)
     : LabsCommand(context, "copies", "Finds similar submissions, even if their names, comments and layout differ.")
 {
+    // A pair gets a page of its own only if it is among the PagesMax most similar, and shares at least PercentMin percent of its code.
     private const int PagesMax = 50;
     private const int PercentMin = 20;
 
@@ -35,26 +40,29 @@ internal sealed class CopiesCommand(CommandContext context)
         if (results.HasBatch)
             throw new InputException($"{results.Folder} contains the results of 'labs batch'; choose another folder with --out");
         var skeleton = SubmissionLocator.ReadSkeleton(Catalog, lab);
-        var known = Fingerprints.AllOf(skeleton);
+        var skeletonHashes = Fingerprints.AllOf(skeleton);
+        // Only this lab's files are compared. Naming all earlier labs in withReference means that a submission needn't contain them.
         var settings = _classOptions.Read(parsed, Context, gradeFile: null, new LabNames(name, Catalog.Labs()))
             .For(Catalog, lab, withReference: lab.BuildsOn);
         ComparedSubmission[] submissions =
         [
-            .. Read(lab, Context.PathOf(parsed.GetRequiredValue(_class)), results, settings, known),
+            .. Read(lab, Context.PathOf(parsed.GetRequiredValue(_class)), results, settings, skeletonHashes),
+            // Outside work is read without this class's roster and platform, and its names get its folder's name as a prefix. IsKnown marks
+            // it as a possible source of copies that is not itself under suspicion.
             .. from folder in (parsed.GetValue(_against) ?? []).Select(given => Context.PathOf(given))
-               let place = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)))
-               from old in Read(lab, folder, results, settings with { Roster = Roster.None, Platform = null }, known)
-               select old with { Name = $"{place}/{old.Name}", Folder = $"{place}-{old.Folder}", IsKnown = true },
+               let prefix = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)))
+               from old in Read(lab, folder, results, settings with { Roster = Roster.None, Platform = null }, skeletonHashes)
+               select old with { Name = $"{prefix}/{old.Name}", Folder = $"{prefix}-{old.Folder}", IsKnown = true },
         ];
-        var solutions = ReadSolutions(lab, known);
+        var solutions = ReadSolutions(lab, skeletonHashes);
         var pairs = SimilarPair.Among(submissions, solutions);
-        int shown = Math.Min(PagesMax, pairs.Count(pair => pair.Percent >= PercentMin));
+        int pageCount = Math.Min(PagesMax, pairs.Count(pair => pair.Percent >= PercentMin));
         OutputFile.CreateFolder(results.Folder);
-        for (int i = 0; i < shown; i++) results.Write(CopyPages.NameOf(i), CopyPages.Pair(pairs[i]));
-        results.Write("index.html", CopyPages.List(lab.Title, pairs, shown));
+        for (int i = 0; i < pageCount; i++) results.Write(CopyPages.NameOf(i), CopyPages.Pair(pairs[i]));
+        results.Write("index.html", CopyPages.List(lab.Title, pairs, pageCount));
         if (PathOf(parsed, _sources) is { } sources) Write(sources, skeleton, submissions);
-        var list = results.Folder.Combine("index.html");
-        Context.Print($"Submissions compared: {submissions.Length:N0}. Pairs to look at: {shown:N0}, in {list}.");
+        var indexPage = results.Folder.Combine("index.html");
+        Context.Print($"Submissions compared: {submissions.Length:N0}. Pairs to look at: {pageCount:N0}, in {indexPage}.");
         Context.Print(solutions.Count switch
         {
             0 => "This repository has no reference solution of the lab, so submissions were not compared with it.",
@@ -65,12 +73,14 @@ internal sealed class CopiesCommand(CommandContext context)
     }
 
     private IEnumerable<ComparedSubmission> Read(
-        Lab lab, UserPath folder, ResultsFolder results, ImportSettings settings, IReadOnlySet<ulong> known)
+        Lab lab, UserPath folder, ResultsFolder results, ImportSettings settings, IReadOnlySet<ulong> skeletonHashes)
     {
         var (_, listing, authorship) = ClassImport.Read(folder, results.Layout, settings);
         listing.Unpacker.Write();
         foreach (var submission in listing.Submissions)
         {
+            // A submission may have several versions, such as uploads. Take the first that is readable and differs from the skeleton, or
+            // else the default version.
             var work = submission.Candidates.FirstOrDefault(one => one is { Refusal: null, IsUnchanged: false }, submission.First);
             IReadOnlyList<SourceFile> files;
             try
@@ -86,20 +96,22 @@ internal sealed class CopiesCommand(CommandContext context)
 
             var authors = authorship.StudentsOf(submission);
             string names = authors.Count == 0 ? "" : $" ({string.Join("; ", authors.Select(author => author.Name))})";
-            // Each section may have a team of the same name.
+            // Submissions of the same group are not compared, because a team may share code. Several course sections may each have a 'Team
+            // 1', so such a name is qualified with its section. A submission without a group gets a unique group below.
             string? group = authors.Where(author => author.Group.Length > 0)
                 .Select(author => authorship.Roster.TeamsCalled(author.Group).Count > 1 ? $"{author.Section}/{author.Group}" : author.Group)
                 .FirstOrDefault();
             yield return new ComparedSubmission(
-                submission.Name + names, group ?? $"{folder}/{submission.Name}", files, new Fingerprints(files, known))
+                submission.Name + names, group ?? $"{folder}/{submission.Name}", files, new Fingerprints(files, skeletonHashes))
             {
                 Folder = submission.Name,
             };
         }
     }
 
-    // Anyone who can read the repository of Labs has these solutions.
-    private List<ComparedSubmission> ReadSolutions(Lab lab, IReadOnlySet<ulong> known)
+    // Reads the reference solution and its correct variants, which the mutant bank keeps. Students could copy these, because anyone who can
+    // read the repository of Labs has them.
+    private List<ComparedSubmission> ReadSolutions(Lab lab, IReadOnlySet<ulong> skeletonHashes)
     {
         List<ComparedSubmission> solutions = [];
         if (!Directory.Exists(Path.Combine(Catalog.SolutionsFolder, lab.Name))) return solutions;
@@ -116,7 +128,8 @@ internal sealed class CopiesCommand(CommandContext context)
 
         return solutions;
 
-        void Add(string name, IReadOnlyList<SourceFile> files) => solutions.Add(new(name, name, files, new Fingerprints(files, known)));
+        void Add(string name, IReadOnlyList<SourceFile> files) =>
+            solutions.Add(new(name, name, files, new Fingerprints(files, skeletonHashes)));
     }
 
     private static void Write(UserPath folder, IReadOnlyList<SourceFile> skeleton, ComparedSubmission[] submissions)

@@ -7,7 +7,15 @@ using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs course FILE --out DIR</c>: adds up the results of several labs.</summary>
+/// <summary>Implements <c>labs course FILE --out DIR</c>, which combines the results of several labs into each student's total for the
+/// course.</summary>
+/// <remarks>
+/// <para>The command grades nothing. FILE lists each lab's weight and the results folder that <c>labs batch</c> wrote for it.
+/// <see cref="CourseGradebook"/> computes the totals, and spends each student's free late days. The totals go into <c>totals.csv</c>, and
+/// optionally into a copy of a <i>grade file</i>, a gradebook that was exported from a platform such as Canvas.</para>
+/// <para>The output folder remembers the options, so a later run needn't repeat them. All input is checked before anything is
+/// written.</para>
+/// </remarks>
 internal sealed class CourseCommand(CommandContext context)
     : LabsCommand(context, "course", "Adds up the results of several labs, with weights and shared late days.")
 {
@@ -51,7 +59,7 @@ internal sealed class CourseCommand(CommandContext context)
 
         var options = new KeptOptions(Context, folder, [_lateDays, _gradeFile, _gradeColumn, _encoding], paths: [_gradeFile]);
         var completed = UseEncodingOf(options.Complete(parsed, [course.Shown], parsed.GetValue(_forget) ?? []));
-        // The encoding may be a remembered one.
+        // A path carries the text encoding of its files. Resolve both paths again, because --encoding may be among the remembered options.
         (course, folder) = (Context.PathOf(course.Shown), Context.PathOf(folder.Shown));
         var totals = AddUp(course, completed);
         var changes = Write(totals, folder, inputs: [course, PathOf(completed, _gradeFile)]);
@@ -64,12 +72,13 @@ internal sealed class CourseCommand(CommandContext context)
     // Writes the files, and returns the lines that say which totals have changed since the last run.
     private static IEnumerable<string> Write(Totals totals, UserPath folder, UserPath?[] inputs)
     {
-        var ofBatches = totals.Labs.Select(lab => lab.Results).OfType<ResultsFolder>().SelectMany(lab => BatchInputs.FilesOf(lab.Folder));
-        UserPath[] allInputs = [.. inputs.OfType<UserPath>(), .. ofBatches];
+        // Never overwrite an input, be it this command's own or a file that a lab's batch has read, such as its roster.
+        var batchInputs = totals.Labs.Select(lab => lab.Results).OfType<ResultsFolder>().SelectMany(lab => BatchInputs.FilesOf(lab.Folder));
+        UserPath[] allInputs = [.. inputs.OfType<UserPath>(), .. batchInputs];
         string?[] names = [TotalsName, ResultsLayout.Options, totals.GradeFile?.Name];
         var outputs = names.OfType<string>().Select(name => folder.Combine(name));
-        if (outputs.FirstOrDefault(output => allInputs.Any(input => RealPath.AreSame(input, output))) is { } both)
-            throw new InputException($"{both} would be overwritten; choose another folder with --out");
+        if (outputs.FirstOrDefault(output => allInputs.Any(input => RealPath.AreSame(input, output))) is { } overwritten)
+            throw new InputException($"{overwritten} would be overwritten; choose another folder with --out");
 
         OutputFile.CreateFolder(folder);
         var path = folder.Combine(TotalsName);
@@ -88,13 +97,15 @@ internal sealed class CourseCommand(CommandContext context)
             throw new InputException("--grade-column needs a grade file; add --grade-file FILE");
         if (lateDays is < 0 or > LateDaysMax) throw new InputException($"--late-days is {lateDays}; write a number from 0 to {LateDaysMax}");
 
+        // Collect the errors in the input, so that the instructor sees them all at once. Try records an error and returns null.
         var problems = new CourseProblems();
         var gradeFile = problems.Try(
             () => GradeFile.Read(gradePath, new LabNames(TotalAssignment, Catalog.Labs()), parsed.GetValue(_gradeColumn)));
         var labs = CourseFile.Read(course, problems);
         UnspendableDays.Check(labs, lateDays, problems);
 
-        // Even if the column for the totals is unclear, the same message can say which labs lack theirs.
+        // Find each lab's own column in the grade file, where staff may have changed a score or excused a student. If gradeFile is null
+        // because the column for the totals is unclear, read the sheet anyway, so that the same message can report these columns too.
         if (gradePath is not null && problems.Try(() => gradeFile?.Sheet ?? GradeSheet.Of(Table.Read(gradePath))) is { } sheet)
             labs = problems.Try(() => LabColumns.Assign(labs, sheet, gradePath, problems)) ?? labs;
 
@@ -103,6 +114,7 @@ internal sealed class CourseCommand(CommandContext context)
         return new Totals(labs, gradebook, gradeFile?.Fill(gradebook.Totals));
     }
 
+    // Prints the notes and warnings, and also records in each lab's results folder that these totals depend on it.
     private void Report(Totals totals, IEnumerable<string> changes, UserPath course, UserPath folder)
     {
         var (labs, gradebook, filled) = totals;
@@ -120,7 +132,8 @@ internal sealed class CourseCommand(CommandContext context)
         foreach (string line in RepeatedParts.Warning(gradebook.Repeats, course)) Context.Print(line);
     }
 
-    // This is not an error, because a suite also changes with a comment, or with a new release after the lab's deadline.
+    // Warns if a lab's tests differ from those with which it was graded. That is not an error, because the suite's hash also changes with
+    // an edited comment, or with a new release after the lab's deadline.
     private void WarnOfChangedSuite(ResultsFolder results)
     {
         string lab = results.Batches[0].Lab;
@@ -131,12 +144,12 @@ internal sealed class CourseCommand(CommandContext context)
             Context.Print($"The suite or lab.json of {lab} has changed since {results.Folder} was graded. If the change should count, run its 'labs batch' with --regrade.");
     }
 
-    // Notes the file of the totals in a lab's results, so that its next batch can say when they are out of date.
+    // Records the path of the totals in a lab's results folder, so that the lab's next batch can warn that they have become out of date.
     private void RegisterTotals(ResultsFolder results, UserPath totals)
     {
         try
         {
-            using var held = new ResultsLock(results.Folder, isShared: true);
+            using var folderLock = new ResultsLock(results.Folder, isShared: true);
             new BatchOutputs(results).AddTotals(totals);
         }
         catch (Exception error) when (error is GraderException or InputException)

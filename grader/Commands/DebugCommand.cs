@@ -5,7 +5,10 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs debug</c>: says which trial a debugger runs, chooses an event to stop at, and builds the program to debug.</summary>
+/// <summary>Implements <c>labs debug</c>, which prepares a student's last failed trial for a debugger.</summary>
+/// <remarks>The command starts no debugger. Failure reports save their trials in <see cref="ShownTrials"/>, and the debugged program later
+/// reads its trial from there. This command prints which trial that is. With <c>--event</c>, it saves an event to stop at, by its number in
+/// the run's <i>picture</i> (its HTML diagram). With <c>--build</c>, it builds the program to debug.</remarks>
 internal sealed class DebugCommand(CommandContext context)
     : LabsCommand(context, "debug", "Shows how to run your last failed trial in a debugger.")
 {
@@ -22,22 +25,27 @@ internal sealed class DebugCommand(CommandContext context)
         var shown = new ShownTrials(Catalog.Root);
         var last = shown.Last() ?? throw new InputException(
             $"no failure was shown yet, so there is no trial to debug; first run {ShellWord.Launcher} watch LAB");
-        // A stop also applies to a test that is debugged with another submission.
+        // A debugger runs this repository's code, so it can't reproduce a failure that was found in other code, as with --submission.
+        // Merely setting a stop is still allowed, because the stop also applies when a test is debugged with that other submission.
         bool onlySetsStop = parsed.GetValue(_event) is not null && !parsed.GetValue(_build);
         if (LastFailure.OptionsUnknownToDebugger(last, Catalog) is { } options)
         {
-            string other = $"the last failure was found with {options}, but a debugger runs this repository's code";
-            if (!onlySetsStop) throw new InputException($"{other}; put that code into labs/LAB/src of a handout, and grade it without options");
-            Context.Print($"Note: {other}.");
+            string mismatch = $"the last failure was found with {options}, but a debugger runs this repository's code";
+            if (!onlySetsStop)
+                throw new InputException($"{mismatch}; put that code into labs/LAB/src of a handout, and grade it without options");
+            Context.Print($"Note: {mismatch}.");
         }
 
         if (parsed.GetValue(_event) is { } chosen) shown.StartWith(last, Check(last, chosen));
+        // The trial may be a shrunk run of the last failure. A stop of 0 means that no event is chosen.
         var (trial, stop) = shown.ToDebug(last.Lab, last.Scenario) ?? (last, 0);
         Context.Print($"The debugger runs {trial.Describe()}.");
         if (trial.Picture is { } picture) Context.Print($"  picture  {SourcePaths.FromHere(Catalog, picture)}");
         if (trial.StopBefore(stop) is { } point)
             Context.Print($"  stop     before event {stop}, in {point.Node ?? "any node"} at {TraceText.Time(point.At)}");
+        // IsMine means that the scenario is one of the student's own tests.
         string tests = $"labs/{Catalog.Require(trial.Lab)}/{(trial.IsMine ? MyTests.Folder : "tests")}";
+        // Only an instructor's repository has this file.
         if (File.Exists(Path.Combine(Catalog.Root, "Instructor.props")))
         {
             Context.Print("In this repository, a debugger runs the reference solution, and F5 is not set up.");
@@ -50,17 +58,22 @@ internal sealed class DebugCommand(CommandContext context)
             return ExitStatus.Passed;
         }
 
+        // Outside a repository, the tool uses its built-in labs, which have no projects to build.
         if (Catalog.IsBuiltIn) throw new InputException("a debugger needs the projects of a repository; run this command in a handout");
         Context.Print($"Building {tests} ...");
+        // Some labs can replace the student's solution of an earlier lab with a fake, called a model. Build with exactly the models that
+        // the trial used, and say 'none' explicitly if it used none.
         string[] models = Catalog.LabOf(trial.Lab).Models is []
             ? []
             : [$"-p:WithModel={string.Join('+', trial.Models.DefaultIfEmpty(Lab.NoModel))}"];
         string project = SuiteProject.FileIn(Path.Combine(Catalog.Root, tests));
+        // Dotnet.Run returns null on success.
         return Dotnet.Run(Catalog.Root, ["build", project, "-t:BuildForDebugger", .. models], Context.Cancel) is { } errors
             ? throw new InputException($"{tests} can't be built:\n{errors}")
             : ExitStatus.Passed;
     }
 
+    // Returns the event's number if a debugger can stop before that event, or if the number is 0, for no stop. Otherwise throws.
     private static int Check(ShownTrial trial, int number) =>
         number == 0 || trial.StopBefore(number) is not null ? number
         : trial.LastEvent == 0 ? throw new InputException($"{trial.Describe()} has no picture, and so no events; set a breakpoint instead")

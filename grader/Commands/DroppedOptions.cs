@@ -4,42 +4,49 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>The options that decide scores, and that a full <c>batch</c> line has left out after a dry run.</summary>
-/// <remarks>They don't apply. But the folder keeps them, and each run warns until the user gives them again or forgets them.</remarks>
+/// <summary>Warns an instructor whose <c>labs batch</c> command leaves out options that affect scores, although an earlier dry run had
+/// them.</summary>
+/// <remarks>For example, the instructor checks a dry run with <c>--deadline</c>, and then types the real command without that option. A
+/// command that names the lab and the submissions, and has no <c>--resume</c> or the like, uses only its own options, so nobody would get a
+/// late penalty. Such a <i>dropped</i> option is not applied. But the results folder keeps it in a separate file, and every run warns until
+/// the option is given again or switched off with <c>--forget</c>.</remarks>
 internal sealed class DroppedOptions
 {
     private const string Secret = "seed-secret";
 
-    private static readonly string[] Names =
+    // The options that are worth a warning. Like all stored names, these have no leading dashes.
+    private static readonly string[] ScoringOptions =
         ["deadline", "roster", "roster-column", "roster-sheet", "grade-file", "grade-column", "teams", "attempts", Secret];
 
     private readonly UserPath _folder;
     private readonly IReadOnlyList<StoredOption> _given;
     private readonly StoredOption[] _dropped;
 
-    /// <summary>Finds the dropped options.</summary>
+    /// <summary>Finds the options that this run drops, and those that earlier runs dropped and that are still missing.</summary>
     /// <param name="folder">The results folder.</param>
-    /// <param name="last">The options of the last run; null if there was none for this lab.</param>
+    /// <param name="last">The options of the last run; null if there was no run for this lab, which also discards the options that were
+    /// dropped earlier.</param>
     /// <param name="given">The options of this run.</param>
-    /// <param name="forget">The names of the options that the user has switched off.</param>
-    /// <exception cref="InputException">The folder's file is damaged.</exception>
+    /// <param name="forget">The values of <c>--forget</c>.</param>
+    /// <exception cref="InputException">The folder's file of dropped options is damaged.</exception>
     public DroppedOptions(UserPath folder, IEnumerable<StoredOption>? last, IReadOnlyList<StoredOption> given, IEnumerable<string> forget)
     {
         _folder = folder;
         _given = given;
         HashSet<string> settled = [.. given.Select(option => option.Name), .. forget.Select(name => name.TrimStart('-'))];
-        // A seed replaces the secret.
+        // --seed is the alternative to --seed-secret, so giving it counts as a deliberate change.
         if (given.Any(option => option.Name == "seed")) settled.Add(Secret);
-        var earlier = last?.Concat(StoredOption.ReadAll(folder, Names, ResultsLayout.Dropped)) ?? [];
+        var earlier = last?.Concat(StoredOption.ReadAll(folder, ScoringOptions, ResultsLayout.Dropped)) ?? [];
+        // Giving or forgetting an option, such as --roster, also settles the options that depend on it, such as --roster-sheet.
         _dropped =
         [
-            .. earlier.Where(option => Names.Contains(option.Name)
+            .. earlier.Where(option => ScoringOptions.Contains(option.Name)
                     && !settled.Overlaps([option.Name, KeptOptions.PrerequisiteOf(option.Name)]))
                 .DistinctBy(option => (option.Name, option.Value)),
         ];
     }
 
-    /// <summary>Stores the dropped options in the folder.</summary>
+    /// <summary>Stores the dropped options in the results folder, or deletes their file if there are none.</summary>
     public void Save()
     {
         var file = ResultsLayout.Find(_folder, ResultsLayout.Dropped);
@@ -47,9 +54,10 @@ internal sealed class DroppedOptions
         else ResultsLayout.Change($"{file} can't be deleted", () => File.Delete(file));
     }
 
-    /// <summary>Returns the lines of the warning; none if no option was dropped.</summary>
-    /// <param name="download">The submissions, as the user would type their path.</param>
-    /// <param name="hasResults">Whether the folder has results after this run, so that its seeds can't change.</param>
+    /// <summary>Returns the lines of the warning, with commands that fix or silence it; empty if no option was dropped.</summary>
+    /// <param name="download">The path of the submissions, as the user would type it.</param>
+    /// <param name="hasResults">Whether the folder has results after this run. Its seeds can then no longer change, so restoring a dropped
+    /// secret takes a new folder.</param>
     public IReadOnlyList<string> Warning(string lab, string download, bool hasResults)
     {
         if (_dropped.Length == 0) return [];
