@@ -2,8 +2,10 @@ using NodaTime;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The words in dates, in English, German, French, Spanish, Italian, Portuguese and Dutch.</summary>
-/// <remarks>The grader runs without the cultures of .NET, so that it behaves the same on all machines.</remarks>
+/// <summary>Recognizes the names of months and weekdays in dates, in English, German, French, Spanish, Italian, Portuguese and Dutch, and
+/// weekdays also in Chinese and Japanese.</summary>
+/// <remarks>The grader runs without .NET's culture data, so that it behaves the same on all machines, and therefore needs its own tables. A
+/// word matches if it is a prefix of a name, so only abbreviations that are not prefixes, such as 'mrz', need an entry.</remarks>
 internal static class DateWords
 {
     private static readonly string[][] Months =
@@ -33,19 +35,22 @@ internal static class DateWords
         ["sunday", "sonntag", "dimanche", "domingo", "domenica", "zondag", "星期日", "星期天", "周日", "周天", "週日", "日曜日"],
     ];
 
+    // The 't' is the separator of ISO 8601, as in '2026-10-15T23:59'.
     private static readonly string[] Links = ["at", "on", "um", "den", "à", "às", "alle", "om", "t", "-"];
 
-    /// <summary>Finds a month by its name or by at least three of its first letters; null if there is none, or several.</summary>
+    /// <summary>Returns the month (1 to 12) for a name, or for a prefix of at least three letters; null if no month or several months
+    /// match.</summary>
     public static int? MonthOf(string word) =>
-        Months.Index().Where(month => Begins(month.Item, word, lettersMin: 3)).ToArray() is [var only] ? only.Index + 1 : null;
+        Months.Index().Where(month => HasPrefix(month.Item, word, lettersMin: 3)).ToArray() is [var only] ? only.Index + 1 : null;
 
-    /// <summary>Lists the weekdays whose names begin with a word of at least two letters; 'di' is a Tuesday or a Sunday.</summary>
+    /// <summary>Lists the weekdays whose names begin with a word of at least two letters.</summary>
+    /// <remarks>There may be several: 'di' is Tuesday in German and Sunday in French.</remarks>
     public static IsoDayOfWeek[] WeekdaysOf(string word) =>
-        [.. Weekdays.Index().Where(day => Begins(day.Item, word, lettersMin: 2)).Select(day => (IsoDayOfWeek)(day.Index + 1))];
+        [.. Weekdays.Index().Where(day => HasPrefix(day.Item, word, lettersMin: 2)).Select(day => (IsoDayOfWeek)(day.Index + 1))];
 
-    /// <summary>Whether a word only links a date and its time, as <c>at</c> does.</summary>
+    /// <summary>Whether a word is a filler between the parts of a date and time, such as <c>at</c>.</summary>
     public static bool IsLink(string word) => Links.Contains(word, StringComparer.OrdinalIgnoreCase);
 
-    private static bool Begins(string[] names, string word, int lettersMin) =>
+    private static bool HasPrefix(string[] names, string word, int lettersMin) =>
         word.Length >= lettersMin && names.Any(name => name.StartsWith(word, StringComparison.OrdinalIgnoreCase));
 }

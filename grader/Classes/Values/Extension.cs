@@ -4,34 +4,42 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>More time for a student: a duration, or a later deadline.</summary>
-/// <param name="Duration">The time that is added to the deadline.</param>
+/// <summary>An extension of a student's deadline, given either as extra time or as a new deadline.</summary>
+/// <remarks>Instructors type extensions into a column of the roster, in many forms. A misread cell would change a late penalty, so
+/// <see cref="Parse"/> refuses any text that could mean two things.</remarks>
+/// <param name="Duration">The time that is added to the deadline; zero if the extension is a new deadline.</param>
 /// <param name="Until">The student's own deadline; null if the extension is a duration.</param>
 internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null)
 {
-    /// <summary>The advice about a text that is no extension.</summary>
+    /// <summary>What an error message advises if a text can't be parsed as an extension.</summary>
     public const string Forms = "write days as in 2 or 1.5, hours as in 48h, or a date as in 2026-10-18 23:59";
 
     private static readonly string[] SecondWords =
         "s sec secs second seconds sek sekunde sekunden seconde secondes segundo segundos 秒".Split(' ');
 
     /// <summary>Parses a duration such as <c>2</c>, <c>1.5 days</c> or <c>48h</c>, or a date.</summary>
-    /// <param name="heading">The heading of its column, which may name the unit of a plain number.</param>
-    /// <param name="order">The order of day and month.</param>
-    /// <exception cref="FormatException">The text is neither, or has two meanings. The message has the text, and the fix.</exception>
+    /// <param name="heading">The heading of the text's column, which determines the unit of a number that has none.</param>
+    /// <param name="order">How to read an ambiguous date such as <c>10/11/2026</c>.</param>
+    /// <exception cref="FormatException">The text is neither a duration nor a date, or is ambiguous. The message quotes the problem and
+    /// says how to fix it.</exception>
     public static Extension Parse(string text, string heading = "", DateOrder order = DateOrder.Unknown)
     {
-        var column = ExtensionHeading.Read(heading);
-        if (WrittenDuration.Read(text) is { } duration) return new(duration.Under(column));
+        var parsedHeading = ExtensionHeading.Read(heading);
+        if (WrittenDuration.Read(text) is { } duration) return new(duration.Under(parsedHeading));
 
-        // A spreadsheet may show a date as a number such as 46313, but so many minutes are only a month.
-        bool mayBeCount = text.All(char.IsAsciiDigit) && !column.AsksForDate && (column.Unit is null || column.Unit == TimeUnit.Minute);
+        // A spreadsheet may show a date as a serial number such as 46313. But 46313 minutes are only a month, so such a number is refused
+        // if the column counts minutes, or if its unit is unclear and it doesn't ask for a date.
+        bool mayBeDuration = text.All(char.IsAsciiDigit) && !parsedHeading.AsksForDate
+            && (parsedHeading.Unit is null || parsedHeading.Unit == TimeUnit.Minute);
+        // For a text that looks like a date, let Moment.Parse say what exactly is wrong. DayFirst only lets an ambiguous date pass this
+        // test; the real order is applied below.
         bool isMeantAsDate = Year().IsMatch(text) || Moment.TryParse(text, DateOrder.DayFirst) is not null;
-        if (isMeantAsDate && !mayBeCount) return new(TimeSpan.Zero, Moment.Parse(text, order));
+        if (isMeantAsDate && !mayBeDuration) return new(TimeSpan.Zero, Moment.Parse(text, order));
         throw new FormatException($"'{PlainText.Line(text)}'; {Forms}; or rename the column if it has no extensions");
     }
 
-    /// <summary>Parses an extension like <see cref="Parse"/>; returns null if the text is not clearly one, or gives no time.</summary>
+    /// <summary>Parses an extension like <see cref="Parse"/>; returns null if the text is invalid or ambiguous, or if the duration is
+    /// zero.</summary>
     public static Extension? TryParse(string text, string heading = "")
     {
         try
@@ -45,14 +53,15 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
         }
     }
 
-    /// <summary>Adds up the durations in a text such as "1 day 10 hours late"; null if one has an unknown unit.</summary>
-    /// <remarks>Seconds are left out, as they are in the times of Moodle's worksheet.</remarks>
+    /// <summary>Adds up the durations in a remark of Moodle's such as "1 day 10 hours late"; null if any of them has an unknown
+    /// unit.</summary>
+    /// <remarks>Seconds are ignored, because the times in Moodle's worksheet have no seconds either.</remarks>
     public static TimeSpan? SumIn(string text) => Amount().Matches(text)
         .Where(amount => !SecondWords.Contains(amount.Groups["unit"].Value, StringComparer.OrdinalIgnoreCase))
         .Select(amount => WrittenDuration.Read(amount.Value))
         .Aggregate((TimeSpan?)TimeSpan.Zero, (sum, amount) => sum + amount?.Unit?.Times(amount.Count));
 
-    /// <summary>Describes the extension, as the words after "an extension".</summary>
+    /// <summary>Describes the extension in words that can follow "an extension", such as "of 2 days" or "until 2026-10-18 23:59".</summary>
     public override string ToString()
     {
         if (Until is not null) return $"until {Until}";

@@ -2,95 +2,108 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>What the heading of a column of extensions says about a plain number, which is a number without a unit.</summary>
+/// <summary>Infers from the heading of a roster's column of deadline extensions what a plain number in it means: is '2' two days or two
+/// hours?</summary>
 /// <remarks>
-/// <para>A plain number counts in the only unit that the heading names. So 2 is two hours under 'Extension (hours)', and two days under
-/// 'Extra days (week 2)', where 'week 2' only says which work is meant.</para>
-/// <para>If the heading names no unit, days are assumed, unless the heading suggests something else. 'Extended until' asks for a date, and
-/// under '48h extension' or 'Extension (%)', a number may count other things. There, a plain number has no unit, and is refused.</para>
+/// <para>If the heading clearly names exactly one unit, that is the unit: hours under 'Extension (hours)', and days under 'Extra days (week
+/// 2)', where 'week 2' only says which work is meant. If it names no unit, days are assumed, unless the heading suggests something else.
+/// 'Extended until' asks for a date, and under '48h extension' or 'Extension (%)', a number may count other things.</para>
+/// <para>A wrong unit would silently change a late penalty. So in any doubt the unit is null, and <see cref="WrittenDuration"/> then
+/// refuses a plain number. <c>SpellingTests</c> has many example headings.</para>
 /// </remarks>
 /// <param name="Unit">The unit of a plain number; null if it is unclear.</param>
 internal sealed partial record ExtensionHeading(TimeUnit? Unit)
 {
     private const RegexOptions Options = RegexOptions.ExplicitCapture;
+
+    // Regex alternatives in several languages. The patterns built from them see the heading after Normalize, so they are in lowercase.
     private const string OneWeek = "week|wk|w|woche|semaine|semana";
     private const string OneDay = "day|tag|jour|día";
     private const string Work = "lab|hw|homework|project|assignment|exercise|part|pa|mp|aufgabe|blatt|teil|tp";
-    private const string Noun = "extension|verlängerung|prolongation|prórroga|延期";
+    private const string ExtensionNoun = "extension|verlängerung|prolongation|prórroga|延期";
     private const string OtherTimeUnits = "months?|monaten?|mois|meses|fortnights?|seconds|secs|sekunden|secondes|segundos";
 
-    // A shorter word is a part of too many others.
+    // The shortest name of a unit that is looked for inside other words. Shorter names, such as 'min', occur in too many words.
     private const int InnerWordLengthMin = 4;
 
-    // These words have other meanings, too, as in 'this week', 'w/ note' or 'Std extension'.
+    // These names of units have other meanings, too, as in 'this week', 'w/ note' or 'Std extension'. So they count as the unit only in
+    // certain positions, which MentionOf checks.
     private static readonly string[] UncertainAnywhere = [.. OneWeek.Split('|'), "周", "週", "d"];
     private static readonly string[] UncertainBeforeWords = ["h", "hr", "std", "min"];
-    private static readonly string[] WordsThatPrecedeUnits = [.. Noun.Split('|'), "in", "en", "extra"];
+    private static readonly string[] WordsThatPrecedeUnits = [.. ExtensionNoun.Split('|'), "in", "en", "extra"];
 
-    /// <summary>Whether the heading itself names <see cref="Unit"/>, so that it is not assumed.</summary>
+    /// <summary>Whether the heading names <see cref="Unit"/> explicitly; false if days are merely assumed.</summary>
     public bool NamesUnit { get; private init; }
 
     /// <summary>Whether the heading asks for the end of the extension, as 'Extended until' does.</summary>
     public bool AsksForDate { get; private init; }
 
-    /// <summary>Whether the heading is a question, to which 1 may be the answer 'yes'.</summary>
+    /// <summary>Whether the heading is a question such as 'Extension?', under which 1 may mean 'yes'. Set only if days are
+    /// assumed.</summary>
     public bool IsQuestion { get; private init; }
 
-    /// <summary>Whether the heading counts other days than those of the calendar, such as working days.</summary>
+    /// <summary>Whether the heading counts something other than calendar days, such as working days or half days.</summary>
     public bool HasOtherDays { get; private init; }
 
-    /// <summary>Reads a heading.</summary>
+    /// <summary>Interprets a heading. This never fails: an unclear heading gives a null <see cref="Unit"/>.</summary>
     public static ExtensionHeading Read(string heading)
     {
-        string text = NumberingOrLimit().Replace(Spaced(heading), " ");
+        // First remove phrases such as 'week 2' and 'max. 3 days', whose units say nothing about the cells.
+        string text = NumberingOrLimit().Replace(Normalize(heading), " ");
         if (OtherDays().IsMatch(text)) return new(Unit: null) { HasOtherDays = true };
 
         var mentions = MentionsIn(text);
-        TimeUnit[] named = [.. mentions.Where(mention => mention.IsCertain).Select(mention => mention.Unit).Distinct()];
-        if (named is [var only]) return new(only) { NamesUnit = true };
-        if (named.Length > 1) return new(Unit: null);
+        TimeUnit[] certainUnits = [.. mentions.Where(mention => mention.IsCertain).Select(mention => mention.Unit).Distinct()];
+        if (certainUnits is [var only]) return new(only) { NamesUnit = true };
+        if (certainUnits.Length > 1) return new(Unit: null);
         if (DateRequest().IsMatch(text)) return new(Unit: null) { AsksForDate = true };
 
+        // No unit is certain, so assume days, unless there is a hint of something else. Even a mention of days is such a hint if it is an
+        // amount: under '3-day extension', 2 may mean two such extensions.
         bool suggestsOtherUnit = mentions.Exists(mention => mention.Unit != TimeUnit.Day || mention.IsAmount)
             || OtherMeasure().IsMatch(text);
         return suggestsOtherUnit ? new(Unit: null) : new(TimeUnit.Day) { IsQuestion = Question().IsMatch(text) };
     }
 
-    /// <summary>Whether a text names a unit of time that is no <see cref="TimeUnit"/>, such as 'months' or 'workdays'.</summary>
-    public static bool NamesOtherTimeUnit(string text) => OtherTimeUnit().IsMatch(Spaced(text)) || OtherDays().IsMatch(Spaced(text));
+    /// <summary>Whether a text names a unit of time that <see cref="TimeUnit"/> doesn't support, such as 'months' or 'workdays'.</summary>
+    public static bool NamesOtherTimeUnit(string text) =>
+        OtherTimeUnit().IsMatch(Normalize(text)) || OtherDays().IsMatch(Normalize(text));
 
-    // 'ExtraHours_week2' becomes 'extra hours week 2'.
-    private static string Spaced(string heading)
+    // Splits a heading into lowercase words: 'ExtraHours_week2' becomes 'extra hours week 2'.
+    private static string Normalize(string heading)
     {
-        string withoutPart = PartD().Replace(Typography.Plain(heading), " ");
-        string withChineseWords = ChineseUnit().Replace(withoutPart, " $0 ");
-        return Gap().Replace(withChineseWords, " ").ToLowerInvariant();
+        string withoutPartD = PartD().Replace(Typography.Plain(heading), " ");
+        string withChineseWords = ChineseUnit().Replace(withoutPartD, " $0 ");
+        return WordBoundary().Replace(withChineseWords, " ").ToLowerInvariant();
     }
 
     private static List<Mention> MentionsIn(string text)
     {
+        // The empty strings give the first and the last token a neighbor on each side.
         string[] tokens = ["", .. Token().Matches(text).Select(token => token.Value), ""];
         var mentions = Enumerable.Range(1, tokens.Length - 2).Select(i => MentionOf(tokens[i - 1], tokens[i], tokens[i + 1]));
         return [.. mentions.OfType<Mention>()];
     }
 
-    // Whether a word is meant as the unit depends on its neighbors, which are empty at the ends of the heading. The 'h' is certain in
-    // 'extension (h)', but is an amount in '48 h extension'.
+    // Decides from a word's neighbors whether it is meant as the unit; null if it has nothing to do with a unit. A neighbor is empty at
+    // either end of the heading. The 'h' is certain in 'extension (h)', but is part of an amount in '48 h extension'.
     private static Mention? MentionOf(string before, string word, string after)
     {
         if (TimeUnit.Of(word) is not { } unit) return MentionWithin(word);
         if (before.Any(char.IsAsciiDigit)) return new(unit, IsCertain: false) { IsAmount = true };
 
         bool endsPhrase = after is "" or "(" or ")" or "[" or "]" or ",";
-        bool isWhereUnitsStand = !before.Any(char.IsLetter) || WordsThatPrecedeUnits.Contains(before);
-        if (UncertainAnywhere.Contains(word)) return new(unit, IsCertain: endsPhrase && isWhereUnitsStand);
+        bool isInUnitPosition = !before.Any(char.IsLetter) || WordsThatPrecedeUnits.Contains(before);
+        if (UncertainAnywhere.Contains(word)) return new(unit, IsCertain: endsPhrase && isInUnitPosition);
         if (UncertainBeforeWords.Contains(word)) return new(unit, IsCertain: endsPhrase || before == "in");
 
+        // Any other name of a unit is certain, except in 'weeks 3-4', which says which work is meant.
         bool listsWeeks = unit == TimeUnit.Week && after.Any(char.IsAsciiDigit);
         return new(unit, IsCertain: !listsWeeks);
     }
 
-    // 'Zusatzstunden' ends in the plural of a unit, but 'weekly', 'Sprechstunde' and 'admins' only contain a unit.
+    // Looks for a unit inside a longer word. A compound that ends in a unit's plural, such as 'Zusatzstunden' (extra hours), is certain.
+    // But 'weekly', 'Sprechstunde' (office hour) and 'admins' merely contain a unit.
     private static Mention? MentionWithin(string word)
     {
         var inner =
@@ -102,7 +115,7 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
         return inner.MaxBy(mention => mention.IsCertain);
     }
 
-    // A capital D is rather the name of a lab's part.
+    // A lone capital D, as in 'Extra hours (raft D)', is more likely the lab's part D than 'days'. It must be removed before lowercasing.
     [GeneratedRegex(@"(?<!\p{L})D(?!\p{L})", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex PartD();
 
@@ -110,16 +123,16 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     [GeneratedRegex("周数|週數|[周週天]|小[时時]|分[钟鐘]", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex ChineseUnit();
 
-    // The places between words: separators, and the changes within 'ExtraHours', 'week2' and '48h'.
+    // Word boundaries: separators, and the changes of case or between letters and digits in 'ExtraHours', 'week2' and '48h'.
     [GeneratedRegex(
         @"[\s_-]+|(?<=\p{Ll})(?=\p{Lu})|(?<=\p{L})(?=[0-9])|(?<=[0-9])(?=\p{L})", Options, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Gap();
+    private static partial Regex WordBoundary();
 
-    // A word, a number, or any other sign but a dot.
+    // A word, a number, or any other single character except a dot, so that 'Std.' is just 'std'.
     [GeneratedRegex(@"\p{L}+|[0-9]+|[^\s.]", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Token();
 
-    // The words that number the work, as in 'week 2', '3. Woche' or '第3周', and a limit such as 'max. 3 days'.
+    // A phrase that numbers the work, as in 'week 2', '3. Woche' or '第3周' (week 3), or that states a limit, as in 'max. 3 days'.
     [GeneratedRegex(
         $@"\b({OneWeek}|{OneDay}|{Work})[ .:#]*[0-9]+|[0-9]+( (st|nd|rd|th|e|re|ème|ª)|\.) ?({OneWeek}|{OneDay})\b"
         + @"|第 ?[0-9一二三四五六七八九十]+ [周週天]|\b(max\.?|maximum|up to|at most|bis zu) [0-9]+ (days?|tagen?|jours?|días?)\b",
@@ -138,7 +151,8 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     [GeneratedRegex($@"\b({OtherTimeUnits}|monat|mes|[个個]?月|秒)\b", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex OtherTimeUnit();
 
-    // A measure that is no TimeUnit, as in 'Extension (months)', 'Extension (%)' or 'Number of extensions'.
+    // Something to count that is not a TimeUnit, as in 'Extension (months)', 'Extension (%)' or 'Number of extensions'. A '#' means 'number
+    // of', unless a digit follows, as in 'Extension #2'.
     [GeneratedRegex(
         $@"\b({OtherTimeUnits}|percent(age)?|prozent|points|factor"
         + @"|multiplier|tokens?|number of|count|anzahl)\b|[%×秒]|#(?! ?[0-9])|[个個]月|[月次][数數]|\(月\)",
@@ -146,11 +160,13 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex OtherMeasure();
 
-    // 'New deadline' asks for a date, but 'Deadline extension' and 'Extension of the deadline' don't.
+    // A heading that asks for a date. The first line has words such as 'until', which always do. The other lines have words such as
+    // 'deadline', which do only if they are not what is being extended: 'New deadline' asks for a date, but 'Extension of the deadline'
+    // (the lookbehind) and 'Deadline extension' (the lookahead) don't.
     [GeneratedRegex(
         @"(until|\btill|\bbis|\bjusqu|\bhasta|datum|\bdate of|\bextended to)\b|^fecha\b|[至到]|日期$"
         + @"|(?<!\b(of|the|der|la|de|due) )"
-        + $@"((deadline|(extension|due)date|\b(date|due(?! to)|frist|termin|échéance))\b|截止)(?!.*({Noun}))",
+        + $@"((deadline|(extension|due)date|\b(date|due(?! to)|frist|termin|échéance))\b|截止)(?!.*({ExtensionNoun}))",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex DateRequest();
@@ -159,7 +175,8 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     [GeneratedRegex(@"\?|\b(yes|ja|has|y/n|0/1|1/0)\b|是否", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Question();
 
-    /// <summary>A word of a heading that may be a unit. An uncertain one is never used, but may keep days from being assumed.</summary>
+    /// <summary>A word of a heading that may name the unit. An uncertain mention never becomes the unit, but it may prevent the default of
+    /// days.</summary>
     private sealed record Mention(TimeUnit Unit, bool IsCertain)
     {
         /// <summary>Whether the word follows a number, as in '48 hours'.</summary>

@@ -1,11 +1,13 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>An entry of a download that is not graded, or a row of a roster that adds no student.</summary>
+/// <summary>Records a piece of the instructor's input that the grader has skipped, and why, so that nothing is dropped silently.</summary>
+/// <remarks>It is either an entry (a file or folder) of the downloaded submissions that is not graded, or a row of the roster that adds no
+/// student.</remarks>
 /// <param name="Name">The entry's name, or the row's file and line.</param>
-/// <param name="Reason">The reason, as a sentence without the full stop.</param>
+/// <param name="Reason">A sentence without the full stop, such as "it repeats the header".</param>
 internal sealed record LeftOut(string Name, string Reason, MatchingOutcome Outcome = MatchingOutcome.Ignored)
 {
-    /// <summary>Whether every download or roster of this kind has such things, so that the instructor needs no warning.</summary>
+    /// <summary>Whether skipping it is to be expected, as with a hidden file, so that the instructor needs no warning.</summary>
     public bool IsRoutine { get; init; }
 }
 

@@ -4,27 +4,30 @@ using NodaTime.TimeZones;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>A time as an instructor or an export wrote it, such as <c>2026-10-15 23:59 +02:00</c>.</summary>
+/// <summary>A date and time as an instructor or an export wrote it, with or without a time zone, such as <c>2026-10-15 23:59
+/// +02:00</c>.</summary>
 /// <remarks>
-/// <para>This folder has the small values that people write in many ways: times, names and points. A time keeps what was written. It
-/// becomes an instant only when <see cref="In"/> gets the course's time zone, because many exports name none.</para>
-/// <para>A change must preserve this: a text that could mean two dates is refused, because a wrong guess could change a late penalty. Only
-/// other evidence may settle the order of day and month (<see cref="OrderOf"/>). The rules of a named time zone come from NodaTime and not
-/// from the system, so they are the same on every machine.</para>
+/// <para>This folder has the small values that people write in many ways: times, names and points. Many exports name no time zone, so a
+/// moment keeps just what was written. It becomes an absolute instant only when <see cref="In"/> is given the course's zone.</para>
+/// <para>A text that could mean two dates must be refused, because a wrong guess could change a late penalty. Only other evidence may
+/// settle the order of day and month (<see cref="OrderOf"/>). The rules of named time zones come from NodaTime and not from the operating
+/// system, so they are the same on every machine.</para>
 /// </remarks>
-/// <param name="Clock">The date and the time of day.</param>
-/// <param name="Zone">The time zone; null if none was written, so that the course's applies.</param>
+/// <param name="Clock">The wall-clock date and time.</param>
+/// <param name="Zone">The time zone; null if none was written, so that the course's zone applies.</param>
 internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)
 {
-    /// <summary>The advice about a date that may begin with the day or with the month.</summary>
+    /// <summary>What an error message advises if it is unclear whether a date begins with the day or with the month.</summary>
     public const string SpreadsheetAdvice = "a spreadsheet such as Excel rewrites dates when it saves a file, so use a text editor";
 
     private const int NearDaysMax = 14;
 
-    /// <summary>Whether no time of day was written, so that the clock shows 23:59.</summary>
+    /// <summary>Whether no time of day was written. <see cref="Clock"/> then has the default, 23:59.</summary>
     public bool IsDateOnly { get; init; }
 
-    /// <summary>A value that orders the times of one export, which all have a zone or all have none.</summary>
+    /// <summary>A key for sorting the times of one export.</summary>
+    /// <remarks>A time without a zone is taken as UTC, so the order is reliable only if all of the times have a zone, or none
+    /// does.</remarks>
     public DateTime SortKey => In(DateTimeZone.Utc).UtcDateTime;
 
     /// <summary>Makes a time with an offset from UTC.</summary>
@@ -36,7 +39,7 @@ internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)
         new(Instant.FromDateTimeOffset(time).InZone(zone).LocalDateTime, zone);
 
     /// <summary>Parses a date with an optional time of day and zone. A date without a time means 23:59.</summary>
-    /// <exception cref="FormatException">The text is wrong or ambiguous. The message names the part, and the fix.</exception>
+    /// <exception cref="FormatException">The text is invalid or ambiguous. The message says which part, and how to fix it.</exception>
     public static Moment Parse(string text, DateOrder order = DateOrder.Unknown) => new MomentParser(text, order).Parse();
 
     /// <summary>Parses a time like <see cref="Parse"/>; returns null if the text is wrong or ambiguous.</summary>
@@ -52,8 +55,10 @@ internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)
         }
     }
 
-    /// <summary>Finds the order of day and month that fits all dates of a column, if only one does.</summary>
-    /// <remarks>If no date shows the order, it is the only one that puts a date near the deadline.</remarks>
+    /// <summary>Infers the order of day and month from all dates of a column; <see cref="DateOrder.Unknown"/> if the evidence is missing or
+    /// contradictory.</summary>
+    /// <remarks>Usually some date reveals the order, as <c>17/10/2026</c> does. If none does, and exactly one of the two orders puts an
+    /// ambiguous date near the <paramref name="deadline"/>, that order is chosen.</remarks>
     public static DateOrder OrderOf(IEnumerable<string> column, Moment? deadline = null)
     {
         var orders = column.Select(MomentParser.OrderOf).Except([DateOrder.Unknown]).ToList();
@@ -72,8 +77,10 @@ internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)
     /// <summary>Formats a time for display, to the minute.</summary>
     public static string Write(DateTimeOffset moment) => moment.ToString("yyyy-MM-dd HH:mm zzz", CultureInfo.InvariantCulture);
 
-    /// <summary>Returns the instant. If clocks show the time twice, it is the first one.</summary>
-    /// <param name="zone">The zone for a time that has none.</param>
+    /// <summary>Converts the moment to an absolute instant.</summary>
+    /// <remarks>When daylight saving time changes, a time that occurs twice means its first occurrence, and a time that is skipped is moved
+    /// forward by the length of the gap.</remarks>
+    /// <param name="zone">The zone to use if the moment has none of its own.</param>
     public DateTimeOffset In(DateTimeZone zone) => Clock.InZone(Zone ?? zone, Resolvers.LenientResolver).ToDateTimeOffset();
 
     /// <summary>Formats the time for display, to the minute.</summary>

@@ -5,39 +5,53 @@ using NodaTime;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Parses a time by taking its parts out of the text: the time of day, the date, and the zone.</summary>
-/// <remarks>So the parts may have any order, and a message can name the one that is wrong. No word is skipped: what is left of
-/// 'Thu 15 Oct 2026 at 23:59 CEST' must be the date's weekday, a link such as 'at', or the zone.</remarks>
-/// <param name="order">The order of day and month, for a date that doesn't show it.</param>
+/// <summary>Parses the dates and times that instructors type and that learning platforms export, in many formats and languages.</summary>
+/// <remarks>
+/// <para>Instead of trying whole formats, the parser finds the time of day and the date with separate regexes, and cuts each match out of
+/// the text. So the parts may come in any order, and an error message can name the part that is wrong. For 'Thu 15 Oct 2026 at 23:59 CEST',
+/// the words 'Thu at CEST' are left. Each such word must be the date's weekday, a filler such as 'at', or part of the zone.</para>
+/// <para>A misread time could change a late penalty, so an unknown word or an ambiguous text is always an error. Parsing consumes the text,
+/// so an instance can be used only once.</para>
+/// </remarks>
+/// <param name="order">The order of day and month to assume for an ambiguous date such as 10/11/2026.</param>
 internal sealed partial class MomentParser(string text, DateOrder order)
 {
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
     private const int LengthMax = 200;
+
+    // Regex fragments around a time of day. Chinese and Japanese put the half of the day first: 上午 and 午前 are a.m., 下午 and 午後 are p.m., and
+    // 晚上 is evening or night. 'Uhr' is German for o'clock.
     private const string HalfDayPrefix = "((?<half>上午|下午|晚上|午前|午後) ?)?";
     private const string AmPmSuffix = @"( ?(?<half>[ap])\.? ?m\b\.?)";
     private const string Uhr = @"( ?Uhr\b)";
 
-    private string _rest = Typography.Plain(text);
+    // The text that has not been consumed yet.
+    private string _remaining = Typography.Plain(text);
 
-    /// <summary>Returns the order of day and month that a date shows.</summary>
+    /// <summary>Returns the order of day and month that a numeric date with the year last reveals, as 17/10/2026 does; otherwise
+    /// <see cref="DateOrder.Unknown"/>.</summary>
     public static DateOrder OrderOf(string text) =>
         text.Length <= LengthMax && YearLast().Match(Typography.Plain(text)) is { Success: true } date ? OrderOf(date) : DateOrder.Unknown;
 
     /// <inheritdoc cref="Moment.Parse"/>
     public Moment Parse()
     {
-        if (_rest.Length > LengthMax) throw NoDate();
-        if (SpreadsheetDays().IsMatch(_rest)) return OfSpreadsheet(double.Parse(_rest.Replace(',', '.'), CultureInfo.InvariantCulture));
-        _rest = AllDashes().Replace(_rest, "${date} ${hour}:${minute}:${second}");
+        if (_remaining.Length > LengthMax) throw NoDate();
+        if (SpreadsheetSerial().IsMatch(_remaining))
+            return OfSpreadsheet(double.Parse(_remaining.Replace(',', '.'), CultureInfo.InvariantCulture));
+        _remaining = AllDashes().Replace(_remaining, "${date} ${hour}:${minute}:${second}");
         CheckIsNoRange();
+        // The order matters. A time with a colon can't be confused with a date, so it goes first. A time such as '23.59' could match within
+        // the date '5.10.2026', so it is looked for only after the date is gone.
         var time = Take(TimeWithColon());
         var date = TakeDate();
         time ??= Take(TimeWithoutColon());
         var clock = date.AtMidnight().PlusSeconds(time is null ? ((23 * 60) + 59) * 60 : SecondsOf(time));
 
-        string[] words = [.. _rest.Split([' ', ',', '(', ')', '\n']).Select(word => word.Trim('.')).Where(word => word.Length > 0)];
-        string name = string.Join(' ', words.Where(word => !DateWords.IsLink(word) && DateWords.WeekdaysOf(word) is []));
-        var zone = name.Length == 0 ? null : ZoneOf(PlainText.Line(name), clock, hasTime: time is not null);
+        string[] words =
+            [.. _remaining.Split([' ', ',', '(', ')', '\n']).Select(word => word.Trim('.')).Where(word => word.Length > 0)];
+        string zoneName = string.Join(' ', words.Where(word => !DateWords.IsLink(word) && DateWords.WeekdaysOf(word) is []));
+        var zone = zoneName.Length == 0 ? null : ZoneOf(PlainText.Line(zoneName), clock, hasTime: time is not null);
         CheckWeekdays(words, date);
         return new Moment(clock, zone) { IsDateOnly = time is null };
     }
@@ -50,14 +64,17 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         throw new FormatException($"{day} is a {date.DayOfWeek}, but '{wrong}' is another weekday; correct the date or the weekday");
     }
 
+    // The fraction is the time of day. A whole number is a date without a time, and so means 23:59.
     private static Moment OfSpreadsheet(double days) => double.IsInteger(days)
         ? new(LocalDateTime.FromDateTime(DateTime.FromOADate(days).AddMinutes((23 * 60) + 59)), Zone: null) { IsDateOnly = true }
         : new(LocalDateTime.FromDateTime(DateTime.FromOADate(Math.Floor(days)).AddSeconds(Math.Round(days % 1 * 86_400))), Zone: null);
 
+    // Returns the seconds since midnight. 24:00 is allowed, and means the start of the next day.
     private static int SecondsOf(Match time)
     {
         if (time.Groups["noon"].Success) return 12 * 3600;
         var (hour, minute, second) = (Number(time, "hour"), Number(time, "minute"), Number(time, "second"));
+        // Null means the 24-hour clock.
         bool? isAfterNoon = time.Groups["half"] is { Success: true } half ? half.Value is "p" or "P" or "下午" or "晚上" or "午後" : null;
         if (minute > 59 || second > 59 || hour > 24 || (hour == 24 && minute + second > 0) || (hour > 12 && isAfterNoon == false))
             throw new FormatException($"'{time.Value.Trim()}' is not a time of day; write one such as 23:59 or 11:59 PM");
@@ -69,14 +86,16 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         return (((hour * 60) + minute) * 60) + second;
     }
 
-    // In '9:00-11:00', the second part may be a later time or an offset.
+    // In '9:00-11:00', the second part may be the end of a range or an offset from UTC, so refuse it. If its hour is not later than the
+    // first, as in '23:59-05:00', it is taken as an offset.
     private void CheckIsNoRange()
     {
-        var range = TimeRange().Match(_rest);
+        var range = TimeRange().Match(_remaining);
         if (!range.Success || Number(range, "end") <= Number(range, "start")) return;
         throw new FormatException($"'{range.Value}' may be a range of times; write one time, and a zone as in 09:00 UTC-05:00");
     }
 
+    // Interprets the leftover words as a zone, after giving better messages for two leftovers that may not be meant as a zone.
     private DateTimeZone ZoneOf(string name, LocalDateTime clock, bool hasTime)
     {
         if (name.Equals("midnight", StringComparison.OrdinalIgnoreCase))
@@ -91,20 +110,21 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         if (Take(YearFirst()) is { } iso) return DateOf(iso, Number(iso, "month"), Number(iso, "day"));
         foreach (var form in (Regex[])[DayAndName(), NameAndDay()])
         {
-            if (form.Match(_rest) is not { Success: true } named || DateWords.MonthOf(named.Groups["name"].Value) is not { } month)
+            if (form.Match(_remaining) is not { Success: true } named || DateWords.MonthOf(named.Groups["name"].Value) is not { } month)
                 continue;
             return DateOf(Take(form)!, month, Number(named, "day"));
         }
 
         var date = Take(YearLast()) ?? throw NoDate();
         var (first, second) = (Number(date, "first"), Number(date, "second"));
-        var known = OrderOf(date) is not DateOrder.Unknown and var shown ? shown : order;
-        if (known == DateOrder.Unknown && first != second)
+        // What the date itself reveals takes precedence over the caller's order. For a date such as 10/10/2026, the order doesn't matter.
+        var effectiveOrder = OrderOf(date) is not DateOrder.Unknown and var revealed ? revealed : order;
+        if (effectiveOrder == DateOrder.Unknown && first != second)
             throw new FormatException($"'{date.Value}' may begin with the day or with the month; write year-month-day, as in 2026-10-15; {Moment.SpreadsheetAdvice}");
-        return known == DateOrder.DayFirst ? DateOf(date, second, first) : DateOf(date, first, second);
+        return effectiveOrder == DateOrder.DayFirst ? DateOf(date, second, first) : DateOf(date, first, second);
     }
 
-    // All countries that write dots put the day first.
+    // A number above 12 must be the day. And all countries that write dates with dots put the day first.
     private static DateOrder OrderOf(Match date) => date.Groups["mark"].Value == "." || Number(date, "first") > 12 ? DateOrder.DayFirst
         : Number(date, "second") > 12 ? DateOrder.MonthFirst
         : DateOrder.Unknown;
@@ -118,30 +138,34 @@ internal sealed partial class MomentParser(string text, DateOrder order)
             : throw new FormatException($"there is no day '{date.Value}'; write year-month-day, as in 2026-10-15");
     }
 
+    // A group that didn't match, such as omitted seconds, counts as 0.
     private static int Number(Match match, string group) =>
         match.Groups[group] is { Success: true } digits ? int.Parse(digits.Value, CultureInfo.InvariantCulture) : 0;
 
+    // Cuts the first match out of the remaining text and returns it; null if there is no match.
     private Match? Take(Regex form)
     {
-        if (form.Match(_rest) is not { Success: true } match) return null;
-        _rest = $"{_rest[..match.Index].TrimEnd()} {_rest[(match.Index + match.Length)..].TrimStart()}";
+        if (form.Match(_remaining) is not { Success: true } match) return null;
+        _remaining = $"{_remaining[..match.Index].TrimEnd()} {_remaining[(match.Index + match.Length)..].TrimStart()}";
         return match;
     }
 
     private FormatException NoDate() =>
         new($"'{PlainText.Line(text.Trim(), most: 100)}' has no date with a year; write year-month-day, as in 2026-10-15 23:59");
 
-    // A spreadsheet counts the days since 1899, and shows them if a cell has lost its format.
+    // A spreadsheet stores a date as the number of days since 1899, and shows that number, such as 46310.875, if the cell has lost its
+    // format. The range accepted here is about 1982 to 2119.
     [GeneratedRegex("^[3-7][0-9]{4}([.,][0-9]+)?$", Options, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex SpreadsheetDays();
+    private static partial Regex SpreadsheetSerial();
 
+    // For example, '2026-10-15-21-10-05'.
     [GeneratedRegex(
         "^(?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})-(?<hour>[0-9]{2})-(?<minute>[0-9]{2})-(?<second>[0-9]{2})$",
         Options,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex AllDashes();
 
-    // After a sign, the same digits are an offset.
+    // For example, '23:59', '9:10:05.123 PM' or '下午9:10'. After a sign, as in '+02:00' or 'UTC - 05:00', the digits are a zone's offset.
     [GeneratedRegex(
         HalfDayPrefix + "(?<![0-9:+-]|(UTC|GMT) ?- )(?<hour>[0-9]{1,2}):(?<minute>[0-9]{2})(:(?<second>[0-9]{2})([.,][0-9]+)?)?(?![0-9:])"
         + $"({AmPmSuffix}|{Uhr})?",
@@ -157,15 +181,18 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeWithoutColon();
 
-    // Programs write an offset after a time with a 'T' before it, or with seconds.
+    // For example, '9:00-11:00'. A time with seconds or after a 'T' is not matched, because programs write those, and follow them with an
+    // offset.
     [GeneratedRegex(
         "(?<![0-9:T])(?<start>[0-9]{1,2}):[0-9]{2}-(?<end>[0-9]{1,2})(:[0-9]{2})?(?![0-9])", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex TimeRange();
 
-    // The ends of '2026-10-15 +2' and '2026-10-15-12:00', but not those of '2026-10-15 +02' and '2026-10-15 -12:00'.
+    // After a date without a time, an ending that may not be an offset: '2026-10-15 +2' may mean two more days, and '2026-10-15-12:00' may
+    // mean noon. The usual forms of an offset, '2026-10-15 +02' and '2026-10-15 -12:00', don't match.
     [GeneratedRegex(@"([+-] ?[1-9][0-9]?|[0-9]-[0-9:]+)\)?$", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex UnclearOffset();
 
+    // For example, '2026-10-15', '2026/10/9' or '2026年10月15日'.
     [GeneratedRegex(
         "(?<![0-9])(?<year>[0-9]{4}) ?[-/.年년] ?(?<month>[0-9]{1,2}) ?[-/.月월] ?(?<day>[0-9]{1,2})(?![0-9])( ?[日号일])?",
         Options,
@@ -184,7 +211,7 @@ internal sealed partial class MomentParser(string text, DateOrder order)
         @"(?<name>\p{L}+)\.? +(?<day>[0-9]{1,2})(st|nd|rd|th)?[, ]+(?<year>[0-9]{4})(?![0-9])", Options, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex NameAndDay();
 
-    // With dashes and a short year, the year could also be the first number.
+    // For example, '17/10/2026' or '15.10.26'. With dashes, the year must have four digits, because '26-10-15' could begin with the year.
     [GeneratedRegex(
         @"(?<![0-9])(?<first>[0-9]{1,2})(?<mark>[-/.]) ?(?<second>[0-9]{1,2})\k<mark> ?(?<year>[0-9]{4}|(?<!-)[0-9]{2})(?![0-9])",
         Options,

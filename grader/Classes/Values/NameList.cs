@@ -2,12 +2,12 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Writes lists of names for the instructor.</summary>
+/// <summary>Formats lists of names for messages to the instructor, cut short so that a whole class doesn't flood a message.</summary>
 internal static class NameList
 {
     private const int NamesMax = 20;
 
-    /// <summary>Lists the first names, and the number of the others.</summary>
+    /// <summary>Joins the names, each reduced to one line. A long list ends with a count of the rest, as in "; and 12 more".</summary>
     public static string Of(IEnumerable<string> names, string separator = "; ")
     {
         string[] all = [.. names];
@@ -15,7 +15,7 @@ internal static class NameList
             + (all.Length > NamesMax ? $"; and {all.Length - NamesMax} more" : "");
     }
 
-    /// <summary>Returns a sentence with the names; none if there are no names.</summary>
+    /// <summary>Returns the single sentence "<paramref name="what"/>: Ana; Ben.", or an empty sequence if there are no names.</summary>
     public static IEnumerable<string> Note(string what, IEnumerable<string> names) =>
         Of(names) is { Length: > 0 } listed ? [$"{what}: {listed}."] : [];
 }

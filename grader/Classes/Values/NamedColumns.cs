@@ -2,29 +2,34 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The header of a table, in which columns are found by name, whatever their order, case, spaces and punctuation.</summary>
+/// <summary>Gives access to a table's columns by heading, so that an instructor's file works whatever the order of its columns.</summary>
+/// <remarks>Headings are compared without case, spaces and punctuation, so 'E-mail' matches 'email'. If two columns have the same heading,
+/// only the first is found.</remarks>
+/// <param name="Head">The header row, which need not be the table's first row.</param>
 internal sealed record NamedColumns(Table Table, TableRow Head)
 {
-    /// <summary>The most rows above the header.</summary>
+    /// <summary>How many non-blank rows at the top of a table are searched for the header.</summary>
     public const int TitleRowsMax = 50;
 
-    private readonly string[] _names = [.. Head.Cells.Select(Names.Letters)];
+    private readonly string[] _normalizedHeadings = [.. Head.Cells.Select(Names.Letters)];
 
     /// <summary>The rows below the header that are not blank.</summary>
     public IEnumerable<TableRow> Rows => Table.Rows.Where(row => row.Line > Head.Line && !row.IsBlank);
 
-    /// <summary>Finds the header, which may be below a title; null if no row is one.</summary>
+    /// <summary>Finds the first row that <paramref name="isHeader"/> accepts, skipping any title above it; null if there is no such
+    /// row.</summary>
     public static NamedColumns? Find(Table table, Func<NamedColumns, bool> isHeader) =>
         table.Rows.Where(row => !row.IsBlank).Take(TitleRowsMax).Select(row => new NamedColumns(table, row)).FirstOrDefault(isHeader);
 
-    /// <summary>Returns the index of the column with the first of these names that the table has; null if it has none.</summary>
+    /// <summary>Tries the names in order, and returns the column of the first name that is a heading; null if none is.</summary>
     public int? IndexOf(params string[] names) =>
-        names.Select(name => (int?)Array.IndexOf(_names, Names.Letters(name))).FirstOrDefault(index => index >= 0);
+        names.Select(name => (int?)Array.IndexOf(_normalizedHeadings, Names.Letters(name))).FirstOrDefault(index => index >= 0);
 
     /// <summary>Returns a cell without the spaces around it; empty if the table has no such column.</summary>
     public string Cell(TableRow row, params string[] names) => IndexOf(names) is { } column ? row[column].Trim() : "";
 
-    /// <summary>Returns a cell of a table that the grader wrote, without the apostrophe before a text that looks like a formula.</summary>
+    /// <summary>Returns a cell of a table that the grader wrote itself, with the escaping undone.</summary>
+    /// <remarks>The grader puts an apostrophe before any text that a spreadsheet would take for a formula.</remarks>
     public string Text(TableRow row, string name) => Cell(row, name) switch
     {
         ['\'', '=' or '+' or '-' or '@', ..] text => text[1..],

@@ -4,15 +4,19 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Splits the names of students, groups and folders into words, to compare them without case, spaces and punctuation.</summary>
-/// <remarks><see cref="PersonNames"/> builds on this to compare the names of people.</remarks>
+/// <summary>Normalizes names and splits them into words, so that different spellings such as 'Team 7' and 'team_7' can be
+/// matched.</summary>
+/// <remarks>The same student, group or heading is spelled differently in a roster, a file name and the name of a repository. These helpers
+/// ignore case, spaces and punctuation, but keep accents. <see cref="PersonNames"/> builds on them to compare the names of
+/// people.</remarks>
 internal static partial class Names
 {
-    // These two limit the number of parts of a very long name.
+    // The number of word sequences in a name grows quadratically. So PartsOf looks only at the first WordsMax words, and lists only
+    // sequences of up to PartWordsMax words.
     private const int WordsMax = 24;
     private const int PartWordsMax = 8;
 
-    // A number with so many digits may be a student's. The pattern of Word() has the same limit.
+    // A number with at least this many digits may be a student number. The pattern of Word() repeats this limit, so change both together.
     private const int LongNumberDigitsMin = 5;
 
     // Japanese, Chinese and Korean characters, and the surrogates that encode the rare ones.
@@ -23,22 +27,23 @@ internal static partial class Names
     {
         var letters = new StringBuilder(text.Length);
         foreach (char letter in Narrow(text))
-            if (char.IsLetterOrDigit(letter) || char.IsSurrogate(letter) || IsMark(letter)) letters.Append(letter);
+            if (char.IsLetterOrDigit(letter) || char.IsSurrogate(letter) || IsCombiningMark(letter)) letters.Append(letter);
         return letters.ToString().ToLowerInvariant();
     }
 
-    /// <summary>Replaces the wide forms of ASCII characters, which Chinese and Japanese keyboards can type.</summary>
+    /// <summary>Replaces the full-width forms of ASCII characters, which Chinese and Japanese keyboards can type: 'Ａ１' becomes
+    /// 'A1'.</summary>
     public static string Narrow(string text) => !text.AsSpan().ContainsAnyInRange('！', '～')
         ? text
         : string.Concat(text.Select(letter => letter is >= '！' and <= '～' ? (char)(letter - '！' + '!') : letter));
 
-    /// <summary>Returns the words of a text as in the name of a repository: 'null-void' for 'Null &amp; Void!'.</summary>
+    /// <summary>Joins the lowercase words of a text with hyphens, as in a repository's name: 'null-void' for 'Null &amp; Void!'.</summary>
     public static string Slug(string text) => string.Join('-', Words(text));
 
     /// <summary>Whether a name is that of a group rather than of a person, such as 'team_2'.</summary>
     public static bool IsOfGroup(string name) => GroupName().IsMatch(Slug(name));
 
-    /// <summary>Lists the places of all sequences of words in a name: those of 'raft', 'raft-ana' and 'ana' in 'raft-ana'.</summary>
+    /// <summary>Lists the ranges of the sequences of consecutive words in a name: 'raft', 'raft-ana' and 'ana' in 'raft-ana'.</summary>
     public static IEnumerable<Range> PartsOf(string name)
     {
         Match[] words = [.. Word().Matches(name).Take(WordsMax)];
@@ -46,13 +51,15 @@ internal static partial class Names
             first => words.Skip(first.Index).Take(PartWordsMax), (first, last) => first.Item.Index..(last.Index + last.Length));
     }
 
-    /// <summary>Whether a text is a number that is too short to identify a student. It may be anything, such as the lab's.</summary>
+    /// <summary>Whether a text is a number that is too short to identify a student, and may be anything, such as a lab's number. An empty
+    /// text counts, too.</summary>
     public static bool IsShortNumber(string text) => text.Length < LongNumberDigitsMin && text.All(char.IsAsciiDigit);
 
-    /// <summary>Whether one name begins with all words of the other, as that of a second upload does. GitHub names a second repository
-    /// 'raft-alice-1', and a browser a second download 'alice (1).zip'.</summary>
+    /// <summary>Whether one of two names begins with all words of the other, which suggests a second upload of the same work.</summary>
+    /// <remarks>GitHub names a second repository 'raft-alice-1', and a browser names a second download 'alice (1).zip'.</remarks>
     public static bool OneExtendsOther(string name, string otherName)
     {
+        // The trailing hyphen makes only whole words match, so that 'anabel' doesn't extend 'ana'.
         string first = $"{Slug(name)}-", second = $"{Slug(otherName)}-";
         return first.StartsWith(second, StringComparison.Ordinal) || second.StartsWith(first, StringComparison.Ordinal);
     }
@@ -66,8 +73,8 @@ internal static partial class Names
         return [.. words];
     }
 
-    // An accent or a vowel sign that is stored apart from its letter.
-    private static bool IsMark(char letter) =>
+    // A combining character: an accent or a vowel sign that is stored separately from its letter.
+    private static bool IsCombiningMark(char letter) =>
         char.GetUnicodeCategory(letter) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark;
 
     // A word is a long number, a run of ideographs, or a run of other letters and digits that ends before a long number. Names and student

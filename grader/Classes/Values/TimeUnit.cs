@@ -1,9 +1,10 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>A unit of an extension, with its words in English, German, French, Spanish and Chinese.</summary>
+/// <summary>A unit in which an instructor can write a deadline extension, with its names in English, German, French, Spanish and
+/// Chinese.</summary>
 /// <param name="Name">The English plural, for messages.</param>
 /// <param name="Minutes">The unit's length.</param>
-/// <param name="Words">The words and abbreviations, in lowercase.</param>
+/// <param name="Words">The names and abbreviations that are recognized, in lowercase.</param>
 internal sealed record TimeUnit(string Name, int Minutes, IReadOnlyList<string> Words)
 {
     public static readonly TimeUnit Minute = new("minutes", 1, "min mins minute minutes minuten minuto minutos 分钟 分鐘".Split(' '));

@@ -5,7 +5,8 @@ namespace Labs.Grader.Classes;
 /// <summary>Undoes what keyboards, word processors and web pages do to a text, so that a parser needs to know only one spelling.</summary>
 internal static class Typography
 {
-    /// <summary>Replaces the wide, narrow and typographic forms of ASCII characters, and removes invisible ones.</summary>
+    /// <summary>Replaces full-width characters, typographic dashes and special spaces with their ASCII forms, removes invisible formatting
+    /// characters, and trims the text. Line feeds within the text are kept.</summary>
     public static string Plain(string text) => string.Concat(Names.Narrow(text)
         .Where(letter => char.GetUnicodeCategory(letter) != UnicodeCategory.Format)
         .Select(letter => letter switch

@@ -2,16 +2,18 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Refuses a table of the instructor's own, such as the adjustments, if reading it would pass over something in it.</summary>
+/// <summary>Refuses a table that the instructor has written, such as the score adjustments, if the grader would silently overlook some of
+/// its content.</summary>
 internal static class WrittenTable
 {
-    /// <summary>Checks that all entries are below the header, on one sheet, and under headings that occur only once.</summary>
-    /// <param name="headings">The headings of the columns that are read.</param>
-    /// <param name="isEntry">Tells an entry with only one cell from a title; null if each entry has several cells.</param>
-    /// <exception cref="InputException">Something would be passed over.</exception>
+    /// <summary>Checks that all data rows are below the header and on one sheet, and that no heading in use occurs twice.</summary>
+    /// <param name="headings">The headings of the columns that are read, in the form that <see cref="Names.Letters"/> returns.</param>
+    /// <param name="isEntry">Says whether a row above the header with just one filled cell is data, and not a title. If this is null, such
+    /// a row is always a title.</param>
+    /// <exception cref="InputException">Some content would be overlooked.</exception>
     public static void Check(string path, NamedColumns columns, string[] headings, Func<string, bool>? isEntry = null)
     {
-        // Sorting a sheet together with its header moves entries above the header.
+        // Sorting a sheet together with its header moves data above the header. A row with several filled cells is taken for data.
         foreach (var row in columns.Table.Rows.TakeWhile(row => row.Line < columns.Head.Line))
         {
             string[] cells = [.. row.Cells.Select(cell => cell.Trim()).Where(cell => cell.Length > 0)];

@@ -5,14 +5,16 @@ using NodaTime.TimeZones;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Finds time zones by name, abbreviation or offset.</summary>
-/// <remarks>The rules of the zones come with the grader, so they are the same on all machines.</remarks>
+/// <summary>Resolves the time zone that an instructor or an export has written, by name, abbreviation or offset.</summary>
+/// <remarks>A wrong zone would move a deadline by hours, so anything ambiguous is refused. The zones' rules come from the database that
+/// ships with NodaTime, so they are the same on all machines.</remarks>
 internal static partial class Zones
 {
     private const string Advice =
         "write a name such as America/New_York, America/Los_Angeles, Europe/Berlin or Asia/Kolkata, or an offset such as +02:00";
 
-    // Each zone with the abbreviations that stand for it. Those that are used in several parts of the world are left out.
+    // Each zone with the abbreviations that stand for it. The ambiguous ones below are left out. AoE (Anywhere on Earth) is UTC-12, which
+    // the database calls Etc/GMT+12, with the sign reversed.
     private static readonly (string Zone, string[] Names)[] Abbreviations =
     [
         ("America/New_York", ["ET", "EST", "EDT"]), ("America/Chicago", ["CT", "CDT"]), ("America/Denver", ["MT", "MST", "MDT"]),
@@ -22,13 +24,17 @@ internal static partial class Zones
         ("Asia/Seoul", ["KST"]), ("Australia/Sydney", ["AEST", "AEDT"]), ("Pacific/Auckland", ["NZST", "NZDT"]), ("Etc/GMT+12", ["AoE"]),
     ];
 
+    // Each of these is used in several parts of the world, as CST is in the USA and in China.
     private static readonly string[] Ambiguous = ["CST", "IST", "AST"];
+
+    // The abbreviations that stand for daylight saving time.
     private static readonly string[] Summer = ["EDT", "CDT", "MDT", "PDT", "BST", "WEST", "CEST", "MESZ", "EEST", "AEDT", "NZDT"];
 
     /// <summary>The zone of this machine.</summary>
     public static DateTimeZone OfMachine => BclDateTimeZone.ForSystemDefault();
 
-    /// <summary>Names this machine's zone so that <see cref="Find"/> reads it: by its name, or else by its offset at some time.</summary>
+    /// <summary>Describes this machine's zone in a form that <see cref="Find"/> accepts: by a name such as Europe/Berlin, or else by its
+    /// offset from UTC at the time <paramref name="clock"/>.</summary>
     public static string NameOfMachineZone(LocalDateTime clock) =>
         TzdbDateTimeZoneSource.Default.GetSystemDefaultId() is { } id && id.Split('/') is [not "Etc", _, ..]
             ? id
@@ -37,10 +43,10 @@ internal static partial class Zones
     /// <summary>Whether a word is the abbreviation of a zone, or of several.</summary>
     public static bool IsAbbreviation(string word) => Ambiguous.Concat(Abbreviations.SelectMany(zone => zone.Names)).Contains(word);
 
-    /// <summary>Finds a zone.</summary>
+    /// <summary>Resolves a zone that was written next to a time.</summary>
     /// <param name="name">A name such as <c>Asia/Shanghai</c> or <c>CEST</c>, or an offset such as <c>+08:00</c> or <c>UTC+8</c>.</param>
-    /// <param name="clock">The time that was written with it.</param>
-    /// <exception cref="FormatException">The name is unknown or ambiguous.</exception>
+    /// <param name="clock">The time that was written with the zone. An abbreviation must be in force at that time.</param>
+    /// <exception cref="FormatException">The name is unknown, ambiguous, or not in force.</exception>
     public static DateTimeZone Find(string name, LocalDateTime clock)
     {
         if (Is(name, "Z") || Is(name, "UTC") || Is(name, "GMT")) return DateTimeZone.Utc;
@@ -62,13 +68,16 @@ internal static partial class Zones
         return DateTimeZone.ForOffset(Offset.FromSeconds(((hours * 60) + minutes) * (offset.Groups["sign"].Value == "-" ? -60 : 60)));
     }
 
-    // People write 'EST' in summer, too. Then it is not clear which of two hours they mean.
+    // People write 'EST' in summer, too, and then it is unclear whether they mean standard time or the local time, an hour apart. So an
+    // abbreviation must agree with whether daylight saving time is in force. Those with two letters, such as 'ET', fit all year.
     private static DateTimeZone OfAbbreviation(string name, string id, LocalDateTime clock)
     {
         var zone = DateTimeZoneProviders.Tzdb[id];
         var times = zone.MapLocal(clock);
         bool isSummer = Summer.Any(one => Is(name, one));
         if (name.Length == 2 || times.EarlyInterval.Savings != Offset.Zero == isSummer) return zone;
+        // The two intervals differ around a change of the clocks. When the clocks go back, 02:30 occurs twice, and '02:30 CET' means the
+        // second occurrence. The zone would resolve to the first, so return a fixed offset.
         if (times.LateInterval.Savings != Offset.Zero == isSummer) return DateTimeZone.ForOffset(times.LateInterval.WallOffset);
         throw new FormatException($"'{name}' is not in force on that day, when {id} has {times.EarlyInterval.Name}; write {id}, or the offset that you mean");
     }

@@ -3,30 +3,43 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>A gradebook from Canvas's <em>Grades &gt; Export</em>.</summary>
-/// <remarks>Canvas imports every cell that differs from its own, even an empty one, so no other assignment is written back.</remarks>
+/// <summary>Recognizes a gradebook from Canvas's <em>Grades &gt; Export</em>, and describes the copy with our scores that Canvas can import
+/// again.</summary>
+/// <remarks>
+/// <para>The export has columns that identify the student, a column for each assignment, and totals. A row between the header and the
+/// students has each assignment's maximum points:</para>
+/// <code>
+/// Student,             ID,  SIS Login ID,  Raft (4711),  Current Score
+///     Points Possible,   ,              ,  100.00,       (read only)
+/// "Lima, Ana",         70,  ana,           93.50,        93.50
+/// </code>
+/// <para>Canvas imports every cell that differs from its current value, even an empty cell. So the copy must have no assignment but the
+/// lab's, or it would overwrite grades that were entered after the export.</para>
+/// </remarks>
 internal sealed partial class CanvasSheet : GradeSheet
 {
     private const string PointsPossible = "Points Possible";
 
-    // Canvas finds these by their position and exact spelling.
+    // The columns that identify a student. Canvas's import needs them in this order and exact spelling.
     private static readonly string[] StudentColumns =
         ["Student", "LastName", "FirstName", "ID", "SIS User ID", "SIS Login ID", "Integration ID", "Root Account", "Section"];
 
-    // Totals may end in the year of a grading period, which looks like an assignment's number. Canvas ignores such columns.
-    private static readonly string[] Totals =
+    // The heading of a total may end in the year of a grading period, such as '(2026)', which looks like an assignment's number. Canvas's
+    // import ignores columns whose headings contain these words.
+    private static readonly string[] TotalHeadings =
     [
         "Current Score", "Current Points", "Current Grade", "Final Score", "Final Points", "Final Grade",
         "Override Score", "Override Grade", "Override Status",
     ];
 
-    private readonly TableRow? _possible;
+    // The 'Points Possible' row; null if the file has none.
+    private readonly TableRow? _pointsRow;
 
     private CanvasSheet(NamedColumns columns)
         : base(columns)
     {
-        // If the row's label was changed, it is still the one above the students that has numbers.
-        _possible = columns.Rows.FirstOrDefault(IsPointsPossible) ?? columns.Rows
+        // Find the row by its label. If the label was changed, take the first row that has a number and is above all rows with ids.
+        _pointsRow = columns.Rows.FirstOrDefault(IsPointsPossible) ?? columns.Rows
             .TakeWhile(row => Indexes("ID", "SIS User ID", "SIS Login ID").All(column => string.IsNullOrWhiteSpace(row[column])))
             .FirstOrDefault(row => row.Cells.Any(cell => PointsText.Read(cell) is not null));
     }
@@ -36,32 +49,36 @@ internal sealed partial class CanvasSheet : GradeSheet
     public override IReadOnlyList<GradeColumn> Assignments =>
     [
         .. from column in Columns.Head.Cells.Index()
-           let heading = Assignment().Match(column.Item.Trim())
-           let possible = _possible?[column.Index].Trim() ?? ""
+           let heading = AssignmentHeading().Match(column.Item.Trim())
+           let possible = _pointsRow?[column.Index].Trim() ?? ""
            where heading.Success && !IsTotal(column.Item, column.Index)
            select new GradeColumn(column.Index, heading.Value, heading.Groups["name"].Value, heading.Groups["id"].Value, possible),
     ];
 
     public override IEnumerable<int> OwnColumns => Indexes(StudentColumns).Concat(OtherColumns(IsTotal));
 
-    // An instructor's own roster may have 'Student', 'ID' and 'Extension (2)', too.
-    public override bool IsCertain => _possible is not null || Columns.IndexOf("SIS User ID", "SIS Login ID") is not null
+    // An instructor's own roster may also have the headings 'Student', 'ID' and 'Extension (2)'. The 'Points Possible' row or a column of
+    // SIS (student information system) ids points to Canvas. Without those, require that there is no 'login' column, and that some
+    // assignment doesn't sound like an extension.
+    public override bool IsCertain => _pointsRow is not null || Columns.IndexOf("SIS User ID", "SIS Login ID") is not null
         ? Assignments.Count > 0
-        : Columns.IndexOf("login") is null && Assignments.Any(one => !RosterWords.SuggestsExtension(one.Name));
+        : Columns.IndexOf("login") is null && Assignments.Any(assignment => !RosterWords.SuggestsExtension(assignment.Name));
 
     public override char Separator => Columns.Table.Separator == ';' ? ';' : ',';
 
-    // After a byte order mark, Canvas recognizes its first column only if it is 'Student'.
+    // Write a byte order mark unless the export was a text file without one. But after the mark, Canvas recognizes its first column only if
+    // that column is 'Student', so a file that begins with 'LastName' gets no mark.
     public override bool HasMark => Columns.Table.Source?.HasMark != false && Columns.IndexOf("Student") is not null;
 
     public override IReadOnlyList<string> ExactNames => StudentColumns;
 
-    public override TableRow? SecondRow => _possible is null ? null : _possible with
+    // Write Canvas's own label into the first student column, in case the label was changed.
+    public override TableRow? SecondRow => _pointsRow is null ? null : _pointsRow with
     {
-        Cells = [.. _possible.Cells.Select((cell, i) => i == Indexes(StudentColumns).First() ? $"    {PointsPossible}" : cell)],
+        Cells = [.. _pointsRow.Cells.Select((cell, i) => i == Indexes(StudentColumns).First() ? $"    {PointsPossible}" : cell)],
     };
 
-    /// <summary>Recognizes the file; null if it is not from Canvas.</summary>
+    /// <summary>Returns the table as a Canvas gradebook; null if it has no header with Canvas's columns for the id and the name.</summary>
     public static GradeSheet? Find(Table table) =>
         NamedColumns.Find(table, head => head.IndexOf("ID") is not null && head.IndexOf("Student", "LastName") is not null) is { } columns
             ? new CanvasSheet(columns)
@@ -76,10 +93,11 @@ internal sealed partial class CanvasSheet : GradeSheet
     private static bool IsPointsPossible(TableRow row) =>
         row.Cells.Any(cell => Typography.Plain(cell).Equals(PointsPossible, StringComparison.OrdinalIgnoreCase));
 
-    // Canvas translates the text '(read only)', so only the parenthesis counts.
-    private bool IsTotal(string heading, int column) => _possible?[column].Trim() is ['(', ..]
-        || Totals.Any(total => heading.Contains(total, StringComparison.OrdinalIgnoreCase));
+    // A total has '(read only)' in place of its maximum points. Canvas translates that text, so look only for the parenthesis.
+    private bool IsTotal(string heading, int column) => _pointsRow?[column].Trim() is ['(', ..]
+        || TotalHeadings.Any(total => heading.Contains(total, StringComparison.OrdinalIgnoreCase));
 
+    // The heading of an assignment: its name and its number in Canvas, as in 'Raft (4711)'.
     [GeneratedRegex(@"^(?<name>.*)\((?<id>[0-9]+)\)$", RegexOptions.Singleline, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Assignment();
+    private static partial Regex AssignmentHeading();
 }

@@ -2,31 +2,43 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>A platform's grade file: which students and assignments it has, and what the platform needs to import it.</summary>
+/// <summary>Hides the differences between the <i>grade files</i> of learning platforms, the tables of students and grades that Canvas,
+/// Moodle, Blackboard and Brightspace export.</summary>
+/// <remarks>
+/// <para>The grader uses such an export in two ways. It reads the export as a roster, a list of the students with their ids, extensions and
+/// so on. And <see cref="GradeFile"/> enters the scores in a copy, the <i>file to import</i>, which the instructor uploads to the platform.
+/// Each subclass says where its platform's export has which data, and what the platform requires of the file to import.</para>
+/// <para>An import overwrites real grades, so the column for the scores is never guessed. All columns are identified by their zero-based
+/// index.</para>
+/// </remarks>
 internal abstract class GradeSheet(NamedColumns columns)
 {
-    /// <summary>The names of the files to import.</summary>
+    /// <summary>The names under which the grader writes the file to import, one for each platform.</summary>
     public static readonly string[] FileNames = ["canvas.csv", "moodle.csv", "blackboard.csv", "brightspace.csv"];
 
-    /// <summary>The file's header.</summary>
+    /// <summary>The export's header, and through it the rows.</summary>
     public NamedColumns Columns => columns;
 
     /// <summary>The platform's name.</summary>
     public abstract string Platform { get; }
 
-    /// <summary>The columns that can take points.</summary>
+    /// <summary>The columns into which scores can be entered.</summary>
     public abstract IReadOnlyList<GradeColumn> Assignments { get; }
 
-    /// <summary>The columns about students that are known by their place or content, whatever the language of their headings.</summary>
+    /// <summary>The columns of roster data, such as the e-mail address, that the subclass can locate even if their headings are in an
+    /// unknown language. The index is null for a column that was not found.</summary>
     public virtual IEnumerable<(RosterField Field, int? Column)> Fields => [];
 
-    /// <summary>The columns whose text may name the end of an extension.</summary>
+    /// <summary>The columns that may have a submission's status, which can mention an extension; see <see cref="MoodleStatus"/>.</summary>
     public virtual IReadOnlyList<int> StatusColumns => [];
 
-    /// <summary>The columns that the platform writes by itself, such as totals, apart from the <see cref="Assignments"/>.</summary>
+    /// <summary>The columns other than <see cref="Assignments"/> that the platform generates, such as totals.</summary>
+    /// <remarks>The grader may ask the instructor about a column that it doesn't know, in case it has extensions. These columns are
+    /// exempt.</remarks>
     public abstract IEnumerable<int> OwnColumns { get; }
 
-    /// <summary>Whether the file can't be an ordinary roster that has some of the platform's headings.</summary>
+    /// <summary>Whether the file is certainly the platform's export, and not an instructor's own roster with some of the same
+    /// headings.</summary>
     public virtual bool IsCertain => Assignments.Count > 0;
 
     /// <summary>The character between the cells of the file to import.</summary>
@@ -35,62 +47,65 @@ internal abstract class GradeSheet(NamedColumns columns)
     /// <summary>Whether the file to import begins with a byte order mark. It is always UTF-8.</summary>
     public virtual bool HasMark => true;
 
-    /// <summary>Whether the platform refuses more than an assignment's maximum points.</summary>
+    /// <summary>Whether the platform refuses a score above the assignment's maximum points.</summary>
     public virtual bool IsCapped => false;
 
-    /// <summary>The headings that the platform finds only in this spelling.</summary>
+    /// <summary>The headings that the file to import must spell exactly like this, however the export spelled them.</summary>
     public abstract IReadOnlyList<string> ExactNames { get; }
 
     /// <summary>The row between the header and the students in the file to import; null if there is none.</summary>
     public virtual TableRow? SecondRow => null;
 
-    /// <summary>Recognizes the file of any platform; null if it is from none.</summary>
+    /// <summary>Recognizes the export of any supported platform; returns null for any other table.</summary>
     public static GradeSheet? Of(Table table) =>
         BrightspaceSheet.Find(table) ?? BlackboardSheet.Find(table) ?? CanvasSheet.Find(table) ?? MoodleSheet.Find(table);
 
-    /// <summary>Whether the cell for a score says that the student needn't do the assignment.</summary>
+    /// <summary>Whether a score cell says that the student needn't do the assignment. This includes <see cref="IsUnassigned"/>.</summary>
     public static bool IsExcused(string cell) => cell.Trim().ToUpperInvariant() is "EX" or "N/A" or "EXCUSED" or "EXEMPT";
 
-    /// <summary>Whether the cell for a score is Canvas's mark for an assignment that the student doesn't have, as in another
-    /// section.</summary>
+    /// <summary>Whether a score cell has Canvas's mark for work that is not assigned to the student, such as another section's.</summary>
     public static bool IsUnassigned(string cell) => cell.Trim().ToUpperInvariant() is "N/A";
 
-    /// <summary>Lists the assignments that are stated to be the lab: by the instructor, or by having exactly the lab's name.</summary>
-    /// <remarks>A name that only contains the lab's is not enough, because an import would overwrite a 'Raft quiz' for the whole class. And
-    /// if part B is graded, 'Raft' is not certain beside a 'Raft B'.</remarks>
+    /// <summary>Lists the candidates for the column of the lab's scores: the assignments that the instructor has chosen, or else those with
+    /// exactly the lab's name. The column is clear only if there is one candidate.</summary>
+    /// <remarks>A name that merely contains the lab's is not enough, because an import would overwrite a 'Raft quiz' for the whole
+    /// class.</remarks>
     /// <param name="chosen">The value of <c>--grade-column</c>; null if it isn't given.</param>
     public GradeColumn[] AssignmentsFor(LabNames labs, string? chosen)
     {
+        // Moodle exports a worksheet for a single assignment, so the instructor has already chosen.
         if (chosen is null && this is MoodleSheet) return [.. Assignments];
+        // If only part B is graded and there is an assignment 'Raft B', then 'Raft' may be for other work. Let the instructor choose.
         if (chosen is null && Assignments.Any(column => labs.NamesOwnParts(column.Name))) return [];
         return [.. Assignments.Where(column => column.IsCalled(chosen ?? labs.Own))];
     }
 
-    /// <summary>Whether a row below the header is a student's, if it has an id.</summary>
+    /// <summary>Whether a row below the header can be a student's. The caller must still check that the row has an id.</summary>
     public abstract bool IsStudent(TableRow row);
 
-    /// <summary>Returns the kind of the ids in a column, if the platform has made them up; otherwise null.</summary>
+    /// <summary>Returns the kind of the ids in a column if they are the platform's internal ids; otherwise null.</summary>
     public virtual IdKind? KindOf(int column) => null;
 
-    /// <summary>Returns the columns of the file to import, in order.</summary>
+    /// <summary>Returns the export's columns that are copied to the file to import, in order.</summary>
     public abstract IEnumerable<int> Kept(GradeColumn assignment);
 
-    /// <summary>Says why a student must get no score, such as "Excused in Canvas"; null if a score can be entered.</summary>
+    /// <summary>Returns the reason why a student's score cell must not be overwritten, such as "Excused in Canvas"; null if it may
+    /// be.</summary>
     public virtual string? LockOf(TableRow row, GradeColumn assignment) =>
         IsUnassigned(row[assignment.Index]) ? $"Not assigned in {Platform} (N/A)"
         : IsExcused(row[assignment.Index]) ? $"Excused in {Platform}"
         : null;
 
-    /// <summary>Checks that the chosen column takes plain points.</summary>
-    /// <exception cref="InputException">It doesn't.</exception>
+    /// <summary>Checks that the chosen column takes plain points, and not some other kind of grade.</summary>
+    /// <exception cref="InputException">The column does not take points.</exception>
     public virtual void Check(string path, GradeColumn assignment)
     {
     }
 
-    /// <summary>Lists the columns that have one of some headings.</summary>
+    /// <summary>Lists the columns with the given headings, in the order of the arguments. Missing headings are skipped.</summary>
     protected IEnumerable<int> Indexes(params string[] names) => names.Select(name => Columns.IndexOf(name)).OfType<int>();
 
-    /// <summary>Lists the columns that are no assignments, and whose headings pass a test.</summary>
+    /// <summary>Lists the columns that are not assignments and that pass a test, which gets the heading and the index.</summary>
     protected IEnumerable<int> OtherColumns(Func<string, int, bool> test) => Columns.Head.Cells.Index()
         .Where(column => test(column.Item.Trim(), column.Index)).Select(column => column.Index)
         .Except(Assignments.Select(assignment => assignment.Index));

@@ -3,16 +3,18 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>The grading worksheet of an assignment in Moodle.</summary>
+/// <summary>Recognizes Moodle's grading worksheet, the table of one assignment's students and grades, and locates its columns so that the
+/// grader can read the students and enter their scores.</summary>
 /// <remarks>
-/// <para>Its headings are in the instructor's language. If one is unknown, the column is found by its content, or by its place in this
-/// order, which is the same in all languages:</para>
+/// <para>The headings are in the instructor's language, and we know only some translations. So a column may have to be found by its content
+/// (the address, the maximum), by the shape of its heading (the two times), or by its distance from such a column. The order is the same in
+/// all languages:</para>
 /// <code>
 /// Identifier                   Participant 70
 /// Full name                    Ana Lima
 /// Email address                ana@example.edu
 /// Status                       Submitted for grading - 2 days late
-/// (three dates, only if the assignment has overrides: when submissions open, are due, and close)
+/// (three dates: when submissions open, are due, and close; only if some students have their own dates, which Moodle calls overrides)
 /// Grade                        9.33
 /// Maximum Grade                10.00
 /// Grade can be changed         Yes
@@ -20,55 +22,61 @@ namespace Labs.Grader.Classes;
 /// Last modified (grade)        -
 /// Feedback comments
 /// </code>
-/// <para>A column's index is null if the column was not found, and so is any index that is computed from it.</para>
+/// <para>A column's index is null if the column was not found. The code relies on C#'s nullable arithmetic: an index computed from null is
+/// null, and a less-than or greater-than comparison with null is false.</para>
 /// </remarks>
 internal sealed partial class MoodleSheet : GradeSheet
 {
-    // A row with fewer headings is not taken for the header.
+    // The header is the first row with at least this many filled cells. That skips a title above it, in any language.
     private const int HeadingsMin = 4;
 
     // A date with a time of day has at least this many digits.
     private const int TimeDigitsMin = 6;
 
-    private static readonly string[] Identifiers = ["Identifier", "ID", "Identifiant", "Identificador", "Identificativo"];
-    private static readonly string[] Grades = ["Grade", "Bewertung", "Note", "Calificación", "Valutazione", "Avaliação"];
-    private static readonly string[] Maximums = ["Maximum grade", "Bestwertung", "Note maximale", "Calificación máxima", "Valutazione massima", "Nota máxima"];
-    private static readonly string[] Locks = ["Grade can be changed", "Bewertung kann geändert werden"];
-    private static readonly string[] Noes = ["No", "Nein", "Non", "Não", "Nee", "否"];
+    // Translations of the headings that are looked up by name, and of the 'No' under 'Grade can be changed'.
+    private static readonly string[] IdHeadings = ["Identifier", "ID", "Identifiant", "Identificador", "Identificativo"];
+    private static readonly string[] GradeHeadings = ["Grade", "Bewertung", "Note", "Calificación", "Valutazione", "Avaliação"];
+    private static readonly string[] MaximumHeadings =
+        ["Maximum grade", "Bestwertung", "Note maximale", "Calificación máxima", "Valutazione massima", "Nota máxima"];
+    private static readonly string[] LockHeadings = ["Grade can be changed", "Bewertung kann geändert werden"];
+    private static readonly string[] WordsForNo = ["No", "Nein", "Non", "Não", "Nee", "否"];
 
-    // A worksheet has these columns only with some settings, so their places say nothing.
+    // A worksheet has these columns only with certain settings, so they can be found only by name.
     private static readonly string[] OptionalColumns =
     [
         "Department", "Institution", "Marker", "Marking workflow state", "Scale", "Online text", "Feedback comments",
         "Texteingabe online", "Feedback als Kommentar", "Texte en ligne", "Texto en línea",
     ];
 
-    private readonly int _id;
-    private readonly int? _maximum;
-    private readonly int? _email;
-    private readonly TableRow[] _students;
+    private readonly int _idIndex;
+    private readonly int? _maximumIndex;
+    private readonly int? _emailIndex;
+    private readonly TableRow[] _studentRows;
 
     private MoodleSheet(NamedColumns columns)
         : base(columns)
     {
-        _id = columns.IndexOf(Identifiers) ?? 0;
-        _students = [.. columns.Rows.Where(row => Participant().IsMatch(row[_id].Trim()))];
+        _idIndex = columns.IndexOf(IdHeadings) ?? 0;
+        _studentRows = [.. columns.Rows.Where(row => Participant().IsMatch(row[_idIndex].Trim()))];
         int[] all = [.. Enumerable.Range(0, columns.Head.Cells.Count)];
-        // The first column can't have the maximum, because the grade comes before it.
-        _maximum = columns.IndexOf(Maximums) ?? all.Skip(1).Where(HasSamePointsInAllRows).Cast<int?>().LastOrDefault();
-        _email = all.Where(HasAddressInAllRows).Cast<int?>().FirstOrDefault();
+        // Under an unknown heading, the maximum is the last column with the same positive number for every student. It can't be the first
+        // column, because the grade comes before it.
+        _maximumIndex = columns.IndexOf(MaximumHeadings) ?? all.Skip(1).Where(HasSamePointsInAllRows).Cast<int?>().LastOrDefault();
+        _emailIndex = all.Where(HasAddressInAllRows).Cast<int?>().FirstOrDefault();
     }
 
     public override string Platform => "Moodle";
 
+    // The only assignment is the 'Grade' column, whose heading has no assignment number.
     public override IReadOnlyList<GradeColumn> Assignments =>
         GradeIndex is { } grade ? [new(grade, Columns.Head[grade], Columns.Head[grade], "", Maximum)] : [];
 
+    // The translations of 'Group' here supplement those in RosterWords.
     public override IEnumerable<(RosterField Field, int? Column)> Fields =>
     [
-        (RosterField.Id, _id),
+        (RosterField.Id, _idIndex),
         (RosterField.Name, NameIndex),
-        (RosterField.Email, _email),
+        (RosterField.Email, _emailIndex),
         (RosterField.Group, Columns.IndexOf("Groupe", "Grupo", "Gruppo", "Groep")),
         (RosterField.Submitted, SubmissionTimeIndex),
     ];
@@ -77,51 +85,59 @@ internal sealed partial class MoodleSheet : GradeSheet
     public override IReadOnlyList<int> StatusColumns => field ??=
         Columns.IndexOf("Status", "Statut", "Estado", "Stato", "状态", "狀態") is { } status
             ? [status]
-            : [.. Enumerable.Range(0, GradeIndex ?? 0).Where(column => column > _id && column != _email)];
+            : [.. Enumerable.Range(0, GradeIndex ?? 0).Where(column => column > _idIndex && column != _emailIndex)];
 
     /// <summary>The column with each student's due date; null if the assignment has no overrides.</summary>
     public int? DueColumn
     {
         get
         {
-            int? status = StatusColumns is [var only] ? only : _email + 1;
+            // If the status can't be pinned to one column, assume that it follows the address. The dates follow the status, and the
+            // worksheet has them only if all three fit before the grade.
+            int? status = StatusColumns is [var only] ? only : _emailIndex + 1;
             int? due = status + 2;
             int? closing = status + 3;
             return closing < GradeIndex ? due : null;
         }
     }
 
+    // DueColumn's neighbors are the opening and closing dates. A heading that looks like a time's may be the instructor's own, so check the
+    // cells of those columns, too.
     public override IEnumerable<int> OwnColumns =>
     [
         .. StatusColumns,
-        .. new[] { DueColumn - 1, DueColumn, DueColumn + 1, GradeIndex, _maximum, LockIndex }.OfType<int>(),
-        .. TimeColumns.Where(column => _students.All(row => IsTimeOrDash(row[column]))),
+        .. new[] { DueColumn - 1, DueColumn, DueColumn + 1, GradeIndex, _maximumIndex, LockIndex }.OfType<int>(),
+        .. TimeColumns.Where(column => _studentRows.All(row => IsTimeOrDash(row[column]))),
         .. Indexes(OptionalColumns),
     ];
 
     public override bool IsCertain =>
-        HasParticipants() && (HasKnownWordForParticipant() || Columns.IndexOf(Maximums) is not null || HasLayoutOfWorksheet());
+        HasParticipants() && (HasKnownWordForParticipant() || Columns.IndexOf(MaximumHeadings) is not null || HasLayoutOfWorksheet());
 
     public override IReadOnlyList<string> ExactNames => ["Identifier", "Grade", "Last modified (grade)"];
 
     public override bool IsCapped => true;
 
+    // The assignment's maximum points, as written in the file; empty if the file doesn't give them.
     private string Maximum =>
-        _maximum is { } column ? _students.Select(row => row[column].Trim()).FirstOrDefault(cell => cell.Length > 0, "") : "";
+        _maximumIndex is { } column ? _studentRows.Select(row => row[column].Trim()).FirstOrDefault(cell => cell.Length > 0, "") : "";
 
-    private int? NameIndex => _email == _id + 2 ? _id + 1 : null;
+    // The name is located only if it is the single column between the id and the address.
+    private int? NameIndex => _emailIndex == _idIndex + 2 ? _idIndex + 1 : null;
 
-    private int? GradeIndex => Columns.IndexOf(Grades) ?? _maximum - 1;
+    private int? GradeIndex => Columns.IndexOf(GradeHeadings) ?? _maximumIndex - 1;
 
-    private int? LockIndex => Columns.IndexOf(Locks) ?? _maximum + 1;
+    // The column 'Grade can be changed'.
+    private int? LockIndex => Columns.IndexOf(LockHeadings) ?? _maximumIndex + 1;
 
     private int? SubmissionTimeIndex => TimeColumns is [.., var submission, _] ? submission : null;
 
-    // Moodle requires this column in the file to import.
+    // 'Last modified (grade)', which Moodle requires in the file to import.
     private int? GradeTimeIndex => TimeColumns is [.., var last] ? last : null;
 
-    // In all languages, the two times have the last headings that end in a parenthesis. The instructor may have added other such
-    // headings, as in 'Extension (LAB)' or 'Team (LAB)', which are left out.
+    // The candidates for 'Last modified (submission)' and 'Last modified (grade)'. In all languages, these are the last two headings that
+    // end in a parenthesis. The instructor may have added other such headings, such as 'Extension (raft)' or 'Team (raft)', so those are
+    // skipped.
     private int[] TimeColumns => field ??=
     [
         .. from column in Columns.Head.Cells.Index()
@@ -130,60 +146,68 @@ internal sealed partial class MoodleSheet : GradeSheet
            select column.Index,
     ];
 
-    /// <summary>Recognizes the file; null if it is not from Moodle.</summary>
+    /// <summary>Returns the table as a Moodle worksheet; null if it is not certainly one.</summary>
     public static GradeSheet? Find(Table table)
     {
         var columns = NamedColumns.Find(table, head => head.Head.Cells.Count(cell => cell.Trim().Length > 0) >= HeadingsMin);
-        if (columns is null || new MoodleSheet(columns) is not { _students.Length: > 0, IsCertain: true } sheet) return null;
-        return sheet.GradeTimeIndex is not null || columns.IndexOf(Maximums) is not null ? sheet : null;
+        if (columns is null || new MoodleSheet(columns) is not { _studentRows.Length: > 0, IsCertain: true } sheet) return null;
+        return sheet.GradeTimeIndex is not null || columns.IndexOf(MaximumHeadings) is not null ? sheet : null;
     }
 
-    public override bool IsStudent(TableRow row) => Participant().IsMatch(row[_id].Trim());
+    public override bool IsStudent(TableRow row) => Participant().IsMatch(row[_idIndex].Trim());
 
-    public override IdKind? KindOf(int column) => column == _id ? IdKind.Moodle : null;
+    public override IdKind? KindOf(int column) => column == _idIndex ? IdKind.Moodle : null;
 
-    // The columns of comments come last, and importing them would replace newer comments.
+    // Leave out the feedback comments, because importing them would overwrite newer comments in Moodle. They come after the grade's time,
+    // so cutting the row there removes them in any language. If that time is missing, or the cut would lose the id or the grade, the
+    // comments can be removed only by their heading.
     public override IEnumerable<int> Kept(GradeColumn assignment)
     {
-        int count = GradeTimeIndex is { } last && last > Math.Max(assignment.Index, _id) ? last + 1 : Columns.Head.Cells.Count;
+        int count = GradeTimeIndex is { } last && last > Math.Max(assignment.Index, _idIndex) ? last + 1 : Columns.Head.Cells.Count;
         return Enumerable.Range(0, count).Where(column => column != Columns.IndexOf("Feedback comments", "Feedback als Kommentar"));
     }
 
     public override string? LockOf(TableRow row, GradeColumn assignment) =>
-        LockIndex is { } column && Noes.Contains(row[column].Trim(), StringComparer.OrdinalIgnoreCase)
+        LockIndex is { } column && WordsForNo.Contains(row[column].Trim(), StringComparer.OrdinalIgnoreCase)
             ? "The grade is locked in Moodle"
             : base.LockOf(row, assignment);
 
+    // An assignment that is not graded in points has no maximum.
     public override void Check(string path, GradeColumn assignment)
     {
         if (Maximum.Length == 0)
             throw new InputException($"{path} has no maximum grade; set the assignment's grade type to Point, then download it again");
     }
 
+    // Moodle writes a dash where there is no time.
     private static bool IsTimeOrDash(string cell) => cell.Trim() == "-" || cell.Count(char.IsDigit) >= TimeDigitsMin;
 
-    private bool HasKnownWordForParticipant() => MoodleParticipant.NumberIn(_students[0][_id].Trim()) is not null;
+    private bool HasKnownWordForParticipant() => MoodleParticipant.NumberIn(_studentRows[0][_idIndex].Trim()) is not null;
 
-    private bool HasSamePointsInAllRows(int column) => _students.Select(row => PointsText.Read(row[column])).Distinct().ToArray() is [> 0];
+    private bool HasSamePointsInAllRows(int column) =>
+        _studentRows.Select(row => PointsText.Read(row[column])).Distinct().ToArray() is [> 0];
 
-    private bool HasAddressInAllRows(int column) => _students.All(row => Address().IsMatch(row[column].Trim()));
+    private bool HasAddressInAllRows(int column) => _studentRows.All(row => Address().IsMatch(row[column].Trim()));
 
-    // Logins may end in digits, too. So an unknown word for 'Participant' counts only if two thirds of the rows have it.
+    // Whether the id column has Moodle's labels, such as 'Participant 70'. A login such as 'ana12' has the same shape, so an unknown word
+    // counts as a translation of 'Participant' only if two thirds of the rows share it.
     private bool HasParticipants()
     {
-        int withSameWord = _students.CountBy(row => string.Concat(Names.Letters(row[_id]).Where(char.IsLetter))).Max(word => word.Value);
-        return !HasUniversityIds(_id) && (HasKnownWordForParticipant() || withSameWord * 3 >= Columns.Rows.Count() * 2);
+        int withSameWord = _studentRows.CountBy(row => string.Concat(Names.Letters(row[_idIndex]).Where(char.IsLetter)))
+            .Max(word => word.Value);
+        return !HasUniversityIds(_idIndex) && (HasKnownWordForParticipant() || withSameWord * 3 >= Columns.Rows.Count() * 2);
     }
 
+    // Recognizes a worksheet without knowing any of its words, by the order of the columns shown above.
     private bool HasLayoutOfWorksheet()
     {
         if (TimeColumns is not [.., var submissionTime, var gradeTime]) return false;
-        bool hasRoomForStatusAndGrade = _maximum > _id + 2;
-        bool hasRoomForLock = _maximum + 1 < submissionTime;
-        return hasRoomForStatusAndGrade && hasRoomForLock && _students.All(row => IsTimeOrDash(row[gradeTime]));
+        bool hasRoomForStatusAndGrade = _maximumIndex > _idIndex + 2;
+        bool hasRoomForLock = _maximumIndex + 1 < submissionTime;
+        return hasRoomForStatusAndGrade && hasRoomForLock && _studentRows.All(row => IsTimeOrDash(row[gradeTime]));
     }
 
-    // For example, 'Participant 70' or 'Teilnehmer/in70'.
+    // Text followed by a number, such as 'Participant 70' or 'Teilnehmer/in70'.
     [GeneratedRegex(@"^\p{L}[^0-9]+[0-9]+$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Participant();
 

@@ -2,54 +2,65 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>What a row of Moodle's worksheet says about a submission. In any other table, a row has no status, and so says
-/// nothing.</summary>
-/// <remarks>A status has the state and then remarks, as in 'Submitted for grading - 2 days late - Extension granted until: 18 October
-/// 2026, 11:59 PM'. The words differ by language, so the remarks are told apart by their numbers: one with a year names the end of an
-/// extension, and one with another number says how late the work is.</remarks>
+/// <summary>Extracts from a student's row in Moodle's grading worksheet the facts that affect a late penalty: extensions, how late the work
+/// is, and whether it is only a draft.</summary>
+/// <remarks>
+/// <para>The status cell has the submission's state followed by remarks, as in 'Submitted for grading - 2 days late - Extension granted
+/// until: 18 October 2026, 11:59 PM'. The words are in the instructor's language, so remarks are told apart by their numbers. A remark with
+/// a year gives the end of an extension, and a remark with any other number says how late the work is.</para>
+/// <para>If the status column's heading is unknown, several columns are searched, and some of them have other data. For a table that is not
+/// from Moodle (<c>sheet</c> is null or another platform's), no columns are searched, and nothing is found.</para>
+/// </remarks>
 internal sealed class MoodleStatus(TableRow row, GradeSheet? sheet)
 {
-    /// <summary>The advice about a date of Moodle's that can't be read.</summary>
+    /// <summary>What an error message advises if one of Moodle's dates can't be parsed.</summary>
     public const string LanguageAdvice = "export the file in English";
 
     private const string Separator = " - ";
 
-    // The words before a date have at most this many characters.
+    // Limits the search for a date: it must begin within this many characters of a remark.
     private const int DateStartMax = 100;
 
-    /// <summary>Whether the student's files are only a draft.</summary>
+    /// <summary>Whether the student has uploaded files only as a draft, without submitting them.</summary>
     public bool IsUnsent => Parts.Any(RosterWords.IsUnsent);
 
-    /// <summary>The remark that says how late the work is; empty if there is none, and null if the row has no status.</summary>
-    public string? LateRemark => Columns.Count == 0
+    /// <summary>The remark that says how late the work is, such as '2 days late'; empty if the status has no such remark, and null if the
+    /// table has no status column.</summary>
+    public string? LateRemark => StatusColumns.Count == 0
         ? null
-        : Columns.SelectMany(column => PartsIn(column).Skip(1)).FirstOrDefault(part => HasNumber(part) && !RosterCell.HasYear(part), "");
+        : StatusColumns.SelectMany(column => PartsIn(column).Skip(1))
+            .FirstOrDefault(part => HasNumber(part) && !RosterCell.HasYear(part), "");
 
-    private IReadOnlyList<int> Columns => sheet?.StatusColumns ?? [];
+    private IReadOnlyList<int> StatusColumns => sheet?.StatusColumns ?? [];
 
-    private IEnumerable<string> Parts => Columns.SelectMany(PartsIn);
+    private IEnumerable<string> Parts => StatusColumns.SelectMany(PartsIn);
 
+    // The student's own due date. The worksheet has this column only if the assignment overrides the dates for some students.
     private string DueCell => sheet is MoodleSheet { DueColumn: { } due } ? row[due] : "";
 
-    /// <summary>Lists the extensions in the status, and then the student's own due date, if the assignment has overrides.</summary>
+    /// <summary>Lists the extensions in the status, followed by the student's own due date, if there is one.</summary>
     public IEnumerable<Extension> Extensions()
     {
         var ends = Parts.Where(RosterCell.HasYear).Select(DateAfterWords).Append(Moment.TryParse(DueCell));
         return ends.OfType<Moment>().Select(end => new Extension(TimeSpan.Zero, end));
     }
 
-    /// <summary>Lists the remarks that have a year, but no extension's date that can be read, and a due date that can't be.</summary>
+    /// <summary>Lists the texts that may grant an extension, but that <see cref="Extensions"/> has skipped: remarks with a year but no
+    /// usable date, and a due date that can't be parsed.</summary>
     public IEnumerable<string> UnreadRemarks()
     {
         var remarks = Parts.Where(part => RosterCell.HasYear(part) && DateAfterWords(part) is null);
 
-        // The column of due dates is found by its place, so it may have something else.
+        // The column of due dates is located by its position, so it may really be some other column.
         bool looksLikeDate = RosterCell.HasYear(DueCell) || RosterCell.HasTimeOfDay(DueCell);
         return looksLikeDate && Moment.TryParse(DueCell) is null ? remarks.Union([RosterCell.Text(DueCell)]) : remarks;
     }
 
-    /// <summary>Lists the remarks in a column that name an extension, or say how late the submission is.</summary>
-    /// <remarks>Other remarks change by themselves, such as "Graded", or the time for which missing work has been overdue.</remarks>
+    /// <summary>Lists the remarks in a column that give an extension or say how late a submission is, so that two exports can be compared
+    /// for changes that affect a score.</summary>
+    /// <remarks>The rest of a status changes from one export to the next without affecting a score. Examples are "Graded", and the time for
+    /// which missing work has been overdue.</remarks>
+    /// <param name="hasSubmissionTime">Whether the row says when the student submitted. If it doesn't, the work is missing.</param>
     public IEnumerable<string> LastingRemarksIn(int column, bool hasSubmissionTime)
     {
         bool isHandedIn = hasSubmissionTime && !IsUnsent;
@@ -59,7 +70,8 @@ internal sealed class MoodleStatus(TableRow row, GradeSheet? sheet)
 
     private static bool HasNumber(string part) => part.Any(char.IsAsciiDigit);
 
-    // A date without any words before it is no extension. It is in another column, which was taken for the status.
+    // Parses the date at the end of a remark such as 'Extension granted until: 18 October 2026', by trying each suffix that follows a space
+    // or a colon, longest first. A bare date is not an extension: it comes from another column that was taken for the status.
     private static Moment? DateAfterWords(string part)
     {
         if (Moment.TryParse(part) is not null) return null;
@@ -69,5 +81,6 @@ internal sealed class MoodleStatus(TableRow row, GradeSheet? sheet)
             .FirstOrDefault(date => date is not null);
     }
 
+    // Splits a status into its state and its remarks.
     private IEnumerable<string> PartsIn(int column) => row[column].Split(Separator).Select(part => RosterCell.Text(part.Trim(' ', '-')));
 }
