@@ -6,7 +6,10 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs history FILE --model NAME</c>: checks a recorded history.</summary>
+/// <summary>Implements <c>labs history FILE</c>, which checks whether the answers that a service gave to its clients were legal.</summary>
+/// <remarks>A <i>history</i> lists the clients' operations, each with its start, end and result. It may come from a load test
+/// (<c>labs run</c>) or from another tool, such as Jepsen. A <i>model</i> is the specification to check against. This class only chooses
+/// the <see cref="HistoryModel"/>, which then does the check, prints the verdict and supplies the exit status.</remarks>
 internal sealed class HistoryCommand(CommandContext context)
     : LabsCommand(context, "history", "Checks a recorded history: for linearizability, strict serializability, or session guarantees.")
 {
@@ -31,16 +34,20 @@ internal sealed class HistoryCommand(CommandContext context)
     protected override int Run(ParseResult parsed)
     {
         var path = Context.PathOf(parsed.GetRequiredValue(_file));
-        var picture = OutputOf(parsed, _html);
-        var named = parsed.GetValue(_model) is { } name ? Find(name) : null;
+        var htmlFile = OutputOf(parsed, _html);
+        // Look up --model first, so that a wrong name is reported before a possibly large file is read.
+        var chosenModel = parsed.GetValue(_model) is { } name ? FindModel(name) : null;
         var text = HistoryText.Read(path, Context.Cancel);
-        named ??= Find(text.Model() ?? throw new InputException($"{path} doesn't say which model it has; add --model with one of {Names}"));
-        return named.Check(text, picture, parsed.GetValue(_timeLimit) ?? TimeLimits.History, Context);
+        chosenModel ??= FindModel(
+            text.Model() ?? throw new InputException($"{path} doesn't say which model it has; add --model with one of {Names}"));
+        return chosenModel.Check(text, htmlFile, parsed.GetValue(_timeLimit) ?? TimeLimits.History, Context);
     }
 
-    private HistoryModel Find(string name) =>
+    // The name is either that of a built-in model, or "labs/LAB" for the model of that lab's own service. The latter comes from the lab's
+    // deployment (its description of how to run the service for real), and requires a service whose clients call operations.
+    private HistoryModel FindModel(string name) =>
         HistoryModel.All.FirstOrDefault(model => model.Name == name)
-        ?? (name.Split('/') is ["labs", var lab] && BuiltSuite.LoadDeployment(Catalog.Open(lab).Files) is { HasOperations: true } own
-            ? HistoryModel.Of(own) : null)
+        ?? (name.Split('/') is ["labs", var lab] && BuiltSuite.LoadDeployment(Catalog.Open(lab).Files) is { HasOperations: true } deployment
+            ? HistoryModel.Of(deployment) : null)
         ?? throw new InputException($"there is no model '{name}'; {Nearest.Hint(name, HistoryModel.All.Select(model => model.Name))}");
 }

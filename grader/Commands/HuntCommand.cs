@@ -7,7 +7,11 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs hunt LAB</c>: plants a bug in a copy of the student's code, and asks for its line.</summary>
+/// <summary>Implements <c>labs hunt LAB</c>, a debugging exercise: it plants a bug in a copy of the student's code, shows a run that fails,
+/// and asks which line was changed.</summary>
+/// <remarks><see cref="Hunt"/> finds a suitable bug and takes the guesses. This class shows the failing run, as text and as a
+/// <i>picture</i> (an HTML diagram). Neither may contain source lines, which could give the answer away. The exit status is 0 only if the
+/// student finds the line.</remarks>
 internal sealed class HuntCommand(CommandContext context)
     : LabsCommand(context, "hunt", "Plants a bug in a hidden copy of your solution, shows a run that fails, and asks for the line.")
 {
@@ -18,12 +22,16 @@ internal sealed class HuntCommand(CommandContext context)
 
     protected override Symbol[] Symbols => [LabArgument, _part, _seed, SubmissionOption, ReferenceOption, ModelOption, _html];
 
-    private static string NoBug(string? parts, bool hasAvoided) =>
-        $"no {(hasAvoided ? "new " : "")}bug was found that shows only after a fault"
+    // "parts" is the value of --part, or null. hasAvoidedLines says whether the search skipped lines that recent hunts had changed.
+    private static string NoBugMessage(string? parts, bool hasAvoidedLines) =>
+        $"no {(hasAvoidedLines ? "new " : "")}bug was found that shows only after a fault"
         + (parts is null ? "" : $" of part {parts}, and in no earlier part")
-        + (hasAvoided ? "; the next hunt may repeat one of your last hunts" : "; hunt in a later part, or first solve more of the lab");
+        + (hasAvoidedLines
+            ? "; the next hunt may repeat one of your last hunts"
+            : "; hunt in a later part, or first solve more of the lab");
 
-    // Without a desktop, the system might start a browser in this terminal.
+    // Does nothing unless a user is at the terminal and has a desktop. Without a desktop, the system might start a text-mode browser in
+    // this terminal.
     private void Open(string path)
     {
         bool hasDesktop = !OperatingSystem.IsLinux()
@@ -52,11 +60,14 @@ internal sealed class HuntCommand(CommandContext context)
         var dialogue = Dialogue.On(Context);
         dialogue.Say($"Planting a bug in a copy of your code; your files stay as they are. To repeat this hunt, add --seed {Seeds.Format(seed)}.");
 
-        var last = new LastHunts(Catalog, suite.Suite.Lab.Name);
-        var avoided = last.Avoided(parsed.GetValue(_seed));
-        var hunt = Runner.Use(suite, choice, runner => Hunt.Plant(runner, scenarios, seed, avoided), Context);
-        if (hunt is not null || avoided.Count > 0) last.Add(seed, hunt?.Change, avoided);
-        if (hunt is null) throw new InputException(NoBug(parsed.GetValue(_part), hasAvoided: avoided.Count > 0));
+        // A new hunt avoids the lines that recent hunts changed. A hunt that is repeated with --seed avoids the same lines as the first
+        // time, so that it finds the same bug.
+        var recentHunts = new LastHunts(Catalog, suite.Suite.Lab.Name);
+        var avoidedLines = recentHunts.Avoided(parsed.GetValue(_seed));
+        var hunt = Runner.Use(suite, choice, runner => Hunt.Plant(runner, scenarios, seed, avoidedLines), Context);
+        // A fruitless search is recorded, too, if it avoided any lines. That record lets the next hunt use those lines again.
+        if (hunt is not null || avoidedLines.Count > 0) recentHunts.Add(seed, hunt?.Change, avoidedLines);
+        if (hunt is null) throw new InputException(NoBugMessage(parsed.GetValue(_part), hasAvoidedLines: avoidedLines.Count > 0));
         OutputFile.Write(picture, hunt.Draw);
         dialogue.Say($"\nOne line was changed, and this run of '{hunt.Failing.Scenario.Title}' now fails:\n");
         foreach (string line in Story.Of(hunt.Failing.Result.WithoutCode().Run)) dialogue.Say(line);

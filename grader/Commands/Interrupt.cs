@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>Turns the first Ctrl-C or termination signal into a cancellation.</summary>
-/// <remarks>The second one ends the process as usual.</remarks>
+/// <summary>Turns the first Ctrl-C or termination signal into a cancellation, so that the running command can stop and clean up.</summary>
+/// <remarks>A second signal ends the process as usual, in case the command doesn't react.</remarks>
 internal sealed class Interrupt : IDisposable
 {
     private readonly CancellationTokenSource _source = new();
@@ -26,6 +26,7 @@ internal sealed class Interrupt : IDisposable
     private void Cancel(PosixSignalContext signal)
     {
         if (_source.IsCancellationRequested) return;
+        // This suppresses the signal's default action, which is to end the process.
         signal.Cancel = true;
         _source.Cancel();
     }

@@ -6,21 +6,23 @@ using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>The base class of the commands of <c>labs</c>, with the inputs that most of them share.</summary>
+/// <summary>The base class of the subcommands of <c>labs</c>, which connects them to the parser (System.CommandLine) and provides the
+/// inputs that many of them share.</summary>
 /// <remarks>
-/// <para>A command declares its options, checks them, and calls the other folders of the grader to do the work. <see cref="GradeCommand"/>
-/// is the one to read first. An object runs at most once. To report wrong input, throw an <see cref="InputException"/>:
+/// <para>A command declares its options, validates them, and leaves the real work to other parts of the grader. <see cref="GradeCommand"/>
+/// is a good first example. Each instance runs at most once. To report wrong input, throw an <see cref="InputException"/>:
 /// <see cref="CommandLine"/> turns exceptions into messages and exit statuses.</para>
 /// <para>To add a command, derive from this class, and list it in <see cref="Audience.All"/>. To add an option, list it in its command's
 /// <see cref="Symbols"/>. If a results folder should remember a new option of <c>batch</c>, also list it in <c>BatchCommand.Resume.cs</c>.
-/// Then approve the new reference page, as CONTRIBUTING.md describes.</para>
-/// <para>A change must preserve this: a released command or option is never removed or renamed, because instructors' scripts rely on
-/// it.</para>
+/// Then regenerate the commands' reference page, as CONTRIBUTING.md describes under "Compatibility".</para>
+/// <para>Never remove or rename a released command or option, because instructors' scripts rely on it.</para>
 /// </remarks>
 internal abstract class LabsCommand(CommandContext context, string name, string description)
 {
+    /// <summary>The console, working directory and environment, to be used instead of <c>Console</c> and <c>Environment</c>.</summary>
     protected CommandContext Context { get; private set; } = context;
 
+    /// <summary>The course's labs and folders, which are located on first use.</summary>
     protected LabCatalog Catalog => field ??= LabCatalog.Find(Context);
 
     protected Argument<string> LabArgument { get; } = Inputs.Lab(context);
@@ -35,10 +37,11 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
 
     protected Option<string[]> ModelOption { get; } = Inputs.Models();
 
-    /// <summary>The command's arguments and options, in the order of its help.</summary>
+    /// <summary>The command's arguments and options, in the order in which its help lists them.</summary>
+    /// <remarks>The shared inputs above are accepted only by commands that include them here.</remarks>
     protected abstract Symbol[] Symbols { get; }
 
-    /// <summary>Creates the command for the parser.</summary>
+    /// <summary>Creates the parser's object for this command, whose action calls <see cref="Run"/>.</summary>
     public Command Make()
     {
         var command = new Command(name, description) { Validators = { Validate } };
@@ -51,13 +54,16 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
     /// <summary>Does the command's work, and returns the exit status.</summary>
     protected abstract int Run(ParseResult parsed);
 
-    /// <summary>Reports errors of the command line that involve several options.</summary>
+    /// <summary>Override this to check rules that involve several options. It runs during parsing, and adds its errors to
+    /// <paramref name="result"/>.</summary>
     protected virtual void Validate(CommandResult result)
     {
     }
 
-    /// <summary>Applies a command line's <c>--encoding</c> to all paths that are resolved from now on, and returns that line.</summary>
-    /// <remarks>A command must call this itself only for a line to which it has added remembered options.</remarks>
+    /// <summary>Stores the value of <c>--encoding</c> in <see cref="Context"/>, and returns <paramref name="parsed"/> unchanged.</summary>
+    /// <remarks>Each <see cref="UserPath"/> that is resolved afterwards carries the encoding to the code that reads the file. This method
+    /// is called automatically before <see cref="Run"/>. A command must call it again only after adding remembered options to its command
+    /// line (see <see cref="KeptOptions"/>), since <c>--encoding</c> may be among them.</remarks>
     protected ParseResult UseEncodingOf(ParseResult parsed)
     {
         if (Symbols.OfType<Option<string?>>().FirstOrDefault(option => option.Name == Inputs.EncodingName) is { } encoding)
@@ -65,18 +71,22 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
         return parsed;
     }
 
+    /// <summary>Loads the test suite of the lab that <see cref="LabArgument"/> names, and builds it first if necessary.</summary>
     protected BuiltSuite OpenLab(ParseResult parsed) => Catalog.Open(parsed.GetRequiredValue(LabArgument));
 
+    /// <summary>Returns which code the user wants to run: the submission, and the earlier labs whose solutions are to be replaced by the
+    /// reference solution or by a fake (a <i>model</i>).</summary>
     protected SubmissionChoice ChoiceOf(ParseResult parsed) =>
         new(Catalog, PathOf(parsed, SubmissionOption), parsed.GetValue(ReferenceOption) ?? [])
         {
             WithModel = Inputs.ModelsIn(parsed, ModelOption),
         };
 
-    /// <summary>Returns the path after an option; null if the option is not given.</summary>
+    /// <summary>Resolves an option's value against the working directory; returns null if the option was omitted.</summary>
     protected UserPath? PathOf(ParseResult parsed, Option<string?> option) => Context.PathOf(parsed.GetValue(option));
 
-    /// <summary>Returns the path of a file to write, and checks before any work begins that it can be written.</summary>
+    /// <summary>Like <see cref="PathOf"/>, but also checks that the file can be written, so that a bad path fails before any work is
+    /// done.</summary>
     protected UserPath? OutputOf(ParseResult parsed, Option<string?> option)
     {
         var path = PathOf(parsed, option);

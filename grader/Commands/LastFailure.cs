@@ -4,12 +4,16 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>The trial that <c>replay</c>, <c>shrink</c> and <c>debug</c> take if their command line names none.</summary>
+/// <summary>Lets <c>replay</c>, <c>shrink</c> and <c>debug</c> work on the failure that the user saw last, so that nobody has to retype its
+/// scenario and seed.</summary>
+/// <remarks>Reports save the trials that they show (see <see cref="ShownTrials"/>). A seed reproduces a failure only on the same code, so a
+/// saved trial also says which code it ran: the submission, and the earlier labs whose solutions were replaced by the reference solution or
+/// by a fake (a <i>model</i>).</remarks>
 internal static class LastFailure
 {
-    /// <summary>Returns the trial that was shown last.</summary>
-    /// <param name="lab">The lab on the command line; null if there is none.</param>
-    /// <exception cref="InputException">No trial was shown, or it belongs to another lab.</exception>
+    /// <summary>Returns the trial that a report showed last.</summary>
+    /// <param name="lab">The lab on the command line, to which the trial must belong; null to accept any lab.</param>
+    /// <exception cref="InputException">No trial has been shown, or the last trial belongs to another lab.</exception>
     public static ShownTrial In(LabCatalog catalog, string? lab)
     {
         lab = lab is null ? null : catalog.Require(lab);
@@ -19,10 +23,11 @@ internal static class LastFailure
         return last;
     }
 
-    /// <summary>Completes a command line with the submission and the lower labs on which a trial ran, and says so.</summary>
-    /// <param name="given">The code that the command line names.</param>
-    /// <param name="last">The trial; null if the command line names its own.</param>
-    /// <exception cref="InputException">The trial's submission is gone.</exception>
+    /// <summary>Fills in the code that the last failure ran, wherever the command line doesn't choose other code.</summary>
+    /// <param name="given">The command line's choices, which take precedence. Its <c>Given</c> is the value of <c>--submission</c>.</param>
+    /// <param name="last">The last failure; null if the command line names a trial itself, in which case nothing is filled in.</param>
+    /// <param name="print">Receives a notice if a submission or a reference solution is taken over.</param>
+    /// <exception cref="InputException">The submission that would be taken over no longer exists.</exception>
     public static SubmissionChoice OnCodeOf(this SubmissionChoice given, ShownTrial? last, Action<string> print)
     {
         if (last is null) return given;
@@ -33,6 +38,8 @@ internal static class LastFailure
                 + "name the code to run with --submission");
         }
 
+        // An earlier lab can't be replaced by both its reference solution and its model. So the trial's choice for a lab is dropped if the
+        // command line makes the other choice, here and for WithModel below.
         string[] references = [.. last.References.Except(given.WithReference).Except(given.WithModel ?? [])];
         if (submission is not null || references.Length > 0)
             print($"Using the code of the last failure: {Options(submission, references)}");
@@ -44,7 +51,8 @@ internal static class LastFailure
         };
     }
 
-    /// <summary>Returns the options that chose a trial's code; null if a debugger runs the same code.</summary>
+    /// <summary>Checks whether a debugger, which always runs this repository's code, would run the same code as a trial did.</summary>
+    /// <returns>Null if it would. Otherwise the options, such as <c>--submission PATH</c>, that selected the trial's other code.</returns>
     public static string? OptionsUnknownToDebugger(ShownTrial trial, LabCatalog catalog)
     {
         var submission = SubmissionOf(trial, catalog);
@@ -53,6 +61,8 @@ internal static class LastFailure
         return submission is null && trial.References is [] ? null : Options(submission, trial.References);
     }
 
+    // The values of --submission that just name the code that a debugger runs anyway. That is the student's own code or, in an instructor's
+    // repository, the reference solution.
     private static string[] PathsOfDebuggedCode(string lab, LabCatalog catalog)
     {
         string labs = catalog.IsInstructors ? catalog.SolutionsFolder : catalog.LabsFolder;
@@ -60,6 +70,8 @@ internal static class LastFailure
         return catalog.IsInstructors ? paths : [catalog.Root, .. paths];
     }
 
+    // Returns null if the trial ran the default submission. A saved path may be relative to the repository's root, but is shown relative to
+    // the working directory.
     private static UserPath? SubmissionOf(ShownTrial trial, LabCatalog catalog) =>
         trial.Submission is { } path ? new UserPath(SourcePaths.FromHere(catalog, path), Path.GetFullPath(path, catalog.Root)) : null;
 

@@ -4,7 +4,9 @@ using Spectre.Console;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>Prints the list of labs, or a lab's parts and scenarios.</summary>
+/// <summary>Prints the tables of <c>labs list</c>: all labs, or one lab's parts and scenarios.</summary>
+/// <remarks>A lab may have <i>hidden</i> scenarios, which students don't get. The instructor's copy lists them by name. The students' copy
+/// knows only their total points in each part (<see cref="LabPart.HiddenPoints"/>), and shows those instead.</remarks>
 internal sealed class ListReport(IAnsiConsole console)
 {
     /// <summary>Prints the labs, one per line.</summary>
@@ -32,7 +34,8 @@ internal sealed class ListReport(IAnsiConsole console)
         var rows = suite.Lab.Parts.SelectMany(part => RowsOf(suite, part));
         if (console.Profile.Out.IsTerminal)
         {
-            // In a narrow window, a table would break the long names, and they could not be copied.
+            // In a narrow window, a table would wrap long scenario names, and users could not copy them. So a terminal gets plain lines
+            // with the name at the end. Only files and pipes get the table.
             foreach (var row in rows.Prepend(new Row("Part", "Scenario", "Points", "Trials")))
                 console.Print($"{row.Part,-4} {row.Points,6} {row.Trials,6}  {row.Name}");
             return;

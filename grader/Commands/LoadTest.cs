@@ -7,21 +7,30 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>Runs real servers under load, prints the figures, and checks the clients' history. Its methods return exit statuses.</summary>
+/// <summary>Runs the load test of <c>labs run</c>, which tries a submission outside the simulator: its servers run as real processes, while
+/// clients send requests and faults are injected.</summary>
+/// <remarks><see cref="LoadRun"/> produces the load. This class has the clients' operations (the <i>history</i>) recorded in a file, prints
+/// the measurements, and then checks the history against the service's specification. A test fails if the history is illegal, or if the run
+/// itself fails, for example because operations stay unanswered. Every <c>int</c> that a method returns is an
+/// <see cref="ExitStatus"/>.</remarks>
 internal sealed class LoadTest(CommandContext context, LoadPlan plan)
 {
-    /// <summary>Runs one test.</summary>
-    /// <param name="json">The file for the figures; null for none.</param>
+    /// <summary>Runs one load test.</summary>
+    /// <param name="disks">The folder in which the servers store their data.</param>
+    /// <param name="json">The file to which the measurements and the verdict are written; null for none.</param>
     public int Run(RunRequest request, DiskFolder disks, UserPath? json) => RunAndCheck(request, disks, json).Status;
 
-    /// <summary>Runs a test for each mode of reads, on empty disks, and prints their rates. Stops at a test that doesn't pass.</summary>
-    /// <remarks>A mode may be named several times. Alternating them evens out other work on the machine.</remarks>
+    /// <summary>Runs a load test for each way of answering reads, such as <c>log</c> or <c>lease</c>, and prints each mode's throughput
+    /// relative to the first mode's.</summary>
+    /// <remarks>Each test starts with empty disks, and the comparison stops at the first test that doesn't pass. A mode may be listed
+    /// several times, and its runs are then pooled. Alternating the modes evens out the effect of other work on the machine.</remarks>
     public int CompareReads(RunRequest request, string[] modes)
     {
         var results = new List<(string Mode, LoadResult Result)>();
         foreach (string mode in modes)
         {
             using var disks = DiskFolder.Open(null, request.Suite.Suite.Lab.Name, request.Servers);
+            // Required lists all modes, so that the very first test refuses a submission that lacks any of them.
             var (status, result) = RunAndCheck(request with { Reads = mode, Required = modes }, disks, json: null);
             if (status != ExitStatus.Passed) return status;
             results.Add((mode, result));
@@ -29,7 +38,7 @@ internal sealed class LoadTest(CommandContext context, LoadPlan plan)
         }
 
         var rates = results.GroupBy(test => test.Mode, test => test.Result, StringComparer.Ordinal)
-            .Select(all => (Mode: all.Key, Rate: all.Sum(result => result.Operations) / all.Sum(result => result.Time.TotalSeconds)))
+            .Select(runs => (Mode: runs.Key, Rate: runs.Sum(result => result.Operations) / runs.Sum(result => result.Time.TotalSeconds)))
             .ToList();
         context.Print($"{"reads",-8}{"operations a second",21}{"ratio",8}");
         foreach (var (mode, rate) in rates)
@@ -42,8 +51,10 @@ internal sealed class LoadTest(CommandContext context, LoadPlan plan)
         var history = plan.History ?? (UserPath)Path.Combine(disks.Path, "history.jsonl");
         var report = new LoadReport(Screen.Open(context), request, plan);
         var result = RecordLoad(request, disks, report, history);
+        // The history could not be written, for example because the disk is full. That is not the submission's fault.
         if (result.Record.Problem is { } problem) throw new InputException(problem);
 
+        // The load starts only after the service has answered a first operation. If it never did, Time is zero and Failure says why.
         bool hasStarted = result.Time != TimeSpan.Zero;
         if (hasStarted) report.Print(result);
         int verdict = hasStarted ? CheckHistory(request, history) : ExitStatus.Undecided;
@@ -64,12 +75,15 @@ internal sealed class LoadTest(CommandContext context, LoadPlan plan)
             context.Print($"The history is in {path}.");
         }
 
+        // Only histories that are checked for linearizability can be drawn.
         if (request.Deployment is ServiceDeployment or { Model: SequentialModel })
             context.Print($"To see it as a picture: {ShellWord.Launcher} history {ShellWord.Quote(path.Shown)} --html history.html");
+        // Suggest commands that run simulated scenarios with the same kinds of faults.
         foreach (string line in SimulatedFaults.Lines(request, plan.Faults)) context.Print(line);
     }
 
-    // The history of a long load can be too large to read. Its figures are right anyway.
+    // The history of a long load test can be too large to read. The measurements are still valid then, so the result is "undecided" instead
+    // of an error.
     private int CheckHistory(RunRequest request, UserPath path)
     {
         try
@@ -84,13 +98,14 @@ internal sealed class LoadTest(CommandContext context, LoadPlan plan)
         }
     }
 
-    // The stack trace was already printed.
+    // Prints only the failure's first line, because any stack trace has already been printed.
     private int Fail(LoadResult result)
     {
         context.Print($"FAILED: {result.Failure!.Split('\n')[0]}");
         return ExitStatus.PointsLost;
     }
 
+    // Runs the load with a live progress display. The history file is complete and closed when this method returns.
     private LoadResult RecordLoad(RunRequest request, DiskFolder disks, LoadReport report, UserPath path)
     {
         using var record = new LoadRecord(File.Create(path), request.Deployment.Model, report.PrintLine) { Changed = report.PrintLine };

@@ -5,7 +5,10 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs merge RESULT... --json FILE</c>: combines the results of several shards.</summary>
+/// <summary>Implements <c>labs merge RESULT... --json FILE</c>, which combines the results of a grading that was split among
+/// machines.</summary>
+/// <remarks>With <c>grade --shard I/N</c>, each machine runs a share of the scenarios (a <i>shard</i>) and writes its own result file. The
+/// merged file must be identical to the result of grading without shards.</remarks>
 internal sealed class MergeCommand(CommandContext context)
     : LabsCommand(context, "merge", "Combines the results of 'grade --shard' into one, identical to a grading without shards.")
 {
@@ -26,6 +29,8 @@ internal sealed class MergeCommand(CommandContext context)
         OutputFile.Check(path);
         LabResult[] shards = [.. parsed.GetRequiredValue(_files).Select(file => Read(Context.PathOf(file)))];
         var merged = InputException.OnFormatError("the results can't be merged: ", () => ResultShards.Merge(shards));
+        // A result stores evidence, such as a timeline, only for its first few bugs. A shard can't know which those are, and stores
+        // evidence for all its scenarios, so the surplus is removed here.
         var result = FailureEvidence.AfterMerge(merged);
         OutputFile.Write(path, stream => ResultFile.Write(stream, result));
         string points = LabResult.DescribePoints(result.Score, result.MaxScore, result.HiddenPoints);
@@ -33,6 +38,7 @@ internal sealed class MergeCommand(CommandContext context)
         return result.Score == result.MaxScore ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
+    // The reader's error messages are worded to follow the prefix "FILE is ".
     private static LabResult Read(UserPath path) =>
         InputException.OnFormatError($"{path} is ", () => ResultReader.Read(InputFile.Read(path)));
 }

@@ -4,38 +4,51 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>Finds all that the instructor must still state about a whole class before <c>labs batch</c> can grade it.</summary>
-/// <remarks>A wrong guess about a time zone, the teams or a column would change many scores without anybody noticing. So the batch refuses
-/// instead. To keep that from costing several rounds, everything is collected first, and <see cref="AnsweredCommand"/> puts it into one
-/// message. What concerns only one student is not refused, but is an <see cref="OpenQuestion"/>.</remarks>
-/// <param name="rows">All submissions of the class, with the rules applied.</param>
+/// <summary>Finds the class-wide choices that the instructor must still make before <c>labs batch</c> can grade a class.</summary>
+/// <remarks>
+/// <para>A wrong guess about a time zone, the teams or a column of the roster would change many scores without anybody noticing. So the
+/// batch refuses to run instead. To spare the instructor several failed attempts, all problems are collected first. A doubt about a single
+/// student doesn't stop the batch, and becomes an <see cref="OpenQuestion"/>.</para>
+/// <para>Each <c>About...</c> method describes one problem and the options that would solve it. Those that return a nullable result also
+/// detect the problem, and return null if it is absent. <see cref="AnsweredCommand"/> prints all problems in one message, which ends with a
+/// corrected command line to paste. "The command" in the texts below means that line.</para>
+/// <para>The <i>roster</i> is the table of students. The <i>grade file</i> is a table exported from a learning platform such as Canvas, a
+/// copy of which gets the scores and is imported there again. Students are read from both.</para>
+/// </remarks>
+/// <param name="rows">All submissions of the class, with the course's rules applied. They are only needed to tell who was late.</param>
 internal sealed class MissingOptions(ImportSettings settings, CourseRules rules, Lazy<IReadOnlyList<GradedSubmission>> rows)
 {
     private const int CellLengthMax = 40;
 
+    // Decides which of the columns and sheets that Labs has not read could change a score. Only those are worth asking about.
     private readonly UnreadInput _unread = new(settings, rules, rows);
 
-    /// <summary>The value of <c>--deadline</c>; null if it isn't given.</summary>
+    /// <summary>The value of <c>--deadline</c>, which is either the rule itself or the name of a file with the rule; null if
+    /// omitted.</summary>
     public required UserPath? GivenDeadline { get; init; }
 
-    /// <summary>The results folder, which may know the column that an earlier run has filled.</summary>
+    /// <summary>The results folder, which may record which column of the grade file an earlier run filled in.</summary>
     public required UserPath Results { get; init; }
 
+    // Whether there is a late penalty that can't be applied, because no submission has a known time.
     private bool LacksTimes => rules.Deadline is { HasPenalty: true } && !rules.HasAnyTime;
 
     /// <summary>Lists what is missing, the most consequential choice first.</summary>
+    /// <remarks>The order matters: the message offers alternative commands only for the first problem that has several answers.</remarks>
     public IReadOnlyList<MissingOption> Find()
     {
         MissingOption[] sheets = [.. settings.Roster.Sources.Where(source => _unread.SheetsMatter(source, LacksTimes)).Select(AboutSheets)];
-        var times = LacksTimes ? _unread.FindColumnOfTimes() : null;
-        var cells = _unread.Columns(mayAnyoneBeLate: times is not null).Where(cell => cell.Column != times).ToList();
+        // If an unknown column seems to hold the missing times, AboutTimes proposes it, so AboutColumns must not propose to ignore it.
+        // Until those times are read, any student may be late, so any other unknown column could hold an extension that matters.
+        var timesColumn = LacksTimes ? _unread.FindColumnOfTimes() : null;
+        var cells = _unread.Columns(mayAnyoneBeLate: timesColumn is not null).Where(cell => cell.Column != timesColumn).ToList();
         MissingOption?[] all =
         [
             AboutGradeColumn(),
             .. sheets,
             AboutTeams(),
             AboutZone(),
-            LacksTimes ? AboutTimes(times, mayBeInOtherSheet: sheets.Length > 0) : null,
+            LacksTimes ? AboutTimes(timesColumn, mayBeInOtherSheet: sheets.Length > 0) : null,
             .. settings.Roster.Sources.Select(source => AboutColumns(source, cells.FindAll(cell => cell.Column.Columns == source.Columns))),
         ];
         return [.. all.OfType<MissingOption>()];
@@ -43,7 +56,8 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
 
     private static StoredOption Option(string name, string value) => new(name, value, Path: null);
 
-    private static StoredOption Ignoring(string heading) => Option(MissingOption.RosterColumn, $"{RosterOptions.Ignore}={heading}");
+    // Builds "--roster-column ignore=HEADING". With a heading from RosterOptions.HeadingOfSheet, the option ignores a whole sheet.
+    private static StoredOption IgnoreOption(string heading) => Option(MissingOption.RosterColumn, $"{RosterOptions.Ignore}={heading}");
 
     private static string Quoted(IEnumerable<string> names) => string.Join(", ", names.Select(name => $"'{PlainText.Line(name)}'"));
 
@@ -54,33 +68,36 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
             + "times or teams. Copy any that count for this lab into";
 
         // The option --roster-sheet doesn't apply to a grade file, whose first sheet gets the scores.
-        StoredOption[] ignoring = [.. unread.Select(RosterOptions.HeadingOfSheet).Select(Ignoring)];
+        StoredOption[] ignoring = [.. unread.Select(RosterOptions.HeadingOfSheet).Select(IgnoreOption)];
         if (columns.Options.TakesScores) return new($"{problem} '{read}', and have the other sheets ignored.", [ignoring]);
 
-        var rosters = unread.Where(sheet => RosterHeader.IsIn(Table.Read(file, sheet), columns.Options)).Prepend(read!);
-        return new($"{problem} the roster's sheet, and name that sheet with --roster-sheet.", [.. rosters.Select(SheetOption)]);
+        // Offer the sheet that was read, and then every other sheet whose header looks like that of a roster.
+        var rosterSheets = unread.Where(sheet => RosterHeader.IsIn(Table.Read(file, sheet), columns.Options)).Prepend(read!);
+        return new($"{problem} the roster's sheet, and name that sheet with --roster-sheet.", [.. rosterSheets.Select(SheetOption)]);
 
         static StoredOption[] SheetOption(string sheet) => [Option("roster-sheet", sheet)];
     }
 
-    private MissingOption AboutTimes(UnknownColumn? times, bool mayBeInOtherSheet)
+    private MissingOption AboutTimes(UnknownColumn? timesColumn, bool mayBeInOtherSheet)
     {
         string problem = $"{rules.Deadline} But no submission has a known time.";
-        if (times is not null)
+        if (timesColumn is not null)
         {
             return new(
-                $"{problem} The command takes the times from the column '{times.Heading}'.",
-                [[Option(MissingOption.RosterColumn, $"submitted={times.Heading}")]]);
+                $"{problem} The command takes the times from the column '{timesColumn.Heading}'.",
+                [[Option(MissingOption.RosterColumn, $"submitted={timesColumn.Heading}")]]);
         }
 
         string fix = $"{problem} Add a column 'submitted' to the roster, use Moodle's grading worksheet as the roster, unpack the "
             + $"archive if it contains clones, or enter the late submissions' times in {Decisions.FileName}.";
+        // Don't propose dropping the deadline while an unread sheet may hold the times. [[]] is one answer that adds no option.
         return mayBeInOtherSheet
             ? new(fix, [[]])
             : new($"{fix} The command drops the deadline instead, so that nobody is late.", [[Option(MissingOption.Forget, "deadline")]]);
     }
 
-    // Pasting the command ignores all these columns, so the message shows a cell of each, from which a real extension can be recognized.
+    // The proposed command ignores all these columns. So the message quotes one cell of each, from which the instructor can recognize a
+    // column that does matter, such as one with extensions.
     private static MissingOption? AboutColumns(RosterSource source, List<(RosterStudent Student, UnknownColumn Column, string Text)> cells)
     {
         if (cells.Count == 0) return null;
@@ -89,7 +106,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
             $"{source.File} has columns that Labs doesn't know, and that could change a score: {string.Join("; ", names)}. The command "
                 + "ignores them. If one has extensions, submission times or teams, replace its word ignore with extra-days, submitted or "
                 + "group.",
-            [[.. cells.Select(cell => Ignoring(cell.Column.Heading))]]);
+            [[.. cells.Select(cell => IgnoreOption(cell.Column.Heading))]]);
 
         static string NameOf(UnknownColumn one) => one.Heading is "" ? $"column {one.Index + 1}, without a heading" : $"'{one.Heading}'";
     }
@@ -97,18 +114,23 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
     private MissingOption? AboutGradeColumn()
     {
         var columns = settings.Roster.GradeFileColumns;
+        // Ask only if the grade file has columns for assignments, but Labs can't tell which is this lab's, and --grade-column is absent.
         if (columns is not { Assignment: null, Options.GradeColumn: null, Sheet: { Assignments: [_, ..] } sheet }) return null;
 
-        var last = BatchInputs.FilledColumnIn(Results) is { } heading ? GradeColumn.Formerly(sheet.Assignments, heading) : null;
+        var lastFilled = BatchInputs.FilledColumnIn(Results) is { } heading
+            ? GradeColumn.Formerly(sheet.Assignments, heading)
+            : null;
         var labs = columns.Options.Labs;
-        string history = last is null ? "" : $" The last run filled '{PlainText.Line(last.Heading)}'.";
-        var lastFirst = sheet.Assignments.OrderBy(column => column != last);
+        string history = lastFilled is null ? "" : $" The last run filled '{PlainText.Line(lastFilled.Heading)}'.";
+        // False sorts before true, so the column that the last run filled is offered first.
+        var lastFilledFirst = sheet.Assignments.OrderBy(column => column != lastFilled);
         return new(
             $"It is not stated which assignment of the grade file gets the scores for {labs.Title}, and an import overwrites that "
                 + $"assignment's grades. Name it with --grade-column.{history}",
-            [.. lastFirst.Select(column => (StoredOption[])[Option("grade-column", column.NameAmong(sheet.Assignments))])]);
+            [.. lastFilledFirst.Select(column => (StoredOption[])[Option("grade-column", column.NameAmong(sheet.Assignments))])]);
     }
 
+    // A group in the roster may be a team or just a tutorial group. HasTeams is null until --teams says which.
     private MissingOption? AboutTeams() => settings.HasTeams is not null || !settings.Roster.HasSharedGroups ? null : new(
         "The roster has groups. Pass --teams yes if each is a team with one score, or --teams no if its members work alone.",
         [[Option("teams", "yes")], [Option("teams", "no")]]);
@@ -125,14 +147,16 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
     }
 }
 
-/// <summary>Something that the instructor must state about a whole class.</summary>
-/// <param name="Problem">What is missing and how to state it, in whole sentences.</param>
-/// <param name="Answers">The ways to state it, each of which is some options. There is at least one.</param>
+/// <summary>A class-wide choice that the instructor must make before the class can be graded.</summary>
+/// <param name="Problem">What is missing and how to supply it, in whole sentences.</param>
+/// <param name="Answers">The alternative solutions, of which there must be at least one. Each is a set of options to add to the command
+/// line, and is empty if the instructor must edit a file instead. The first is used when the message offers no alternatives.</param>
 internal sealed record MissingOption(string Problem, IReadOnlyList<StoredOption[]> Answers)
 {
-    /// <summary>The name of the option whose values add up, so that an answer must repeat the earlier ones.</summary>
+    /// <summary>The name of <c>--roster-column</c>. It can be repeated, and new values replace all earlier ones, so a proposed command that
+    /// adds a value must repeat the earlier values.</summary>
     public const string RosterColumn = "roster-column";
 
-    /// <summary>The name of the option that switches off another.</summary>
+    /// <summary>The name of <c>--forget</c>, whose value names an option to switch off.</summary>
     public const string Forget = "forget";
 }

@@ -8,9 +8,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs mutants LAB</c>: tests a suite with solutions that have known bugs.</summary>
-/// <remarks>This class selects the solutions, and <see cref="MutantsRun"/> runs them. The type <see cref="Mutant"/> holds the solutions of
-/// each <see cref="Mode"/>, even correct ones.</remarks>
+/// <summary>Implements <c>labs mutants LAB</c>, with which a lab's author tests the lab's test suite by running it on solutions whose
+/// correct grade is known (mutation testing).</summary>
+/// <remarks>
+/// <para>A <i>mutant</i> is the reference solution with a deliberate bug, and must lose points; it is then <i>dead</i>. A <i>variant</i> is
+/// another correct solution, and must pass. A <i>stub</i> skips the work of one part of the lab, and must lose the points for that work.
+/// The type <see cref="Mutant"/> represents all of these, even the correct solutions.</para>
+/// <para>This class selects the solutions, which <see cref="MutantBank"/> loads from the lab's files, and <see cref="MutantsRun"/> runs
+/// them. The exit status is 0 if the suite judges every selected solution as expected.</para>
+/// </remarks>
 internal sealed class MutantsCommand(CommandContext context)
     : LabsCommand(context, "mutants", "Tests a suite: runs it on mutants, which are wrong solutions that it must detect.")
 {
@@ -63,13 +69,14 @@ internal sealed class MutantsCommand(CommandContext context)
 
     private enum Mode
     {
-        // The lab's wrong solutions, which must all lose points.
+        // The mutants that the lab's author has written, which must all lose points.
         Mutants,
 
-        // Small edits of the reference solution, which must also lose points.
+        // Small, automatically generated edits of the reference solution, which must also lose points.
         Generated,
 
-        // The lab's other solutions, or a single stub. Each must get the result that it expects.
+        // The variants, the stubs and the solutions that do nothing; or a single stub named by --mutant. Each kind has its own expected
+        // result.
         Variants,
     }
 
@@ -87,8 +94,8 @@ internal sealed class MutantsCommand(CommandContext context)
         if (parsed.GetValue(_sampleKey) is not null && parsed.GetValue(_sample) is null)
             throw new InputException($"{_sampleKey.Name} needs {_sample.Name} N");
         string[] labs = parsed.GetRequiredValue(_labs).Split(',');
-        if (labs.Length > 1 && Inputs.FirstGiven(parsed, _mutant, _json, _write) is { } single)
-            throw new InputException($"{single.Name} works with only one lab; run the command for each");
+        if (labs.Length > 1 && Inputs.FirstGiven(parsed, _mutant, _json, _write) is { } singleLabOption)
+            throw new InputException($"{singleLabOption.Name} works with only one lab; run the command for each");
         // This only checks that the file can be written, before any trial runs.
         OutputOf(parsed, _json);
         List<BuiltSuite> suites = [.. labs.Select(Catalog.Open)];
@@ -97,20 +104,22 @@ internal sealed class MutantsCommand(CommandContext context)
         return results.TrueForAll(passes => passes) ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
+    // Throws if more than one of these options was given.
     private static void RefuseTogether(ParseResult parsed, params Option[] options)
     {
         if (options.Where(option => Inputs.FirstGiven(parsed, option) is not null).ToList() is [var first, var second, ..])
             throw new InputException($"{first.Name} and {second.Name} can't be combined; use one of them");
     }
 
-    // Returns whether the suite has judged all solutions as expected. With --write, they are only written, and that counts as a pass.
+    // Returns whether the suite judged all solutions as expected. With --write, the solutions are only written to files, which counts as a
+    // pass.
     private bool RunLab(ParseResult parsed, BuiltSuite suite)
     {
         var mode = ModeOf(parsed);
         var bank = MutantBank.Open(Catalog, suite.Suite.Lab);
         var folder = PathOf(parsed, _write);
         var report = new MutantsReport(Screen.Open(Context), areVariants: mode == Mode.Variants, parsed.GetValue(_quiet));
-        var selected = Select(parsed, suite.Suite, bank, report, isWritten: folder is not null);
+        var selected = Select(parsed, suite.Suite, bank, report, isWriteOnly: folder is not null);
         if (folder is not null)
         {
             Write(selected, folder, mode);
@@ -126,6 +135,7 @@ internal sealed class MutantsCommand(CommandContext context)
             Limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory),
             MatrixFile = PathOf(parsed, _json),
         };
+        // The report lists the parts that have no stub. That list would be wrong for a sample or a single stub.
         bool hasAllVariants = parsed.GetValue(_variants) && parsed.GetValue(_sample) is null;
         return mode switch
         {
@@ -142,17 +152,20 @@ internal sealed class MutantsCommand(CommandContext context)
         return areVariants ? Mode.Variants : Mode.Mutants;
     }
 
-    // Loads the solutions that the options name, and filters them. The sample is drawn last, from those that would otherwise all be used.
-    private IReadOnlyList<Mutant> Select(ParseResult parsed, Suite suite, MutantBank bank, MutantsReport report, bool isWritten)
+    // Loads the solutions that the options name, and filters them. isWriteOnly means that --write was given, so nothing will run. The order
+    // matters: the lists of known survivors must be checked against all generated mutants, and the sample is taken last, so that no filter
+    // makes it smaller than requested.
+    private IReadOnlyList<Mutant> Select(ParseResult parsed, Suite suite, MutantBank bank, MutantsReport report, bool isWriteOnly)
     {
-        var all = Load(parsed, bank, isWritten);
+        var all = Load(parsed, bank, isWriteOnly);
         foreach (string warning in all.SelectMany(mutant => mutant.Warnings)) Context.Error.WriteLine($"Warning: {warning}");
         IReadOnlyList<Mutant> ofKeptParts = [.. all.Where(mutant => !IsStubOfDroppedPart(mutant, suite))];
-        var worthRunning = parsed.GetValue(_generated) && !isWritten ? WithoutKnownSurvivors(bank, ofKeptParts, report) : ofKeptParts;
-        var wanted = parsed.GetValue(_expect) is { } kind ? Expecting(worthRunning, kind) : worthRunning;
-        return parsed.GetValue(_sample) is { } count ? MutantSample.Of(wanted, count, parsed.GetValue(_sampleKey) ?? "") : wanted;
+        var worthRunning = parsed.GetValue(_generated) && !isWriteOnly ? WithoutKnownSurvivors(bank, ofKeptParts, report) : ofKeptParts;
+        var matching = parsed.GetValue(_expect) is { } kind ? Expecting(worthRunning, kind) : worthRunning;
+        return parsed.GetValue(_sample) is { } count ? MutantSample.Of(matching, count, parsed.GetValue(_sampleKey) ?? "") : matching;
     }
 
+    // With stopsAtDeath, each mutant runs only until it has lost points.
     private MutantPlan Plan(ParseResult parsed, Suite suite, bool stopsAtDeath) => new(
         ScenarioChoice.Choose(suite, parsed.GetValue(_part), parsed.GetValue(_scenario)),
         parsed.GetValue(_seed) ?? Seeds.OfLab(suite.Lab.Name),
@@ -160,18 +173,22 @@ internal sealed class MutantsCommand(CommandContext context)
         stopsAtDeath,
         parsed.GetValue(_best));
 
-    private IReadOnlyList<Mutant> Load(ParseResult parsed, MutantBank bank, bool isWritten)
+    private IReadOnlyList<Mutant> Load(ParseResult parsed, MutantBank bank, bool isWriteOnly)
     {
         if (parsed.GetValue(_generated)) return GeneratedMutants.Of(bank.Reference);
         if (parsed.GetValue(_variants)) return bank.VariantsOfAllKinds();
         if (PathOf(parsed, _mutant) is not { } nameOrFile) return bank.All();
-        return [isWritten && MutantBank.IsSubmission(nameOrFile) ? bank.LoadAttackOrVariant(nameOrFile) : bank.Find(nameOrFile)];
+        // With --write, --mutant also accepts the file of a variant or of an attack (a solution that tries to cheat the grader), so that
+        // these can be written out and graded like a student's submission.
+        return [isWriteOnly && MutantBank.IsSubmission(nameOrFile) ? bank.LoadAttackOrVariant(nameOrFile) : bank.Find(nameOrFile)];
     }
 
+    // A course can drop a part of a lab. That part's scenarios are then gone, and nothing could detect its stubs.
     private static bool IsStubOfDroppedPart(Mutant mutant, Suite suite) =>
         mutant.Stub is { } stub && suite.DroppedParts.Contains(stub.Part);
 
-    // A stub can only be checked if one of the scenarios that it must lose is chosen.
+    // --part and --scenario may exclude all the scenarios that a stub must fail. Such a stub is left out, because running it would prove
+    // nothing.
     private static List<Mutant> WithoutUntestedStubs(IReadOnlyList<Mutant> mutants, Suite suite, MutantPlan plan, MutantsReport report)
     {
         string[] chosen = [.. plan.Scenarios.Select(scenario => scenario.Name)];
@@ -189,6 +206,8 @@ internal sealed class MutantsCommand(CommandContext context)
             ? chosen
             : throw new InputException($"no mutant expects '{kind}'; {Nearest.Hint(kind, mutants.SelectMany(mutant => mutant.Expect).Distinct())}");
 
+    // Skips the generated mutants that the lab's author has listed as undetected, because they are either still correct programs or known
+    // gaps of the suite.
     private static IReadOnlyList<Mutant> WithoutKnownSurvivors(MutantBank bank, IReadOnlyList<Mutant> mutants, MutantsReport report)
     {
         List<Mutant> skipped = [];
