@@ -32,7 +32,7 @@ internal sealed class SingleRun
         var result = RunScenario();
         var kernel = _trial.World.Kernel;
 
-        // The judge records how the run has ended. It says Aborted in exactly those runs in which RunScenario has caught a SuiteException.
+        // The kernel's judge records how the run ended. That end is Aborted if and only if RunScenario has caught a SuiteException.
         var suiteError = (kernel.Judge.End as RunEnd.Aborted)?.Error;
         var ended = new EndedRun(result, suiteError, kernel.Thread.HasMetLoop);
 
@@ -42,7 +42,8 @@ internal sealed class SingleRun
         return ended;
     }
 
-    /// <summary>Adds a recorder of the values that the submission returns to the suite. Call it before <see cref="Execute"/>.</summary>
+    /// <summary>Adds a <i>spy</i>, which records the values that the submission returns to the suite, so that an exception in the suite can
+    /// be explained. Call it before <see cref="Execute"/>.</summary>
     public AnswerSpy AddSpy()
     {
         var spy = new AnswerSpy(_trial.World);
@@ -61,7 +62,7 @@ internal sealed class SingleRun
                 // This receives what student code prints. It is set only for the current thread, and each run has its own thread.
                 StudentConsole.Current = console;
 
-                // A submission can also run as real processes. It then has StandIns, objects in this world that forward calls to them.
+                // A submission can also run as real processes. StandIns are then the simulated objects that forward calls to them.
                 _trial.Subject.StandIns?.Begin(world);
                 return _scenario.RunAsync(_trial);
             });
@@ -117,7 +118,7 @@ internal sealed class SingleRun
         return new TrialResult(world.Seed, Verdict.Inconclusive, emptyRun, console) { UncheckedCause = UncheckedCause.SuiteException };
     }
 
-    // WorldOptions documents each of these options.
+    // Translates the trial's options and the scenario's settings. WorldOptions documents each of them.
     private static WorldOptions WorldOptionsFor(Scenario scenario, Subject submission, ulong seed, TrialOptions options)
     {
         // A run of a hidden scenario, which students don't get, never records the fields of the student's objects.
@@ -127,7 +128,7 @@ internal sealed class SingleRun
             Seed = seed,
             KeepTrace = options.KeepTrace,
             FieldsOf = recordsFields ? submission.OwnAssemblies : [],
-            // To explain a failure, the world reads the state that the student's servers show. Trials call that probing.
+            // A probed run reads the state that the student's servers expose, in order to explain a failure.
             Explains = options.IsProbed,
             Schedule = options.Schedule,
             Stop = options.Stop,

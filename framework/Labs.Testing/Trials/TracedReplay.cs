@@ -4,7 +4,8 @@ namespace Labs.Testing;
 
 /// <summary>Runs a finished trial again to record its events for a report, and checks that it is still the same run.</summary>
 /// <remarks>
-/// <para>Only a traced run executes the student's log statements. It must still have the same hash as the untraced run of its seed.</para>
+/// <para>Recording events is expensive, so a trial first runs <i>untraced</i>, and keeps little more than a hash of its events. Only a
+/// traced run executes the student's log statements, but it must still have the same hash as the untraced run of its seed.</para>
 /// <para>A submission can break this. For example, a log statement that contains <c>count++</c> changes a server's state only in the traced
 /// run. A report of that run would not show the failure that the student is looking for.</para>
 /// <para>A change must keep this rule: if the hashes differ, the result is a failure that says so, even if both runs have passed. Messages
@@ -28,7 +29,8 @@ internal static class TracedReplay
             // A schedule says which faults may happen. This one allows all, as the default does. But only a run with a schedule lists
             // the faults that did happen, and the report needs that list.
             Schedule = Schedule.Everything,
-            // Log statements make the submission look slower, so this run must not choose its cutoff itself. See LoadCutoff.
+            // A submission that executes too much code gets less work from some event on, the "load cutoff". Log statements add code and
+            // would move that event, so reuse the cutoff of the untraced run.
             LoadCutoff = LoadCutoff.Of(untraced),
             Cancel = cancel,
         };

@@ -3,28 +3,32 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The result of one trial.</summary>
-/// <param name="Run">The run, with its failure, figures and trace.</param>
+/// <summary>The result of one trial: its verdict, and the details that a report needs.</summary>
+/// <remarks>The grader runs trials in child processes (<i>workers</i>), which send this record back as JSON. The serializer skips internal
+/// members unless they have <c>[JsonInclude]</c>, so some internal members of <see cref="Run"/> are mirrored here. Without such a mirror, a
+/// value silently fails to reach the grader.</remarks>
+/// <param name="Run">The simulator's record of the run, with its failure, statistics and trace.</param>
 /// <param name="Console">The submission's console output, up to 64 KiB.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, string Console = "")
 {
-    /// <summary>The reason why the trial was not checked; <see langword="null"/> if it was.</summary>
+    /// <summary>Why the trial is <see cref="Verdict.Inconclusive"/>; <see langword="null"/> if it passed or failed.</summary>
     public UncheckedCause? UncheckedCause { get; init; }
 
-    /// <summary>The group whose nodes a report calls servers, even if untraced; empty if there are several, null if unknown.</summary>
+    /// <summary>The name of the run's only group of servers, with which a report can write <c>raft/0</c> as <c>server 0</c> even without a
+    /// trace. It is empty if there is no single such group, and null if that is unknown.</summary>
     [JsonInclude]
     internal string? ServerGroup { get; init; }
 
-    /// <summary>The run's announcements, for a worker's answer. A serializer skips the run's own member, because it is internal.</summary>
+    /// <summary>Mirrors, for serialization, the sentences in which the scenario said what it was doing.</summary>
     [JsonInclude]
     internal IReadOnlyList<Announcement> Announcements { get => Run.Announcements; init => Run = Run with { Announcements = value }; }
 
-    /// <summary>The run's final values, for the same purpose.</summary>
+    /// <summary>Mirrors, for serialization, the nodes' last state values.</summary>
     [JsonInclude]
     internal IReadOnlyList<FinalValue> FinalValues { get => Run.FinalValues; init => Run = Run with { FinalValues = value }; }
 
-    /// <summary>The content of the long texts in the run's fields, for the same purpose.</summary>
+    /// <summary>Mirrors, for serialization, the full content of the long texts in the student's recorded fields.</summary>
     [JsonInclude]
     internal IReadOnlyList<TextEdit> TextEdits
     {
@@ -35,10 +39,10 @@ public sealed record TrialResult(ulong Seed, Verdict Verdict, RunResult Run, str
     /// <summary>Whether the trial failed because the submission lacks code that the scenario needs.</summary>
     public bool IsUnwritten() => Run.Failure?.Violation.IsUnwritten() == true;
 
-    /// <summary>Whether the trial was large, and stopped before it was checked.</summary>
+    /// <summary>Whether the trial was a stress test that stopped, for example at a limit, before it could pass or fail.</summary>
     public bool HasEndedEarly() => Verdict != Verdict.Failed && Run.Search is { EarlyEnd: not EarlyEnd.None };
 
-    /// <summary>Creates the result of a trial that failed without a complete run, and so has no figures and no events.</summary>
+    /// <summary>Creates the result of a trial that failed without a complete run, and so has no statistics or events.</summary>
     public static TrialResult WithoutRun(ulong seed, Failure failure) =>
         new(seed, Verdict.Failed, new RunResult(failure, null, TimeSpan.Zero, 0, 0, 0, 0, [], []));
 }

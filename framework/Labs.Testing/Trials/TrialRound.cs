@@ -2,8 +2,15 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Runs trials of a <see cref="TrialBatch"/> on a fixed number of threads, beginning with the first that has no result.</summary>
-/// <param name="endTrial">The index of the first seed that this round doesn't run.</param>
+/// <summary>Runs trials of a <see cref="TrialBatch"/> on a fixed number of threads, and acts as a watchdog for trials that hang.</summary>
+/// <remarks>
+/// <para>A trial is identified by its index in <c>seeds</c>. The round begins with the first trial that has no result yet. Each thread
+/// repeatedly takes the next trial, runs it, and adds its result to <c>results</c>, which all rounds of the batch share.</para>
+/// <para>.NET can't kill a thread. So a trial that hangs is recorded as failed, and its thread is abandoned and replaced. An abandoned
+/// thread may wake up at any later time, so a thread must check that it is still in <c>_liveThreads</c> before it touches shared
+/// state.</para>
+/// </remarks>
+/// <param name="endTrial">The index of the first trial that this round doesn't run.</param>
 internal sealed class TrialRound(IReadOnlyList<ulong> seeds, Func<ulong, TrialResult> run, BatchResults results, int threads, int endTrial)
 {
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(500);
@@ -15,11 +22,13 @@ internal sealed class TrialRound(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
     private readonly List<TrialThread> _liveThreads = [];
     private int _nextTrial = results.RecountUntilGap();
 
-    /// <summary>Whether a result was dropped because its trial met a limit of the host, which another thread may have caused.</summary>
-    /// <remarks>No trial begins after that. A round with one thread drops nothing.</remarks>
+    /// <summary>Whether a result was discarded because its trial ran short of memory or real time, which a trial on another thread may have
+    /// caused.</summary>
+    /// <remarks>The round starts no more trials after that, and leaves the discarded trial to a later round. A round with one thread
+    /// discards nothing.</remarks>
     public bool HasDroppedResult { get; private set; }
 
-    /// <summary>Runs the trials. The calling thread only watches for those that hang.</summary>
+    /// <summary>Runs the trials, and returns when all threads have ended or been abandoned. The calling thread is the watchdog.</summary>
     public void Run(TimeSpan hangLimit)
     {
         lock (_gate)
@@ -48,16 +57,16 @@ internal sealed class TrialRound(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         {
             try
             {
-                EndTrial(thread, trial, run(seeds[trial]), error: null);
+                RecordOutcome(thread, trial, run(seeds[trial]), error: null);
             }
             catch (Exception error)
             {
-                EndTrial(thread, trial, result: null, error);
+                RecordOutcome(thread, trial, result: null, error);
             }
         }
     }
 
-    // Returns the index of the trial's seed; null if the thread must end.
+    // Returns the index of the thread's next trial, or null if the thread must end.
     private int? TakeNextTrial(TrialThread thread)
     {
         lock (_gate)
@@ -78,8 +87,8 @@ internal sealed class TrialRound(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         }
     }
 
-    // A trial ends with either a result or an error.
-    private void EndTrial(TrialThread thread, int trial, TrialResult? result, Exception? error)
+    // Exactly one of "result" and "error" is null. An error is an exception that the trial threw instead of returning a result.
+    private void RecordOutcome(TrialThread thread, int trial, TrialResult? result, Exception? error)
     {
         lock (_gate)
         {
@@ -95,22 +104,22 @@ internal sealed class TrialRound(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         }
     }
 
-    // Threads can't be killed, so one that hangs is abandoned.
+    // Called each time a whole WatchInterval has passed without a thread ending.
     private void ReplaceHungThreads(TimeSpan hangLimit)
     {
         foreach (var thread in _liveThreads.ToArray())
         {
-            // A clock would also count the time in which the process was stopped, or the computer slept.
+            // Count intervals instead of reading a clock, which would include the time that the process was stopped or the computer slept.
             thread.Age += WatchInterval;
             if (thread.Age <= hangLimit || thread.Trial is not { } trial)
                 continue;
             _liveThreads.Remove(thread);
-            results.Add(trial, Hung(seeds[trial], hangLimit));
+            results.Add(trial, HungResult(seeds[trial], hangLimit));
             StartThread();
         }
     }
 
-    private static TrialResult Hung(ulong seed, TimeSpan hangLimit)
+    private static TrialResult HungResult(ulong seed, TimeSpan hangLimit)
     {
         var failure = new Failure(
             FailureKind.Hang,
@@ -122,10 +131,10 @@ internal sealed class TrialRound(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
 
     private sealed class TrialThread
     {
-        /// <summary>The index of its trial's seed; null before its first trial.</summary>
+        /// <summary>The index of the thread's current trial; null before it has taken one.</summary>
         public int? Trial { get; set; }
 
-        /// <summary>The time for which the trial has been running.</summary>
+        /// <summary>Roughly how long the current trial has been running, as counted by the watchdog.</summary>
         public TimeSpan Age { get; set; }
     }
 }

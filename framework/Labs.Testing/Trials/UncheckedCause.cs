@@ -1,15 +1,18 @@
 namespace Labs.Testing;
 
-/// <summary>The reason why a trial was not checked.</summary>
+/// <summary>Why a trial was not checked, that is, ended as <see cref="Verdict.Inconclusive"/>.</summary>
+/// <remarks>The cause decides whether the scenario can still get its points. See <c>VerdictRule</c>.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum UncheckedCause
 {
-    /// <summary>The scenario could not go on.</summary>
+    /// <summary>The scenario could not go on to its final checks, for example after the submission broke a rule that is only
+    /// advisory.</summary>
     Scenario,
 
-    /// <summary>The trial reached a limit of time, memory or work, or a checker reached its limit. Only this can be tolerated.</summary>
+    /// <summary>The trial or one of its checks reached a limit of time, memory or work. This is the only cause that a grade can
+    /// tolerate.</summary>
     Limit,
 
-    /// <summary>The suite threw an exception. A wrong value of the submission may have caused it.</summary>
+    /// <summary>The lab's test code threw an exception, possibly because the submission returned a wrong value.</summary>
     SuiteException,
 }

@@ -1,6 +1,6 @@
 namespace Labs.Testing;
 
-/// <summary>The result of a trial.</summary>
+/// <summary>The outcome of a trial, or of all trials of a scenario together.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum Verdict
 {
@@ -10,6 +10,7 @@ public enum Verdict
     /// <summary>The submission is wrong.</summary>
     Failed,
 
-    /// <summary>The trial was not checked, so it can't show whether the submission is correct. This never counts as passed.</summary>
+    /// <summary>The run stopped before its checks were decided, so it can't show whether the submission is correct. This never counts as
+    /// passed. Messages call it "not checked".</summary>
     Inconclusive,
 }

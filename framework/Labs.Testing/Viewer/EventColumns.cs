@@ -2,43 +2,53 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Turns the events of a run into columns of numbers, which make a page small and fast to read.</summary>
-/// <remarks>Each column has a number for each event, encoded as in <see cref="PageData"/>. For example, event <c>i</c> is at the node
-/// <c>texts[node[i]]</c>. Times and events are written as differences, because small numbers take less space.</remarks>
-internal sealed class EventColumns(RunResult run, Wording words, PageTexts texts, SourceExcerpts code)
+/// <summary>Encodes the events of a run for the HTML page that draws them, as one array of numbers (a <i>column</i>) per
+/// property.</summary>
+/// <remarks>
+/// <para>A run can have very many events, and columns are smaller and faster to load than an object per event. Strings and source lines are
+/// stored once, in the tables <c>texts</c> and <c>excerpts</c>, and a column holds references to them. For example, event <c>i</c> happens
+/// at the node <c>texts[node[i]]</c>. Times and references to events are delta-encoded, because small numbers take less space.</para>
+/// <para>The page's scripts, beginning with <c>Scripts/run.js</c>, read the columns by name. They can also open an older page for
+/// comparison, so keep each column's name and meaning. <see cref="PageData"/> describes the rest of the format.</para>
+/// </remarks>
+/// <param name="words">Rewrites texts in the notation of reports, for example <c>raft/0</c> as <c>server 0</c>.</param>
+internal sealed class EventColumns(RunResult run, Wording words, PageTexts texts, SourceExcerpts excerpts)
 {
-    // The name under which suites show how much of its log a server has applied.
+    // The name of the state value in which a lab's tests show how much of its log a server has applied.
     private const string AppliedState = "applied";
 
-    // A long run repeats a few messages many thousand times.
+    // A cache of indexes into "texts". A long run repeats a few messages thousands of times, and each should be formatted only once.
     private readonly Dictionary<(EventKind Kind, string Text), int> _rowTextIndexes = [];
 
     public List<(string Name, long[] Values)> Create(RunIndex index, RunFocus focus)
     {
         var previousTicks = index.Events.Select(happened => happened.At.Ticks).Prepend(0);
-        var losses = index.Events.Where(lost => lost.Event == EventKind.Lost).ToLookup(lost => lost.Cause, lost => lost.Value);
+        var lossReasonsBySend = index.Events.Where(lost => lost.Event == EventKind.Lost).ToLookup(lost => lost.Cause, lost => lost.Value);
         return
         [
+            // The ticks since the previous event.
             ("at", [.. index.Events.Zip(previousTicks, (happened, previous) => happened.At.Ticks - previous)]),
             Column("node", happened => texts.IndexOfNode(happened.Node)),
             Column("kind", happened => texts.IndexOf(happened.Kind)),
             Column("text", happened => RowTextIndex(happened)),
-            // The distance back to the event's cause; 0 if it has none.
+            // How many events back the event's cause is; 0 if it has none.
             Column("cause", happened => happened.Id - (focus.CauseOf(happened) ?? happened).Id),
-            // The distance back to the first event of its call.
+            // How many events back its remote call or client operation began. Here, 0 means that this event begins it.
             Column("call", happened => happened.Call == 0 ? PageData.NoEvent : happened.Id - happened.Call),
             Column("peer", happened => texts.IndexOfNode(happened.Peer)),
             Column("type", happened => texts.IndexOf(happened.Type)),
-            // Its call brings no news, like most heartbeats.
+            // Part of a call that merely repeats the previous call, such as an idle heartbeat. The page folds these events away.
             Flag("repeated", happened => index.Repeated.Contains(happened.Id)),
             Flag("hidden", focus.IsHidden),
+            // A message arrives. The event's cause is the event that sent the message.
             Flag("arrives", happened => happened.Event is EventKind.Receive or EventKind.Answer or EventKind.Late),
             Flag("turns", IsTurningPoint),
             Flag("delayed", happened => happened.Variant == EventVariant.Delayed),
-            // Why the message that it has sent was lost; the empty text if it was not.
-            Column("fate", happened => texts.IndexOf(losses[happened.Id].LastOrDefault())),
-            Column("source", happened => code.NumberOf(happened.Source)),
-            Column("caller", happened => code.NumberOf(happened.Caller ?? happened.Outer)),
+            // If the event sent a message that was lost, the reason for the loss; otherwise the empty text.
+            Column("fate", happened => texts.IndexOf(lossReasonsBySend[happened.Id].LastOrDefault())),
+            // The submission's line behind the event, and a line from which that code was called.
+            Column("source", happened => excerpts.NumberOf(happened.Source)),
+            Column("caller", happened => excerpts.NumberOf(happened.Caller ?? happened.Outer)),
         ];
 
         (string, long[]) Column(string name, Func<TraceEvent, long> valueOf) => (name, [.. index.Events.Select(valueOf)]);
@@ -46,7 +56,7 @@ internal sealed class EventColumns(RunResult run, Wording words, PageTexts texts
         (string, long[]) Flag(string name, Func<TraceEvent, bool> holds) => Column(name, happened => holds(happened) ? 1 : 0);
     }
 
-    // Only the text of a message is reused. Other rows can depend on more than their event's kind and text.
+    // Only messages (events with a Peer) are served from the cache. Other events' rows can depend on more than their kind and text.
     private int RowTextIndex(TraceEvent happened)
     {
         var key = (happened.Event, happened.Text);
@@ -55,13 +65,15 @@ internal sealed class EventColumns(RunResult run, Wording words, PageTexts texts
         return _rowTextIndexes[key];
     }
 
-    // A turning point is a restart, a crash, or a change of any state except the progress of the log and the links.
+    // A turning point is an event that the page offers as context for what a node does later: a crash, a restart (a Start with a variant),
+    // or a change of state, such as a new term or role. The progress of the log and changes of the network's links don't count.
     private static bool IsTurningPoint(TraceEvent happened) =>
         happened is { Event: EventKind.Crash } or { Event: EventKind.Start, Variant: not EventVariant.None }
         || (happened.State ?? []).Any(value =>
             value is { Role: not (StateRole.Log or StateRole.Commit or StateRole.Cut), Name: not AppliedState });
 
-    // The row already has the other node, and less punctuation lets most messages fit.
+    // Returns the text of the event's row in the page's list. The row shows the peer separately, so a message's text leaves it out. Records
+    // are compacted, as in Vote(Term=3), so that most messages fit into the row.
     private string RowText(TraceEvent happened) => happened switch
     {
         { Event: EventKind.Lost } => words.In($"{happened.Type} to {happened.Peer}: {happened.Value}"),
@@ -75,7 +87,8 @@ internal sealed class EventColumns(RunResult run, Wording words, PageTexts texts
         _ => words.In(happened.Text),
     };
 
-    // A run can have two failures, and only the one that counts is known in parts.
-    private string FailureRowText(TraceEvent happened, Violation? found) =>
-        found?.Text == happened.Text ? words.In(found).Text : words.In(happened.Text);
+    // A run can have two failure events, but only the one that counts has a Violation. Prefer the Violation if it belongs to this event,
+    // because it knows which part of its text is an exception's message, which must not be reworded.
+    private string FailureRowText(TraceEvent happened, Violation? violation) =>
+        violation?.Text == happened.Text ? words.In(violation).Text : words.In(happened.Text);
 }

@@ -3,20 +3,25 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The look of a kind of event in the picture. It is a part of <see cref="PageData"/>.</summary>
-/// <param name="Mark">The shape in the node's column: <c>dot</c>, <c>disc</c>, <c>ring</c>, <c>square</c>, <c>dash</c> or
+/// <summary>Tells the HTML page that draws a run how to display one kind of event.</summary>
+/// <remarks>The page has a vertical lane for each node and a row of text for each event. This record is serialized for its scripts as a
+/// part of <see cref="PageData"/>, so they depend on the members' names.</remarks>
+/// <param name="Mark">The shape in the node's lane: <c>dot</c>, <c>disc</c>, <c>ring</c>, <c>square</c>, <c>dash</c> or
 /// <c>cross</c>.</param>
-/// <param name="Code">The title above its line of code.</param>
-/// <param name="Arrow">The arrow before the other node; empty if that is not shown.</param>
-/// <param name="HasLabel">Whether its row begins with the name of the kind.</param>
-/// <param name="IsSetting">Whether it only sets up the network, so that several such events in a row are folded.</param>
+/// <param name="Code">The words that introduce the event's source location, as in "Sent by Server.cs:12".</param>
+/// <param name="Arrow">The arrow between the row's node and its peer; empty if the row doesn't show a peer.</param>
+/// <param name="HasLabel">Whether the row begins with the name of the kind, such as "send".</param>
+/// <param name="IsSetting">Whether the event only configures the network. The page folds consecutive events of this sort into one
+/// row.</param>
 internal sealed record EventLook(
     string Mark = "dot", string Code = "Done by", string Arrow = "", bool HasLabel = true, bool IsSetting = false)
 {
+    /// <summary>The <see cref="TraceEvent.Kind"/> by which the scripts find this look. <see cref="Of"/> leaves it for the caller to set,
+    /// because a lab can name its own kinds, which all map to <see cref="EventKind.Other"/>.</summary>
     [JsonPropertyOrder(-1)]
     public string Kind { get; init; } = "";
 
-#pragma warning disable CS8524 // Without a default, the compiler reports a new kind of event.
+#pragma warning disable CS8524 // There is no default arm on purpose, so that the compiler flags a new EventKind that is missing here.
     public static EventLook Of(EventKind kind) => kind switch
     {
         EventKind.Send => new(Code: "Sent by", Arrow: "\u2192"),

@@ -3,13 +3,22 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Writes the student's fields for the script of a page, in columns like the events. See <c>history.js</c>.</summary>
-/// <remarks>There are three tables. A <i>path</i> is a field or an item, such as <c>_log[2]</c>. A <i>step</i> is a stretch of code that
-/// ran at a node. A <i>change</i> is the new value that a step gave a path.</remarks>
+/// <summary>Encodes the recorded history of the student's fields for the HTML page that draws a run, so that the page can show each node's
+/// fields as they were at any event.</summary>
+/// <remarks>
+/// <para>There are three tables, each stored as parallel arrays of numbers (<i>columns</i>). A <i>path</i> is a field or an item, such as
+/// <c>_log[2]</c>. A <i>step</i> is an uninterrupted stretch of a node's code. A <i>change</i> is the new value that a step gave a
+/// path.</para>
+/// <para><c>Scripts/history.js</c> reads the columns by name, and must be changed together with this class.</para>
+/// </remarks>
 /// <param name="run">A traced run that has recorded its fields.</param>
-internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, SourceExcerpts code)
+/// <param name="textIndex">Adds a string to the page's table of texts, and returns its index there.</param>
+internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, SourceExcerpts excerpts)
 {
+    // In the column "value": the field or item no longer exists.
     private const int Removed = -1;
+
+    // In the column "earlier": the step belongs to its event.
     private const int DuringEvent = -1;
 
     private readonly RunIndex _index = RunIndex.Of(run);
@@ -18,37 +27,42 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, Sou
     public JsonObject ToJson(FailureScene scene)
     {
         var log = scene.Fields.Log;
+        // The page navigates by events, so each step is attached to the event at which its changes should appear.
         var steps = new StepEvents(_index).Place(log.Steps.Where(step => step.Changes.Count > 0)).ToList();
         var changes = steps.SelectMany(step => step.Changes).ToList();
         var previousEvents = steps.Select(step => step.Event).Prepend(_firstEvent);
-        // The page first shows the fields of a node that the failure is about, or else of any node that has some.
-        string? focus = scene.Nodes.Intersect(scene.Fields.Nodes).Concat(scene.Fields.Nodes).FirstOrDefault();
+        // The page first shows the fields of a node that is involved in the failure, or else of any node with recorded fields.
+        string? initialNode = scene.Nodes.Intersect(scene.Fields.Nodes).Concat(scene.Fields.Nodes).FirstOrDefault();
         return new JsonObject
         {
-            // For each path. Its parent is the path that contains it.
+            // One entry per path. "parent" is the index of the enclosing path, or -1 for a top-level object. "isLower" marks a top-level
+            // object from an earlier lab, such as Raft under a key-value store.
             ["parent"] = Column(log.Paths.Select(path => path.Parent)),
             ["name"] = Column(log.Paths.Select(path => textIndex(path.Name))),
             ["isTime"] = Column(log.Paths.Select(path => path.IsTime ? 1 : 0)),
             ["isLower"] = Column(log.Paths.Select(path => path.IsOfLowerLab ? 1 : 0)),
-            // For each step. Its event is written as the distance from that of the step before.
+            // One entry per step. "event" is delta-encoded: the distance from the previous step's event, or from the trace's first event.
             ["event"] = Column(steps.Zip(previousEvents, (step, previous) => step.Event - previous)),
             ["earlier"] = Column(steps.Select(MillisecondsBeforeEvent)),
             ["node"] = Column(steps.Select(step => textIndex(scene.Words.In(step.Node)))),
             ["method"] = Column(steps.Select(step => textIndex(step.Method))),
-            ["source"] = Column(steps.Select(step => code.NumberOf(step.Source))),
+            ["source"] = Column(steps.Select(step => excerpts.NumberOf(step.Source))),
             ["count"] = Column(steps.Select(step => step.Changes.Count)),
-            // For each change, in the order of the steps. "count" says how many belong to each step.
+            // One entry per change, in the order of the steps. "count" says how many changes belong to each step.
             ["path"] = Column(changes.Select(change => change.Key)),
             ["value"] = Column(changes.Select(change => change.Value is null ? Removed : textIndex(change.Value))),
-            // Single values: the text that each item of a set has, and the time after which only the run's end was recorded.
+            // Single values. A set is recorded like a dictionary, and "member" is the dummy value by which the page recognizes its items.
+            // "fullAt" is the time at which the recording reached its limit, if it did. After that, only the final values are known.
             ["member"] = textIndex(FieldText.Member),
             ["fullAt"] = log.FullAt?.TotalSeconds,
-            ["focus"] = textIndex(scene.Words.In(focus ?? "")),
+            ["focus"] = textIndex(scene.Words.In(initialNode ?? "")),
         };
     }
 
     private static JsonArray Column(IEnumerable<int> numbers) => new([.. numbers.Select(number => (JsonNode)number)]);
 
+    // Some code, such as a timer's callback, runs without producing an event. Its step is attached to a nearby event, and this offset lets
+    // the page show the step's own time.
     private int MillisecondsBeforeEvent(FieldStep step) =>
         step.IsOfEvent ? DuringEvent : (int)Math.Max(0, (_index.Find(step.Event)!.At - step.At).TotalMilliseconds);
 }

@@ -2,13 +2,16 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Testing;
 
-/// <summary>Reads the section of a handout that a failure links to, so that its picture can open the hints.</summary>
+/// <summary>Extracts the section of a lab's handout (its Markdown pages for students) that a failure links to, so that the HTML page of the
+/// failed run can show the section's hints in place.</summary>
+/// <remarks>This is not a Markdown parser. Any line that begins with <c>#</c> counts as a heading, and ends the section.</remarks>
 internal static partial class HandoutSection
 {
-    /// <summary>Returns the heading, and then each paragraph and each item of a list as one line of Markdown, without folds and links.
-    /// Returns nothing if the handout lacks the section.</summary>
-    /// <param name="section">The handout's path and the anchor, with <c>#</c> between them.</param>
-    /// <param name="folder">The repository's root, or a folder in it.</param>
+    /// <summary>Returns the section's heading, followed by each paragraph, list item and table row as a single line of Markdown.</summary>
+    /// <remarks>The tags of collapsible blocks are removed, and links are reduced to their text. The result is empty if there is no such
+    /// section, or if the file can't be read.</remarks>
+    /// <param name="section">A link of the form <c>PATH#ANCHOR</c>, whose path is relative to the repository's root.</param>
+    /// <param name="folder">The repository's root, or any folder below it.</param>
     public static IEnumerable<string> For(string? section, string folder)
     {
         if (section?.Split('#') is not [var path, var anchor])
@@ -16,12 +19,13 @@ internal static partial class HandoutSection
         string[] lines = [.. Read(path, folder).SkipWhile(line => Handout.AnchorOf(line) != anchor)];
         if (lines is not [var heading, .. var rest])
             return [];
-        var body = rest.TakeWhile(line => Handout.AnchorOf(line) is null).Where(line => !Fold().IsMatch(line));
-        var blocks = BlockEnd().Split(string.Join('\n', body)).Select(block => Spaces().Replace(block, " ").Trim());
-        var plain = blocks.Where(block => block.Length > 0).Select(block => Link().Replace(block, "${words}"));
-        return [heading.TrimStart('#', ' '), .. plain];
+        var body = rest.TakeWhile(line => Handout.AnchorOf(line) is null).Where(line => !DetailsTag().IsMatch(line));
+        var blocks = BlockSeparator().Split(string.Join('\n', body)).Select(block => Spaces().Replace(block, " ").Trim());
+        var withoutLinks = blocks.Where(block => block.Length > 0).Select(block => Link().Replace(block, "${words}"));
+        return [heading.TrimStart('#', ' '), .. withoutLinks];
     }
 
+    // The repository's root is unknown, so try the path in the folder and then in each of its ancestors.
     private static string[] Read(string path, string folder)
     {
         try
@@ -40,15 +44,18 @@ internal static partial class HandoutSection
         }
     }
 
+    // Matches a line that begins with a <details> or <summary> tag, opening or closing. The whole line is dropped.
     [GeneratedRegex("^</?(?:details|summary)>", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Fold();
+    private static partial Regex DetailsTag();
 
+    // Matches a blank line, or the line break before a list item ("- " or "1. ") or a table row ("| ").
     [GeneratedRegex(@"\n\n|\n(?=- |\d+\. |\| )", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex BlockEnd();
+    private static partial Regex BlockSeparator();
 
     [GeneratedRegex(@"\s+", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Spaces();
 
+    // Matches a Markdown link: [words](target).
     [GeneratedRegex(@"\[(?<words>[^\]]+)\]\([^)\s]+\)", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Link();
 }

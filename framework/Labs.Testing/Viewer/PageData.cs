@@ -3,26 +3,33 @@ using System.Text.Json.Serialization;
 
 namespace Labs.Testing;
 
-/// <summary>The format of the data that a page's scripts read. <see cref="RunData"/> fills it in.</summary>
+/// <summary>Defines the JSON that is embedded in the HTML page of a run, from which the page's scripts draw a space-time diagram and
+/// explain the failure. <see cref="RunData"/> fills it in.</summary>
 /// <remarks>
-/// <para>The members of <see cref="Head"/>, <see cref="Diagram"/>, <see cref="Panels"/> and <see cref="Tables"/>, and the
-/// <see cref="EventColumns"/>, form one JSON object. <c>Scripts/run.js</c> reads it, so <c>Silent</c> becomes <c>run.silent</c>. A page can
-/// open an older picture for comparison, so keep the name and the meaning of each member.</para>
-/// <para>An event is written as its index in the columns, and a node as the index of its name in <see cref="Tables.Texts"/>. A line of code
-/// is its number in <see cref="Tables.Code"/>, from 1, or 0 for none.</para>
+/// <para>The members of <see cref="Head"/>, <see cref="Diagram"/>, <see cref="Panels"/> and <see cref="Tables"/> are merged into one flat
+/// JSON object, together with the arrays of <see cref="EventColumns"/>, so their names must not collide. <c>Scripts/run.js</c> reads that
+/// object, in which <c>Silent</c> becomes <c>run.silent</c>. A page can open an older page for comparison, so keep the name and the meaning
+/// of each member.</para>
+/// <para>Most integers are references. An event is its index in the arrays of <see cref="EventColumns"/>. A node is the index of its name
+/// in <see cref="Tables.Texts"/>. A source line is its position in <see cref="Tables.Code"/>, counted from 1, or 0 for none. A string that
+/// doesn't apply to the run is empty.</para>
 /// </remarks>
 internal static partial class PageData
 {
     public const int NoEvent = -1;
 
-    /// <summary>What a page says about any run, even one without events.</summary>
+    /// <summary>The texts that a page has for any run, even a run without events.</summary>
     /// <param name="During">What the scenario was doing when the run went wrong.</param>
-    /// <param name="Test">The scenario's line; its file is empty if reports don't name it.</param>
-    /// <param name="After">If the reason is an earlier cause, the failure that followed from it.</param>
-    /// <param name="See">The section of the lab's pages that explains the failure.</param>
-    /// <param name="Hint">The lines of that section.</param>
-    /// <param name="Without">What the passing run, with which the reader can compare this one, leaves out.</param>
-    /// <param name="Story">For each sentence: its event, its time in seconds, and its text.</param>
+    /// <param name="Test">A link to the scenario's source line. Its <c>file</c> is empty if reports don't name that line.</param>
+    /// <param name="Reason">The message of the failure or, if an earlier cause of the failure is known, of that cause.</param>
+    /// <param name="Rule">The lab's rule that was broken.</param>
+    /// <param name="After">If <paramref name="Reason"/> is an earlier cause, the failure that followed from it.</param>
+    /// <param name="See">A link to the section of the lab's handout that explains the failure.</param>
+    /// <param name="Details">The failure's longer text, such as a stack trace.</param>
+    /// <param name="Hint">The heading and the paragraphs of the section in <paramref name="See"/>.</param>
+    /// <param name="Without">If the page includes a passing run for comparison, the fault that this passing run lacks.</param>
+    /// <param name="Replays">The commands that repeat the trial.</param>
+    /// <param name="Story">The run in plain sentences, each as <c>[event, seconds, text]</c>.</param>
     /// <param name="First">The number that reports show for the event with the index 0. A long trace lacks its beginning.</param>
     public sealed record Head(
         string Title,
@@ -42,20 +49,27 @@ internal static partial class PageData
         object[][] Story,
         int First);
 
-    /// <summary>What the space-time diagram needs besides the columns.</summary>
-    /// <param name="State">For each change of state: its event, the count of its values, and the name, text and role of each.</param>
-    /// <param name="Conditions">For each node: the node, and an array of its <see cref="Condition"/>s in the order of time.</param>
+    /// <summary>What the space-time diagram needs besides the events themselves.</summary>
+    /// <param name="State">The changes of the nodes' state values, such as a term, as one flat list. Each change is its event and the
+    /// number of values, followed by three numbers per value: the indexes of its name and text in <see cref="Tables.Texts"/>, and its
+    /// <see cref="Simulation.StateRole"/>.</param>
+    /// <param name="Nodes">The nodes that can have a lane, in order.</param>
+    /// <param name="Conditions">For each node, the pair <c>[node, conditions]</c>, with its <see cref="Condition"/>s in order of
+    /// time.</param>
     public sealed record Diagram(int[] State, EventLook[] Looks, int[] Nodes, object[][] Conditions, Operation[] Operations);
 
-    /// <summary>What the page shows about the failure, and how it opens.</summary>
+    /// <summary>What the page shows about the failure, and how the page opens.</summary>
     /// <param name="Violation">The event at which the failure first showed.</param>
-    /// <param name="Breaking">The event that broke the rule if <paramref name="IsBrokenByEvent"/>; otherwise the violation.</param>
+    /// <param name="Breaking">The event that broke the rule; without such an event, the same as <paramref name="Violation"/>.</param>
+    /// <param name="IsBrokenByEvent">Whether a single event broke the rule. That isn't so for a timeout, for example.</param>
     /// <param name="Thrown">The event at which the student's code threw; <see cref="NoEvent"/> without a stack trace of that code.</param>
     /// <param name="Accused">The operations that may have caused the failure.</param>
-    /// <param name="Silent">The last request on each link that is silent at the end of a stall.</param>
+    /// <param name="Silent">If the run timed out, the last request on each link from a caller to a target that had fallen silent.</param>
+    /// <param name="IsStall">Whether the run failed for lack of progress, and the diagnosis has found what it was waiting for.</param>
     /// <param name="Opening">The event that is selected when the page opens.</param>
     /// <param name="FirstLanes">The nodes that are shown when the page opens.</param>
-    /// <param name="Fields">See <see cref="FieldData"/>. It is left out if the run has recorded no fields.</param>
+    /// <param name="Fields">The history of the student's fields (see <see cref="FieldData"/>). It is left out if none were
+    /// recorded.</param>
     public sealed record Panels(
         int Violation,
         int Breaking,
@@ -69,23 +83,27 @@ internal static partial class PageData
         int[] FirstLanes,
         [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] JsonObject? Fields);
 
-    /// <summary>The lines of code and the texts to which the other parts refer.</summary>
+    /// <summary>The source excerpts and the strings to which the other parts refer by number.</summary>
     public sealed record Tables(JsonArray Code, string[] Texts);
 
-    /// <summary>The condition of a node, which lasts from an event until its next condition begins.</summary>
+    /// <summary>The status of a node, which lasts from the event <paramref name="From"/> until the node's next condition begins.</summary>
+    /// <param name="Cut">Whether the node is cut off from so many others that its lane is tinted.</param>
     /// <param name="Epoch">The node's term, view or ballot.</param>
-    /// <param name="Role">A <see cref="Simulation.StateRole"/>, whose numbers <c>elements.js</c> repeats.</param>
+    /// <param name="Role">A <see cref="Simulation.StateRole"/>. <c>elements.js</c> has a copy of that enum's numbers, which must
+    /// match.</param>
     public sealed record Condition(int From, bool Up, bool Paused, bool Cut, string Epoch, int Role);
 
     /// <summary>An operation of a client.</summary>
     /// <param name="To">The event at which it returned, or <see cref="NoEvent"/>.</param>
-    /// <param name="Place">Its number in the longest legal order, or 0.</param>
+    /// <param name="Place">Its position in the longest legal order of operations that the consistency check found; 0 if it has
+    /// none.</param>
     public sealed record Operation(int From, int To, int Place, bool IsWrong);
 
-    /// <summary>An operation with the events that belong to it.</summary>
+    /// <summary>An operation that may have caused the failure. <paramref name="Steps"/> are the events that belong to it.</summary>
     public sealed record Suspect(string Title, int[] Steps);
 
-    /// <summary>A row of the report's timeline. <see cref="Testing.Evidence"/> explains its members.</summary>
+    /// <summary>A row of the failure report's timeline. Most members mirror those of <see cref="Testing.Evidence"/>.</summary>
+    /// <param name="IsLead">Whether the report marks this row as the likely cause.</param>
     public sealed record EvidenceRow(
         string At, int Node, string Text, string[] Details, int Event, int Source, int Outer, int[] Paths, int Depth, bool IsLead);
 
@@ -94,7 +112,7 @@ internal static partial class PageData
     [JsonSerializable(typeof(Diagram))]
     [JsonSerializable(typeof(Panels))]
     [JsonSerializable(typeof(Tables))]
-    // These two occur only in arrays of objects.
+    // These two types occur only inside object[], where the source generator can't discover them.
     [JsonSerializable(typeof(Condition[]))]
     [JsonSerializable(typeof(double))]
     public sealed partial class PartsJson : JsonSerializerContext;

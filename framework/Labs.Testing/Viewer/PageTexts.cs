@@ -1,13 +1,17 @@
 namespace Labs.Testing;
 
-/// <summary>Collects the distinct texts of a page, to which its data refers by index. The empty text has the index 0.</summary>
+/// <summary>Interns the strings of the HTML page that draws a run, so that the page stores each string once and refers to it by
+/// index.</summary>
+/// <remarks>The index 0 is always the empty string, which also stands for null.</remarks>
 internal sealed class PageTexts(Wording words)
 {
     private readonly Dictionary<string, int> _indexes = new(StringComparer.Ordinal) { [""] = 0 };
 
-    // A long run repeats a few names many thousand times.
+    // A cache by address. A long run repeats a few addresses thousands of times, and each should be reworded only once.
     private readonly Dictionary<string, int> _nodeIndexes = new(StringComparer.Ordinal);
 
+    /// <summary>The texts in the order of their indexes.</summary>
+    /// <remarks>This relies on the dictionary keeping its insertion order, so never remove an entry.</remarks>
     public IEnumerable<string> All => _indexes.Keys;
 
     /// <summary>Returns the index of a text, and adds the text if it is new.</summary>
@@ -19,7 +23,7 @@ internal sealed class PageTexts(Wording words)
         return index;
     }
 
-    /// <summary>Returns the index of the name that reports use for a node's address.</summary>
+    /// <summary>Returns the index of a node's name in reports, such as <c>server 0</c> for the address <c>raft/0</c>.</summary>
     public int IndexOfNode(string? address)
     {
         address ??= "";

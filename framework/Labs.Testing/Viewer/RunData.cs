@@ -5,42 +5,59 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Writes the data of a run for the scripts of its page, in the format that <see cref="PageData"/> describes.</summary>
+/// <summary>Turns a traced run and its <see cref="Diagnosis"/> into the JSON from which an HTML page draws the run and explains its
+/// failure.</summary>
+/// <remarks>
+/// <para><see cref="PageData"/> defines the format and explains each member. This class has a method for each of its parts: the head, the
+/// diagram and the panels.</para>
+/// <para>To keep the page small, the parts refer to strings and source lines by number. Building a part adds entries to those two tables,
+/// <c>_texts</c> and <c>_excerpts</c>, so the tables must be built last. The page refers to an event by its index in the trace, and not by
+/// its <c>Id</c>, so convert each event with <see cref="EventIndex"/>.</para>
+/// </remarks>
 internal sealed class RunData
 {
+    // The most sentences that a story may have, and the most with which it still includes noise. See StoryOf.
     private const int StoryMax = 200;
     private const int StoryWithNoiseMax = StoryMax / 4;
+
+    // The most suspect operations and silent links that the page lists.
     private const int AccusedMax = 3;
     private const int SilentMax = 6;
 
     private readonly RunPage _page;
-    private readonly Wording _words;
-    private readonly SourceExcerpts _code;
+
+    // Rewrites texts in the notation of reports, for example "raft/0" as "server 0".
+    private readonly Wording _wording;
+
+    private readonly SourceExcerpts _excerpts;
     private readonly PageTexts _texts;
 
     public RunData(RunPage page)
     {
         _page = page;
-        _words = new Wording(RunIndex.Of(page.Result.Run));
-        _code = new SourceExcerpts(page);
-        _texts = new PageTexts(_words);
+        _wording = new Wording(RunIndex.Of(page.Result.Run));
+        _excerpts = new SourceExcerpts(page);
+        _texts = new PageTexts(_wording);
     }
 
     private RunResult Run => _page.Result.Run;
 
     private int FirstEventId => Run.Trace is [var first, ..] ? first.Id : 1;
 
-    /// <summary>Returns the sentences of a run's story. Single messages and operations are included only if the run was shrunk.</summary>
+    /// <summary>Returns the run's <i>story</i>, its account in plain sentences, or only the end of a very long story.</summary>
+    /// <remarks>Sentences about single messages and operations are <i>noise</i>, of which an ordinary run has thousands. They are included
+    /// only if the story stays short with them, as it usually does after shrinking.</remarks>
     public static IReadOnlyList<StorySentence> StoryOf(RunResult run)
     {
-        var all = Story.Sentences(run, sentence => !sentence.IsNoise || run.Deviations.Count <= StoryMax);
-        if (all.Count > StoryWithNoiseMax)
-            all = [.. all.Where(sentence => !sentence.IsNoise)];
-        return [.. all.Skip(all.Count - StoryMax)];
+        var sentences = Story.Sentences(run, sentence => !sentence.IsNoise || run.Deviations.Count <= StoryMax);
+        if (sentences.Count > StoryWithNoiseMax)
+            sentences = [.. sentences.Where(sentence => !sentence.IsNoise)];
+        return [.. sentences.Skip(sentences.Count - StoryMax)];
     }
 
     public void Write(Utf8JsonWriter json)
     {
+        // A run without a trace has no diagnosis. Its page gets no diagram, panels or events.
         var diagnosis = _page.Diagnosis ?? Diagnosis.Of(Run);
         List<(string Name, long[] Values)> columns = [];
         json.WriteStartObject();
@@ -48,13 +65,13 @@ internal sealed class RunData
         if (diagnosis is not null)
         {
             var focus = new RunFocus(diagnosis.Scene);
-            columns = new EventColumns(Run, _words, _texts, _code).Create(diagnosis.Scene.Index, focus);
+            columns = new EventColumns(Run, _wording, _texts, _excerpts).Create(diagnosis.Scene.Index, focus);
             WriteMembers(json, Diagram(diagnosis.Scene.Index), PageData.PartsJson.Default.Diagram);
             WriteMembers(json, Panels(diagnosis, focus), PageData.PartsJson.Default.Panels);
         }
 
-        // The parts above have filled these tables.
-        var tables = new PageData.Tables(_code.All(), [.. _texts.All.Select(_code.WithPaths)]);
+        // Only now are the tables complete. WithPaths rewrites the file names in a text so that the reader can open them.
+        var tables = new PageData.Tables(_excerpts.All(), [.. _texts.All.Select(_excerpts.WithPaths)]);
         WriteMembers(json, tables, PageData.PartsJson.Default.Tables);
         foreach (var (name, values) in columns)
         {
@@ -66,6 +83,7 @@ internal sealed class RunData
         json.WriteEndObject();
     }
 
+    // Writes the part's properties straight into the open JSON object, because the format is flat.
     private static void WriteMembers<T>(Utf8JsonWriter json, T part, JsonTypeInfo<T> type)
     {
         using var document = JsonSerializer.SerializeToDocument(part, type);
@@ -76,37 +94,39 @@ internal sealed class RunData
     private PageData.Head Head(Announcement? during)
     {
         var result = _page.Result;
+        // A run that passed may still have broken an advisory rule. The page then shows that warning in place of a failure.
         var advice = Run is { Failure: null, Inconclusive: null } ? Advice.RuleIn(result) : null;
-        var violation = (advice ?? ReasonWords.Of(result)).WithTexts(_code.WithPaths);
+        var violation = (advice ?? ReasonWords.Of(result)).WithTexts(_excerpts.WithPaths);
         string verdict = Run.Failure is { } failure ? FailureReport.Word(failure.Kind) : $"{result.Verdict}".ToLowerInvariant();
         return new PageData.Head(
             _page.Title,
             During: during?.Text ?? "",
-            Test: _page.Source?.LineOf(during) is { } test ? _code.LinkTo(test) : new JsonObject { ["file"] = "" },
+            Test: _page.Source?.LineOf(during) is { } test ? _excerpts.LinkTo(test) : new JsonObject { ["file"] = "" },
             verdict,
             Reason: (advice is null ? "" : AdviceLayout.Title) + (violation.Cause ?? violation).Text,
             Rule: violation.RuleText(),
             After: violation.Cause is null ? "" : ReasonWords.Sequel(verdict, violation),
             See: violation.FirstSection() ?? "",
-            Details: _code.WithPaths(Run.Failure?.Details ?? ""),
+            Details: _excerpts.WithPaths(Run.Failure?.Details ?? ""),
             Hint: _page.SourceFolder is { } folder ? [.. HandoutSection.For(violation.FirstSection(), folder)] : [],
             result.Console,
             Hash: Run.TraceHash.ToString("x16"),
             Without: _page.Passing?.Without ?? "",
             Replays: [.. _page.Replays],
-            // The last sentence is the run's end.
+            // The last sentence gives the run's outcome, which the head already has.
             Story: [.. StoryOf(Run).SkipLast(1).Select(Sentence)],
             First: FirstEventId);
 
+        // A sentence whose event is not in the trace has the Event 0, and is attached to the first event.
         object[] Sentence(StorySentence sentence) =>
-            [Math.Max(0, sentence.Event - FirstEventId), sentence.At.TotalSeconds, _code.WithPaths(sentence.Text)];
+            [Math.Max(0, sentence.Event - FirstEventId), sentence.At.TotalSeconds, _excerpts.WithPaths(sentence.Text)];
     }
 
     private PageData.Diagram Diagram(RunIndex index)
     {
         var firstOfEachKind = index.Events.DistinctBy(happened => happened.Kind);
         return new PageData.Diagram(
-            State: [.. index.Events.Where(happened => happened.State is not null).SelectMany(StateNumbers)],
+            State: [.. index.Events.Where(happened => happened.State is not null).SelectMany(EncodeStateChange)],
             Looks: [.. firstOfEachKind.Select(happened => EventLook.Of(happened.Event) with { Kind = happened.Kind })],
             Nodes: [.. NodeColumns.Of(index).Select(_texts.IndexOfNode)],
             Conditions: [.. index.Nodes.Select(ConditionsOf)],
@@ -114,21 +134,28 @@ internal sealed class RunData
 
         object[] ConditionsOf(string node) => [_texts.IndexOfNode(node), index.ConditionsOf(node).Select(Condition).ToArray()];
 
-        PageData.Condition Condition(NodeCondition now) => new(
-            EventIndex(now.Since), Up: !now.IsDown, now.IsPaused, NodeColumns.IsCutOff(index, now), now.Epoch?.Text ?? "", (int)now.Role);
+        PageData.Condition Condition(NodeCondition condition) => new(
+            EventIndex(condition.Since),
+            Up: !condition.IsDown,
+            condition.IsPaused,
+            NodeColumns.IsCutOff(index, condition),
+            condition.Epoch?.Text ?? "",
+            (int)condition.Role);
 
         PageData.Operation Operation(TracedOperation operation) => new(
             EventIndex(operation.Begin), operation.End is { } end ? EventIndex(end) : PageData.NoEvent, operation.Place, operation.IsWrong);
     }
 
-    private IEnumerable<int> StateNumbers(TraceEvent change)
+    // Yields one entry of the flat list PageData.Diagram.State.
+    private IEnumerable<int> EncodeStateChange(TraceEvent change)
     {
         yield return EventIndex(change);
         yield return change.State!.Count;
         foreach (var value in change.State)
         {
             yield return _texts.IndexOf(value.Name);
-            yield return _texts.IndexOf(value.Role == StateRole.Cut ? _words.In(value.Text) : Wording.Records(value.Text));
+            // A Cut value lists addresses, which get their names in reports. In other values, only records are compacted.
+            yield return _texts.IndexOf(value.Role == StateRole.Cut ? _wording.In(value.Text) : Wording.Records(value.Text));
             yield return (int)value.Role;
         }
     }
@@ -136,7 +163,7 @@ internal sealed class RunData
     private PageData.Panels Panels(Diagnosis diagnosis, RunFocus focus)
     {
         var scene = diagnosis.Scene;
-        var steps = new StepEvents(scene.Index);
+        var stepEvents = new StepEvents(scene.Index);
         return new PageData.Panels(
             Violation: EventIndex(scene.FirstSymptom),
             Breaking: EventIndex(scene.OffendingEvent ?? scene.FirstSymptom),
@@ -148,7 +175,7 @@ internal sealed class RunData
             IsStall: scene.Chain is { Clues.Count: > 0 },
             Opening: EventIndex(OpeningEvidence(diagnosis) is { } opening ? EventOf(opening) : scene.FirstSymptom),
             FirstLanes: [.. NodeColumns.AtOpening(diagnosis).Select(_texts.IndexOfNode)],
-            Fields: scene.Fields.Fields.Any() ? new FieldData(Run, _texts.IndexOf, _code).ToJson(scene) : null);
+            Fields: scene.Fields.Fields.Any() ? new FieldData(Run, _texts.IndexOf, _excerpts).ToJson(scene) : null);
 
         PageData.Suspect Suspect(TracedOperation operation) => new(
             Title: $"{(operation.End is null ? "Without an answer" : "From call to return")}: {TitleOf(operation.Begin, scene.Index)}",
@@ -160,45 +187,50 @@ internal sealed class RunData
             Text: evidence.Text + evidence.Sequel,
             Details: [.. evidence.Lines],
             Event: EventIndex(EventOf(evidence)),
-            Source: _code.NumberOf(evidence.Source),
-            Outer: _code.NumberOf(evidence.Source is null ? null : evidence.Outer),
+            Source: _excerpts.NumberOf(evidence.Source),
+            Outer: _excerpts.NumberOf(evidence.Source is null ? null : evidence.Outer),
             Paths: [.. evidence.Paths],
             evidence.Depth,
             IsLead: evidence == diagnosis.Lead);
 
-        TraceEvent EventOf(Evidence evidence) => evidence.IsOfTurn ? steps.ResultOf(evidence.Event) : evidence.Event;
+        // If the evidence describes a node's whole reaction to an input (a "turn"), link to the event that shows the resulting state.
+        TraceEvent EventOf(Evidence evidence) => evidence.IsOfTurn ? stepEvents.ResultOf(evidence.Event) : evidence.Event;
     }
 
+    // Returns the index of the event at which the student's code threw the exception that failed the run, or NoEvent.
     private int ThrowIndex(FailureScene scene)
     {
         bool hasStudentFrame = Run.Failure?.Details.Split('\n').Any(StudentFrames.Has) == true;
         if (!hasStudentFrame)
             return PageData.NoEvent;
 
-        // Each await throws an exception again, and only the first time shows its line.
+        // Each await rethrows the exception, so there may be a series of Throw events just before the failure. Only the first of them has
+        // the line that originally threw.
         var latestFirst = scene.Index.Events.Take(EventIndex(scene.FirstSymptom)).Reverse();
         var firstThrow = latestFirst.TakeWhile(happened => happened.Event == EventKind.Throw).LastOrDefault();
         return EventIndex(firstThrow ?? scene.FirstSymptom);
     }
 
-    // Null if the page opens at the failure itself. Nothing happens in the event of a timeout or of a broken budget, so those open at the
-    // lead or, without one, where progress has stopped.
+    // Returns the evidence to select when the page opens, or null to select the failure's first symptom. If a single event broke a rule,
+    // that symptom is the place to look. But nothing happens at the moment of a timeout or an exceeded budget. The page then opens at the
+    // likely cause (Lead), or else at the last source line in the chain of waits, which is where progress stopped.
     private static Evidence? OpeningEvidence(Diagnosis diagnosis)
     {
         if (diagnosis.Scene.OffendingEvent is not null)
             return null;
-        var lastLink = diagnosis.Scene.Chain?.Clues.LastOrDefault(link => link.Source is not null);
-        return diagnosis.Lead ?? lastLink ?? diagnosis.Shown.FirstOrDefault();
+        var lastClue = diagnosis.Scene.Chain?.Clues.LastOrDefault(clue => clue.Source is not null);
+        return diagnosis.Lead ?? lastClue ?? diagnosis.Shown.FirstOrDefault();
     }
 
-    // The step of a plan says what a call of the scenario is for.
+    // Names an operation, given its first event. A client's operation (Invoke) describes itself. A direct call from the scenario (Called or
+    // Pending) is best described by the randomized step that made it (Deviates), if there is one.
     private string TitleOf(TraceEvent begin, RunIndex index)
     {
         if (begin.Event == EventKind.Invoke)
-            return _words.In(begin.Text);
+            return _wording.In(begin.Text);
         if (begin.Event is not (EventKind.Called or EventKind.Pending))
-            return _words.In($"the work of {begin.Node}");
-        return _words.In(index.CauseOf(begin) is { Event: EventKind.Deviates } step ? step.Text : $"the scenario's call of {begin.Node}");
+            return _wording.In($"the work of {begin.Node}");
+        return _wording.In(index.CauseOf(begin) is { Event: EventKind.Deviates } step ? step.Text : $"the scenario's call of {begin.Node}");
     }
 
     private int EventIndex(TraceEvent happened) => happened.Id - FirstEventId;

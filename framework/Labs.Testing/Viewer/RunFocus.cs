@@ -2,40 +2,50 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>The events that a picture shows around a failure: their causes, the steps of operations, and silent links.</summary>
+/// <summary>Selects the events that the HTML page of a run presents around its failure, so that a student needn't search the whole
+/// trace.</summary>
+/// <remarks>For an operation that went wrong, the page lists the events that belong to it. For a <i>stall</i>, a failure for lack of
+/// progress, it lists the links on which requests have stopped. Each trace event names the event that caused it, and <see cref="CauseOf"/>
+/// adjusts these causes where they would mislead a reader.</remarks>
 internal sealed class RunFocus(FailureScene scene)
 {
-    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan SilenceThreshold = TimeSpan.FromSeconds(0.5);
 
     private readonly RunIndex _index = scene.Index;
 
     // An event of the kind Expects or Pending shows that the scenario was waiting for something.
     private bool HasStalledInWait => scene.IsStall && (_index.Last(EventKind.Expects) ?? _index.Last(EventKind.Pending)) is not null;
 
+    /// <summary>Returns the event that the page shows as an event's cause; null if there is none.</summary>
     public TraceEvent? CauseOf(TraceEvent happened)
     {
-        // If the failed check has cited events as its proof, the first of them is the cause of the failure.
-        bool isCited = happened == scene.FailureEvent && scene.Citations.Count > 0;
-        var cause = isCited ? scene.Citations[0].Event : _index.CauseOf(happened);
-        // Operations that begin at once don't cause each other.
+        // A failed check can cite earlier events as its proof. The latest of them, which is listed first, counts as the failure's cause.
+        bool hasCitations = happened == scene.FailureEvent && scene.Citations.Count > 0;
+        var cause = hasCitations ? scene.Citations[0].Event : _index.CauseOf(happened);
+        // If the scenario starts several things in a row, the trace can name the start of an operation (Invoke) as the cause of the next
+        // operation or fault (Deviates). They don't really cause each other, so skip back over such starts.
         bool isBegunByScenario = happened.Event is EventKind.Invoke or EventKind.Deviates;
         while (isBegunByScenario && cause?.Event == EventKind.Invoke)
             cause = _index.CauseOf(cause);
-        // A failure without a cause, such as a timeout, gets the suite's last sentence.
+        // A failure without a cause, such as a timeout, gets the last sentence in which the scenario said what it was doing.
         return cause ?? (happened.Event == EventKind.Failure ? _index.Last(EventKind.Story) : null);
     }
 
-    /// <summary>Whether an event has no row, because another one says the same. The steps of a plan always have one.</summary>
+    /// <summary>Whether the page omits an event's row, because another row says the same.</summary>
     public bool IsHidden(TraceEvent happened) => happened.Event switch
     {
+        // A fault or delay also shows in the events that it affects, but a step of a randomized scenario always needs its row.
         EventKind.Deviates => happened.Type != PlanStep.Kind,
+        // If a message is lost at the instant at which it is sent, the row of the send shows the loss.
         EventKind.Lost => _index.CauseOf(happened)?.At == happened.At,
+        // A citation only points to an earlier event.
         _ => happened.Variant == EventVariant.Citation,
     };
 
-    /// <summary>Returns the steps of an operation: its effects, the causes of its return, and the crashes in between.</summary>
-    /// <remarks>For example, a put's steps are its call, its request, the server's reply and its return. A request that left before the
-    /// call is a step, too, if its reply led to the return.</remarks>
+    /// <summary>Returns the events that belong to an operation, in order: its effects, the causes of its return, and any crashes
+    /// meanwhile.</summary>
+    /// <remarks>For example, a put consists of its start, its request, the server's reply and its return. A request that was sent before
+    /// the operation began is included too if its reply led to the return. An unfinished operation extends to the end of the run.</remarks>
     public TraceEvent[] StepsOf(TracedOperation operation)
     {
         var (begin, end) = (operation.Begin, operation.End ?? _index.Events[^1]);
@@ -48,13 +58,16 @@ internal sealed class RunFocus(FailureScene scene)
         return [.. steps.Where(step => !IsHidden(step)).DistinctBy(step => step.Id).OrderBy(step => step.Id)];
     }
 
-    /// <summary>Returns the last request of each link that is silent at the end of a stall, the longest silence first.</summary>
-    /// <remarks>If a check has failed without a wait, no link was awaited, so there are none.</remarks>
+    /// <summary>Returns the last request on each <i>link</i> (a caller and a target) that has been silent for a while at the end of a
+    /// stall, the longest silence first.</summary>
+    /// <remarks>The result is empty unless the scenario was waiting for something. Without a wait, silence explains nothing.</remarks>
+    /// <param name="callers">The nodes whose requests are considered.</param>
     public IEnumerable<TraceEvent> SilentLinks(IReadOnlyCollection<string> callers) => !HasStalledInWait ? [] : _index.Calls
         .Where(call => callers.Contains(call.Caller)).GroupBy(call => (call.Caller, call.Target), (_, link) => link.Last().Send)
-        .Where(last => _index.Events[^1].At - last.At > Silence).OrderBy(last => last.Id);
+        .Where(last => _index.Events[^1].At - last.At > SilenceThreshold).OrderBy(last => last.Id);
 
-    // Follows the causes of the end back to the beginning. One earlier cause counts, too, if it is a reply that the same node has got.
+    // Follows the chain of causes from "end" back to "begin", and returns it latest first. The next cause in the chain is included too if
+    // it is the arrival of a reply (Answer) at the operation's node, so that StepsOf finds the request behind that reply.
     private List<TraceEvent> CausesBetween(TraceEvent begin, TraceEvent end)
     {
         var causes = CausesOf(end).TakeWhile(cause => cause.Id > begin.Id).ToList();

@@ -2,38 +2,45 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Chooses the event at which a picture shows each change of fields.</summary>
-/// <remarks>The state that a suite shows often changes in an event of its own, just after the message that caused it. The fields must
-/// change at that same event, or the picture would show a leader whose fields say that it follows.</remarks>
+/// <summary>Chooses the event at which the HTML page of a run shows each change of the student's fields.</summary>
+/// <remarks>The page shows two views of a node: its fields, and the state that the lab's tests expose, such as its role. They must change
+/// at the same event. For example, a vote arrives and makes a server the leader. The new fields are recorded with the vote's arrival, but
+/// the new role often gets a separate <see cref="EventKind.State"/> event just after it. So this class moves the change of the fields (a
+/// <i>step</i>) to that event. Otherwise, the page would briefly show a role that contradicts the fields.</remarks>
 internal sealed class StepEvents(RunIndex index)
 {
-    private readonly ILookup<(string Node, TimeSpan At), TraceEvent> _changes = index.Events
+    // State events with a CutOff report a change of the network, and are not the result of the node's code.
+    private readonly ILookup<(string Node, TimeSpan At), TraceEvent> _stateEvents = index.Events
         .Where(happened => happened is { Event: EventKind.State, CutOff: null })
         .ToLookup(change => (change.Node, change.At));
 
-    /// <summary>Returns the event that shows the result of a node's turn, given the event that began the turn.</summary>
+    /// <summary>Returns the event that shows a node's state after it has handled an input, such as a message.</summary>
+    /// <remarks>This is the input itself if the input carries the change of state, or if no State event belongs to it.</remarks>
     public TraceEvent ResultOf(TraceEvent input)
     {
         if (input.State is not null)
             return input;
-        var changes = _changes[(input.Node, input.At)];
-        return changes.FirstOrDefault(change => change.Cause == input.Id || change.Iteration == input.Iteration) ?? input;
+        var atSameInstant = _stateEvents[(input.Node, input.At)];
+        // A State event belongs to the input if the input caused it, or if both come from the same iteration of the event loop.
+        return atSameInstant.FirstOrDefault(change => change.Cause == input.Id || change.Iteration == input.Iteration) ?? input;
     }
 
-    /// <summary>Moves steps to these events. The steps of each node keep their order.</summary>
+    /// <summary>Returns the steps, each moved to the event at which the page should show it.</summary>
     public IEnumerable<FieldStep> Place(IEnumerable<FieldStep> steps)
     {
-        Dictionary<string, int> last = [];
+        Dictionary<string, int> lastEventByNode = [];
         foreach (var step in steps)
         {
-            int number = step.Event;
-            if (step.IsOfEvent && index.Find(number) is { } input)
-                number = ResultOf(input).Id;
-            // Each command of a state machine keeps its own event.
+            int eventId = step.Event;
+            // A step that produced no event of its own is merely placed near one, and has no input to follow.
+            if (step.IsOfEvent && index.Find(eventId) is { } input)
+                eventId = ResultOf(input).Id;
+            // A step in which a state machine executes a command never moves to an earlier event, so that each command keeps its own.
             if (step is { Applied: > 0, Method: not null })
-                number = Math.Max(number, step.Event);
-            last[step.Node] = Math.Max(number, last.GetValueOrDefault(step.Node));
-            yield return step with { Event = last[step.Node] };
+                eventId = Math.Max(eventId, step.Event);
+            // A node's steps must stay in order, so a step is never shown before the node's previous step.
+            lastEventByNode[step.Node] = Math.Max(eventId, lastEventByNode.GetValueOrDefault(step.Node));
+            yield return step with { Event = lastEventByNode[step.Node] };
         }
     }
 }
