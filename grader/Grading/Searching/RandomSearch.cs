@@ -8,8 +8,7 @@ namespace Labs.Grader.Grading;
 /// <remarks>
 /// <para>A student may not have written all parts of the lab yet. A scenario that fails only because code is missing is <i>unwritten</i>:
 /// it is dropped, and the search continues with the others.</para>
-/// <para>A trial can also be inconclusive, or <i>not checked</i>. Such a trial ends the search only if there are more of them than a grade
-/// would tolerate.</para>
+/// <para>Inconclusive trials end the search only if there are more of them than a grade would tolerate.</para>
 /// </remarks>
 /// <param name="scenarios">The scenarios to run. Their trials are interleaved, in the same proportions as in a grade.</param>
 internal sealed class RandomSearch(IReadOnlyList<Scenario> scenarios, ulong baseSeed)
@@ -21,7 +20,6 @@ internal sealed class RandomSearch(IReadOnlyList<Scenario> scenarios, ulong base
     /// <summary>The number of inconclusive trials.</summary>
     public int NotChecked => _unchecked.Count;
 
-    /// <summary>The number of trials that have passed.</summary>
     public long Passed { get; private set; }
 
     /// <summary>The scenarios that were left out, because they need code that is not written yet.</summary>

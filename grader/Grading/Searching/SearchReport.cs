@@ -10,9 +10,8 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Prints the progress of <c>labs search</c> and then how much it has covered, so that a student can judge what a search without a
 /// failure is worth.</summary>
-/// <remarks>A <see cref="RandomSearch"/> is summed up by its number of trials. An <see cref="ExhaustiveSearch"/> takes a few fixed
-/// situations, its <i>starts</i>, and tries all runs with no fault, then all with one fault, and so on. Its summary must claim no more than
-/// was tried. The failure itself is printed elsewhere.</remarks>
+/// <remarks>An <see cref="ExhaustiveSearch"/> takes a few fixed situations, its <i>starts</i>, and tries all runs with no fault, then all
+/// with one fault, and so on. Its summary must claim no more than was tried.</remarks>
 internal sealed partial class SearchReport(IAnsiConsole console)
 {
     private static readonly TimeSpan StatusPeriod = TimeSpan.FromMilliseconds(200);

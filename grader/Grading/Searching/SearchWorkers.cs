@@ -44,7 +44,7 @@ internal sealed class SearchWorkers(WorkerJob job, int jobs, bool isLong, Cancel
                 var currentResult = _pool.RunWithRetry(workerIndex, job, requestOf(current), stop);
                 lock (gate)
                 {
-                    // Keep this failure unless an earlier item has failed. A comparison with null is false, hence the negation.
+                    // Keep this failure unless an earlier item has failed.
                     if (!isFine(current, currentResult) && !(earliestFailure?.Number < number))
                         earliestFailure = (number, current, currentResult);
                 }

@@ -14,8 +14,7 @@ internal static class Divergence
 {
     private const int Repetitions = 3;
 
-    /// <summary>Returns whether the submission has proved to be nondeterministic. Returns false if the replay matches the shrunk
-    /// run.</summary>
+    /// <summary>Returns whether the submission has proved to be nondeterministic.</summary>
     /// <remarks>A run whose worker process was killed or died has no hash to compare, so it never counts as a difference.</remarks>
     /// <param name="found">The shrunk run. Its <c>Tried</c> is the input that was actually run, and its <c>Attempt</c> is the saved
     /// form.</param>

@@ -27,7 +27,7 @@ internal static class OtherBugSigns
     }
 
     // Keys lists everything that shrinking can remove. Clients' operations are not faults. Neither are delays, jitter and the order of
-    // events (the last two are "lasting"): these vary in every scenario, so no scenario is about them.
+    // events, because these vary in every scenario. IsLasting covers jitter and order.
     private static bool HasFaults(Finding finding) =>
         finding.Keys.Any(key => !DeviationKinds.IsOperation(key) && !DeviationKinds.IsLasting(key) && DeviationKinds.Of(key) != "delay");
 }

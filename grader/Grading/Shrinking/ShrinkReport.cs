@@ -10,9 +10,8 @@ namespace Labs.Grader.Grading;
 /// <summary>Prints the progress and the result of shrinking, which removes from a failing trial all that its failure doesn't
 /// need.</summary>
 /// <remarks>
-/// <para>The result says how much smaller the run has become, and then tells the run's <i>story</i>: its events in plain sentences. A
-/// <see cref="Finding"/> is one failing run. If its scenario generates random steps, its size is given in steps, and otherwise in faults
-/// and delays.</para>
+/// <para>The result says how much smaller the run has become, and then tells the run's <i>story</i>: its events in plain sentences. If the
+/// scenario generates random steps, the size is given in steps, and otherwise in faults and delays.</para>
 /// <para>Text from a run may come from the submission, so it goes through <c>PlainText.Line</c> before it is printed.</para>
 /// </remarks>
 internal sealed class ShrinkReport(IAnsiConsole console)

@@ -67,8 +67,8 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
 
     private IEnumerable<TrialResult> RunAttempts(WorkerPool pool, IEnumerable<Attempt> attempts, bool mayCutPlanShort, Deadlines deadlines)
     {
-        // The shrinker tells exceptions apart by their stack traces. In optimized code, different lines can give the same stack trace, so
-        // ask for exact lines.
+        // The shrinker tells exceptions apart by the line that threw them. In optimized code, different lines can give the same stack
+        // trace, so ask for exact lines.
         var requests = attempts
             .Select(attempt => TrialRequest.For(scenario, attempt) with { MayCutPlanShort = mayCutPlanShort, NeedsExactLines = true });
         foreach (var result in pool.RunInOrder(job, requests, deadlines.OfSearch))
@@ -114,7 +114,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         _ => shrinker.IsSpent ? $"The search stopped at its limit of {shrinker.Attempts:N0} runs." : null,
     };
 
-    // Throws unless the original trial has a failure that can be shrunk. "name" is what the message calls the trial.
+    // Throws unless the original trial has a failure that can be shrunk.
     private static void Check(TrialResult first, string name)
     {
         if (KilledOrDied.Is(first))

@@ -22,7 +22,6 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, Suggest
         string extension = scenario.IsSearch ? PlanFile.Extension : ScheduleExtension;
         string full = Path.Combine(folder, $"{replay.Lab}-{scenario.Name}-{Seeds.Format(seed)}{extension}");
         string relative = Path.GetRelativePath(catalog.Here, full);
-        // Show the path relative to the current folder if the file is below it, and otherwise in full.
         return new UserPath(relative.StartsWith("..", StringComparison.Ordinal) ? full : relative, full);
     }
 

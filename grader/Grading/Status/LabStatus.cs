@@ -9,8 +9,8 @@ namespace Labs.Grader.Grading;
 /// <remarks>
 /// <para>Nothing is compiled or run. Everything comes from results that <c>labs grade</c>, <c>labs watch</c> and <c>dotnet test</c> have
 /// stored, which <see cref="PartStatus"/> merges for each part.</para>
-/// <para>A <i>model</i> is a fake that replaces the student's solution of an earlier lab, such as Raft. The course decides which models a
-/// grade uses by default (<c>Lab.WithModel</c>). A student may choose others, and the status and the suggested command then say so.</para>
+/// <para>The course decides which <i>models</i> (fakes of earlier labs) a grade uses by default (<c>Lab.WithModel</c>). A student may
+/// choose others, and the status and the suggested command then say so.</para>
 /// </remarks>
 internal sealed class LabStatus
 {

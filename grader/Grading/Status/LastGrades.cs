@@ -54,7 +54,6 @@ internal sealed class LastGrades(LabCatalog catalog)
         }
     }
 
-    // A test is "open" if it hasn't passed, unless it is optional and its code is not written yet.
     private static bool IsWeakPass(TestResult test, Suite suite, LabResult result)
     {
         bool isSeedChosen = result.BaseSeed != Seeds.OfLab(result.Lab);

@@ -5,7 +5,7 @@ namespace Labs.Grader.Grading;
 /// <summary>Puts a part's stored results into words, for its line in <c>labs status</c>.</summary>
 /// <remarks>The text describes the latest result: that of <c>dotnet test</c> if there is one, or else that of <c>labs watch</c>, or else
 /// the grade. Only a grade and a pass of all trials in <c>watch</c> give points. Any other result is preceded by the last known points, as
-/// in "5 of 10 in the last grade; then not written yet in watch". A part that is worth no points is called optional.</remarks>
+/// in "5 of 10 in the last grade; then not written yet in watch".</remarks>
 /// <param name="staleness">Supplies the remark for a result that may be out of date, such as "sources changed since".</param>
 internal sealed class PartDescription(Staleness staleness)
 {
@@ -44,7 +44,7 @@ internal sealed class PartDescription(Staleness staleness)
         return string.Join(", ", remarks.OfType<string>());
     }
 
-    // Returns null if the points say it all. A test is "open" if it hasn't passed, unless it is optional and its code is not written yet.
+    // Returns null if the points say it all.
     private static string? RemarkOnScenarios(LabResult grade)
     {
         if (grade.Tests.All(test => test.Failures is [{ IsUnwritten: true }, ..])) return "not written yet";

@@ -5,7 +5,7 @@ namespace Labs.Grader.Grading;
 
 /// <summary>The stored result of <c>dotnet test</c> for one part of a lab, compared with the current sources for <c>labs
 /// status</c>.</summary>
-/// <remarks>A grade deletes the stored result, so this result is always newer than the part's last grade.</remarks>
+/// <remarks>Storing a grade deletes this result, so it is newer than the part's last stored grade.</remarks>
 /// <param name="Models">The earlier labs that were replaced by models (fakes) in that run.</param>
 /// <param name="Change">What has changed since that run, in words for the student; null if the result is still current.</param>
 internal sealed record TestedPart(PartOutcome Outcome, string[] Models, string? Change)

@@ -7,9 +7,9 @@ namespace Labs.Grader.Grading;
 /// <summary>Stores what <c>labs watch</c> has found in each part of a lab since its last grade, so that <c>labs status</c> can show
 /// it.</summary>
 /// <remarks>
-/// <para>On every save, <c>watch</c> runs one trial of each scenario, and if these pass, all trials of a grade. The latest result of part A
-/// is in <c>.labs/LAB/watch-A.json</c>. Only a pass of all trials gives points, and the next save would overwrite them. So when a later
-/// result replaces such a pass, the pass moves to <c>watch-A.passed.json</c>, and stays there until all trials pass again.</para>
+/// <para><c>watch</c> runs one trial of each scenario before it runs all trials of a grade. The latest result of part A is in
+/// <c>.labs/LAB/watch-A.json</c>. Only a pass of all trials gives points, and the next save would overwrite them. So when a later result
+/// replaces such a pass, the pass moves to <c>watch-A.passed.json</c>, and stays there until all trials pass again.</para>
 /// <para>A file that can't be read or written counts as missing.</para>
 /// </remarks>
 internal sealed partial class WatchRecords(LabCatalog catalog, string lab)
@@ -28,8 +28,8 @@ internal sealed partial class WatchRecords(LabCatalog catalog, string lab)
         var previous = Find(part);
         // A pass of one trial must not replace a record of the same sources, which may be a pass of all trials or a rare failure.
         if (outcome == WatchOutcome.OneTrial && HasSameSourcesAndRelease(previous, sourceHash)) return;
-        // PartStatus treats a stored result of dotnet test as the latest, so delete that result. But if it is still current, it says at
-        // least as much as a pass of one trial, and stays.
+        // PartStatus treats a stored result of dotnet test as the latest, so delete that result. But a pass of only one trial doesn't
+        // replace a result that is still current.
         if (outcome != WatchOutcome.OneTrial || TestedPart.Find(catalog, catalog.LabOf(lab), part) is { Change: not null })
             new Testing.LastTestRuns(catalog.Root, lab).Forget(part);
         var record = new WatchRecord(Schema, Release, sourceHash, outcome, scenario, points, Models);

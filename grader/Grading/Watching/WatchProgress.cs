@@ -9,7 +9,7 @@ namespace Labs.Grader.Grading;
 /// <remarks>In a terminal, one line below the other output is rewritten in place, and erased when the series ends. A pipe can't erase
 /// anything, so it only gets a line after each quarter of a long series.</remarks>
 /// <param name="total">The number of trials.</param>
-/// <param name="isLong">Whether the series has all trials of a grade. A pipe gets no lines otherwise.</param>
+/// <param name="isLong">Whether the series has all trials of a grade.</param>
 internal sealed class WatchProgress(IAnsiConsole console, int total, bool isLong) : IDisposable
 {
     private const int PercentPerPipedLine = 25;

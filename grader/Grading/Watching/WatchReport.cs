@@ -105,7 +105,8 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         }
     }
 
-    /// <summary>Shows the report of a failed trial. It also saves the trial's diagram, and saves the trial for a debugger.</summary>
+    /// <summary>Shows the report of a failed trial. It also writes files, such as the diagram (see
+    /// <see cref="ShownFailure.StartHere"/>).</summary>
     /// <param name="replay">Runs the trial again, and records its events.</param>
     public void ShowFailure(LoadedSubmission submission, Scenario scenario, TrialResult result, Func<TrialResult> replay)
     {
