@@ -42,8 +42,8 @@ internal sealed class CourseFile
 
     private List<CourseLab> ReadLabs()
     {
-        // Refuse a table in which something would be overlooked, such as a lab above the header. The lambda tells a row that has only a
-        // results folder from a title.
+        // Refuse a table in which something would be overlooked, such as a lab above the header. A row with a single cell could be a title,
+        // so the lambda checks whether that cell names a results folder.
         WrittenTable.Check(
             _path.Shown, _columns, ["results", "weight", "name", RepeatedParts.Column], cell => new ResultsFolder(FolderAt(cell)).HasBatch);
         TableRow[] rows = [.. _columns.Rows];
@@ -64,7 +64,7 @@ internal sealed class CourseFile
             labs.Add(lab);
         }
 
-        // Stop if a lab is missing, because the remaining checks need all labs.
+        // The remaining checks need all labs.
         if (labs.Count < rows.Length) _problems.ThrowIfAny();
         if (HasWeights && labs.Sum(lab => lab.Weight) == 0) _problems.Add($"{_path}: all weights are 0; give at least one lab a weight");
         return labs;

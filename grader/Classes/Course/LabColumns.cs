@@ -50,7 +50,6 @@ internal static class LabColumns
         // Formerly recognizes the column even if it has been renamed since.
         if (filledHeading is not null && GradeColumn.Formerly(columns, filledHeading) is { } same) return same;
 
-        // Compare only letters and digits, ignoring case. If several columns match, none is chosen.
         string name = Names.Letters(lab.Name);
         var named = columns.Where(column => Names.Letters(column.Name) == name || Names.Letters(column.Heading) == name);
         return named.ToArray() is [var only] ? only : null;

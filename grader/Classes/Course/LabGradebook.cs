@@ -6,9 +6,9 @@ namespace Labs.Grader.Classes;
 /// <summary>Reads one lab's scores from the <see cref="Gradebook"/> that <c>labs batch</c> wrote, so that <c>labs course</c> can add them
 /// to the course totals.</summary>
 /// <remarks>
-/// <para>The gradebook is a table with the class's scores. It lies in the batch's results folder, next to the detailed <i>result</i> of
-/// each submission. <see cref="LabScore"/> parses a single row. This class adds what concerns the whole lab, such as its maximum points and
-/// warnings for the instructor, and withholds <i>incomplete</i> grades, which were computed without the hidden scenarios.</para>
+/// <para>The gradebook lies in the batch's results folder, next to the detailed <i>result</i> of each submission. <see cref="LabScore"/>
+/// parses a single row. This class adds what concerns the whole lab, such as its maximum points and warnings for the instructor, and
+/// withholds <i>incomplete</i> grades, which were computed without the hidden scenarios.</para>
 /// <para>The folder may have been written by an older release of the grader, so newer columns and files may be missing.</para>
 /// </remarks>
 internal sealed class LabGradebook
@@ -76,7 +76,7 @@ internal sealed class LabGradebook
 
     private IEnumerable<string> NotesAboutReleases(string name)
     {
-        // The releases of the grader that produced the results. Except also removes duplicates.
+        // The releases of the grader that produced the results.
         string[] releases =
             [.. _columns.Rows.Select(row => PlainText.Line(_columns.Cell(row, "framework"))).Except([""]).Order(ReleaseOrder.OldestFirst)];
         var batches = _results.Batches;
@@ -90,8 +90,7 @@ internal sealed class LabGradebook
             yield return $"An earlier release wrote the gradebook of {name}, so it shows neither later changes nor excused students; 'labs batch --resume' renews it.";
     }
 
-    // Whether the tests changed while the batch was being graded. 'batches' has the settings for each release and suite that has run in
-    // this folder. Suites that differ only in their points count as the same suite.
+    // Whether the results come from several versions of the suite. Suites that differ only in their points count as the same suite.
     private bool HasResultsOfSeveralSuites(string release, IReadOnlyList<BatchSettings> batches)
     {
         var suites = _columns.Rows.Select(row => _columns.Cell(row, "suite_hash")).ToHashSet();

@@ -19,14 +19,13 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
     /// <summary>The <see cref="Note"/> for a student who has no row in the gradebook.</summary>
     public const string Absent = "not in the gradebook";
 
-    // The gradebook's columns that identify a student.
     private static readonly string[] Ids = ["login", "email", "id"];
 
     /// <summary>Whether the student doesn't have to do the lab.</summary>
     public bool IsExcused => Note == GradeState.Excused;
 
-    /// <summary>Whether the student was excused by a mark on the learning platform, such as N/A, and not by the instructor's adjustments,
-    /// although the submitted work has points. Untouched starter code has none.</summary>
+    /// <summary>Whether a mark on the learning platform, such as N/A, has excused a student whose work has points. It is false for
+    /// untouched starter code, and for an excuse in the instructor's adjustments.</summary>
     public bool HasWorkDespiteMark { get; init; }
 
     /// <summary>The student's name, or else an id.</summary>

@@ -5,8 +5,8 @@ namespace Labs.Grader.Classes;
 /// <summary>Checks each student's lab scores against the entries in the learning platform (LMS), so that the course totals don't overlook a
 /// change that was made only there.</summary>
 /// <remarks>
-/// <para>After a lab's scores were uploaded, an assistant may excuse a student in the LMS, or enter another score. An excuse is accepted.
-/// But if two scores differ, only the instructor knows which is right. The score is then withheld, by emptying
+/// <para>After a lab's scores were uploaded, an assistant may excuse a student in the LMS, or enter another score. An excuse is normally
+/// accepted. But if two scores differ, only the instructor knows which is right. The score is then withheld, by emptying
 /// <see cref="LabScore.Scores"/>, so the student gets no total until both agree.</para>
 /// <para><see cref="Apply"/> collects its findings as a side effect, so call <see cref="Notes"/> after all students are done.</para>
 /// </remarks>

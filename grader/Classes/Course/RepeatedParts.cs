@@ -6,7 +6,7 @@ namespace Labs.Grader.Classes;
 /// total.</summary>
 /// <remarks>A long lab is often graded week by week, with a line for each week. If week 1 graded part A, and week 2 graded parts A and B,
 /// then part A counts twice. That may be intended, so it causes only a warning, and the totals are not changed.</remarks>
-/// <param name="Parts">The parts that both lines count. It is empty if the parts of either line are unknown, so that they may
+/// <param name="Parts">The parts that both lines count. It is empty if the parts of either line are unknown, in which case they may
 /// overlap.</param>
 internal sealed record RepeatedParts(CourseLab Earlier, CourseLab Later, IReadOnlyList<string> Parts)
 {
@@ -36,7 +36,6 @@ internal sealed record RepeatedParts(CourseLab Earlier, CourseLab Later, IReadOn
     }
 
     /// <summary>Returns the lines of the warning, which end with the instructor's options; empty if nothing is repeated.</summary>
-    /// <param name="course">The path of the course file.</param>
     public static IEnumerable<string> Warning(IReadOnlyList<RepeatedParts> repeats, UserPath course)
     {
         if (repeats.Count == 0) yield break;

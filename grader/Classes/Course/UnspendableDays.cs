@@ -1,7 +1,7 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Warns the instructor if a lab's deadline makes the course's <i>shared late days</i>, the penalty-free days that a student can
-/// spend on any lab, useless.</summary>
+/// <summary>Warns the instructor if a lab's deadline keeps students from spending their <i>shared late days</i>, the penalty-free days for
+/// the whole course.</summary>
 /// <remarks>A late day removes one day's penalty, but doesn't move the cutoff (<see cref="Deadline.DaysMax"/>), the last day on which work
 /// gets any points. So with the cutoff '0 days', a late student gets 0 and keeps all late days, although the instructor may have meant "no
 /// late work, except with late days".</remarks>

@@ -1,9 +1,9 @@
 namespace Labs.Grader.Classes;
 
 /// <summary>Everything that one student or group has handed in, as a list of versions of which one will count.</summary>
-/// <remarks>The <i>download</i>, the archive or folder with the whole class's work, may hold several <i>attempts</i> by a student. Each
-/// attempt has a <i>version</i> for each folder with sources, usually just one. The instructor can choose or ignore versions, and correct
-/// their times, by <i>decisions</i>: rows of <c>decisions.csv</c>.</remarks>
+/// <remarks>The class's download may hold several <i>attempts</i> by a student. Each attempt has a <i>version</i> for each folder with
+/// sources, usually just one. The instructor can choose or ignore versions, and correct their times, by <i>decisions</i>: rows of
+/// <c>decisions.csv</c>.</remarks>
 /// <param name="Name">The submission's name, which is also the name of its folder in the results.</param>
 /// <param name="Candidates">The versions that may count, at least one. The latest attempt comes first, and within each attempt the most
 /// likely folder.</param>

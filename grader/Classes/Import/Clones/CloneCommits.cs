@@ -4,8 +4,8 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Turns the commits of a student's Git clone into gradable versions, so that a commit that is not checked out can count, such as
 /// the last one before the deadline.</summary>
-/// <remarks>Commits with the same graded files form one <see cref="Snapshot"/>, which its earliest commit represents. Reading a commit's
-/// files means running Git, so that is a separate step (<see cref="Open"/>), and its results are cached.</remarks>
+/// <remarks>A <see cref="Snapshot"/> is represented by its earliest commit. Reading a commit's files means running Git, so that is a
+/// separate step (<see cref="Open"/>), and its results are cached.</remarks>
 /// <param name="copyPrefix">Where a commit's files are copied for grading: <c>submissions/ana</c> gives
 /// <c>submissions/ana~3f2a91c</c>.</param>
 /// <param name="read">Reads the sources of a commit from Git.</param>

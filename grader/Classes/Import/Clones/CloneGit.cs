@@ -6,12 +6,12 @@ using Labs.Simulation;
 namespace Labs.Grader.Classes;
 
 /// <summary>Runs Git commands on a student's clone without trusting the clone's configuration.</summary>
-/// <remarks>A student controls <c>.git/config</c>, and some Git settings start programs. So Git is never pointed at the clone's own
-/// <c>.git</c>. Its <c>GIT_DIR</c> is a scratch folder with a copy of the clone's references and a minimal configuration, while the objects
-/// and the working tree are read in place. A change must not let the student's settings take effect.</remarks>
+/// <remarks>A student controls <c>.git/config</c>, and some Git settings start programs. So <c>GIT_DIR</c> is not the clone's own
+/// <c>.git</c>, but a scratch folder with a copy of the clone's references and a minimal configuration, while the objects and the working
+/// tree are read in place. A change must not let the student's settings take effect.</remarks>
 internal sealed class CloneGit
 {
-    // Limits on what is taken from the clone's '.git': the number of reference files, and the size of each file.
+    // Limits on what is taken from the clone's '.git'.
     private const int ReferenceFilesMax = 10_000;
     private const int FileBytesMax = 16 * 1024 * 1024;
 
@@ -37,8 +37,6 @@ internal sealed class CloneGit
     public bool IsShallow => File.Exists(Path.Combine(_scratch, "shallow"));
 
     /// <summary>Runs a Git command, and returns its nonempty lines of output, each split at spaces and tabs.</summary>
-    /// <param name="arguments">The arguments after <c>git</c>.</param>
-    /// <param name="input">The text for the command's standard input.</param>
     /// <param name="mayFail">Whether to ignore a nonzero exit code.</param>
     /// <exception cref="IOException">The command timed out, or it failed and <paramref name="mayFail"/> is false.</exception>
     public string[][] Run(string[] arguments, string input = "", bool mayFail = false)
@@ -97,7 +95,7 @@ internal sealed class CloneGit
         start.Environment["GIT_NO_LAZY_FETCH"] = "1";
         using var process = Process.Start(start)!;
         using var printed = new MemoryStream();
-        // Serve all three pipes concurrently, so that Git can't block on a full pipe. The error text is discarded.
+        // Serve all three pipes concurrently, so that Git can't block on a full pipe.
         var output = process.StandardOutput.BaseStream.CopyToAsync(printed);
         var error = process.StandardError.ReadToEndAsync();
         var written = WriteAsync(process.StandardInput, input);

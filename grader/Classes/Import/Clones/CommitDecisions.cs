@@ -2,9 +2,9 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Matches the instructor's decisions to the commits of one student's Git clone.</summary>
 /// <remarks>
-/// <para>A <i>decision</i> is a row of <c>decisions.csv</c>. It can say that a commit 'counts', or override its submission time. For the
-/// clone <c>ana</c>, the row <c>ana~3f2a91c</c> names a commit. The row applies to that commit's whole <see cref="Snapshot"/>: all commits
-/// with the same graded files.</para>
+/// <para>A <i>decision</i> is a row of <c>decisions.csv</c>. For example, it can say that a commit 'counts', or override its submission
+/// time. For the clone <c>ana</c>, the row <c>ana~3f2a91c</c> names a commit. The row applies to that commit's whole
+/// <see cref="Snapshot"/>: all commits with the same graded files.</para>
 /// <para>The row <c>ana~uncommitted</c> applies to files that are not committed. These have no snapshot, so a null snapshot stands for them
 /// throughout this class, as in <see cref="CloneState.Snapshot"/>.</para>
 /// </remarks>

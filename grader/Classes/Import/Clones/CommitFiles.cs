@@ -12,7 +12,6 @@ namespace Labs.Grader.Classes;
 /// skeleton file, the content is known anyway.</param>
 internal sealed class CommitFiles(CloneGit git, GradedPaths paths, IReadOnlyList<SourceFile> skeleton)
 {
-    // The limit on the total size of one group of files.
     private const int GroupBytesMax = 64 * 1024 * 1024;
 
     // Git's file mode for a symbolic link.
