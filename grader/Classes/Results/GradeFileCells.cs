@@ -6,9 +6,9 @@ namespace Labs.Grader.Classes;
 /// <summary>Extracts the cells that can affect a score from a grade file (the table of grades from the learning platform), so that a
 /// relevant change to the file can be told from a harmless one.</summary>
 /// <remarks>
-/// <para>A <i>batch</i> grades one lab for the whole class, and its gradebook is out of date once an input changes. But the grade file is
-/// exported again before each upload, with new scores and perhaps new students, so comparing the whole file would raise false alarms.
-/// Instead, <see cref="BatchInputs"/> stores a hash for each relevant column, and one more for all remaining columns.</para>
+/// <para>A batch's gradebook is out of date once an input changes. But the grade file is exported again before each upload, with new scores
+/// and perhaps new students, so comparing the whole file would raise false alarms. Instead, <see cref="BatchInputs"/> stores a hash for
+/// each relevant column, and one more to detect relevant columns that appear later.</para>
 /// <para>This class supplies the lines to hash: one for each non-empty cell, made of the student's ids and the cell's text, as in
 /// "ana|1234|2 days". The hashes are kept in results folders, so any change to these lines would make existing results look out of
 /// date.</para>

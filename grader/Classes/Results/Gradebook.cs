@@ -13,7 +13,7 @@ internal static class Gradebook
     public static string Write(IReadOnlyList<GradedSubmission> graded, IReadOnlyList<StudentGrade> others)
     {
         var parts = graded.SelectMany(row => row.Result?.Tests ?? []).Select(test => test.Part).Distinct().Order(StringComparer.Ordinal);
-        // Each column has a heading, and a function that computes its cell. Null gives an empty cell.
+        // Null gives an empty cell.
         (string Name, Func<Line, object?> Cell)[] columns =
         [
             ("student", line => line.Row?.Submission.Name),
@@ -68,7 +68,6 @@ internal static class Gradebook
     {
         public LabResult? Result => Row?.Result;
 
-        // The student's entry in the roster, if there is one.
         public RosterStudent? Member => Grade?.Recipient.Member;
 
         public Person? Person => Grade?.Recipient.Person;

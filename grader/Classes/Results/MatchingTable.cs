@@ -9,9 +9,8 @@ namespace Labs.Grader.Classes;
 /// that nothing was lost.</summary>
 /// <remarks>
 /// <para>The table accounts for both inputs of a class. It has a row for each <i>entry</i> (a file or folder at the top of the download
-/// from the learning platform), and for each row of the roster. Each row gives an outcome, such as graded, replaced or ignored. This class
-/// only reports: <see cref="Authorship"/> has already done the matching.</para>
-/// <para>The file has all rows. The version for the terminal leaves out those that are <see cref="MatchingRow.IsRoutine"/>.</para>
+/// from the learning platform), and for each row of the roster. This class only reports: <see cref="Authorship"/> has already done the
+/// matching.</para>
 /// </remarks>
 internal sealed class MatchingTable
 {
@@ -56,7 +55,7 @@ internal sealed class MatchingTable
         ];
 
         // The caller fills in the source and the item. A matched student's row is routine, because the entry's row says the same. A student
-        // who is not enrolled comes only from the platform's grade file, which may cover other classes too.
+        // who is not enrolled usually comes from the platform's grade file, which may cover other classes too.
         MatchingRow RowOfStudent(RosterStudent member) =>
             claims.TryGetValue(member.Login, out var claim)
                 ? rowsBySubmission[claim.Submission.Name] with { By = claim.By, IsRoutine = true }

@@ -11,13 +11,12 @@ namespace Labs.Grader.Classes;
 /// <para>The folder holds the settings of the batch, a <see cref="SubmissionFolder"/> for each submission, and the files for the
 /// instructor, such as the <see cref="Gradebook"/>, the learning platform's <see cref="GradeFile"/> and web pages.
 /// <see cref="ResultsLayout"/> defines the names.</para>
-/// <para>A batch may be killed at any moment and then resumes from this folder, so every file must be written atomically: to a temporary
-/// file that is then renamed. Several machines may each grade a <i>shard</i> of the class into the same folder at the same time. And later
-/// releases must still be able to read the folder.</para>
+/// <para>A batch may be killed at any moment and then resumes from this folder, so this class must write every file atomically: to a
+/// temporary file that is then renamed. Several machines may each grade a <i>shard</i> of the class into the same folder at the same time.
+/// And later releases must still be able to read the folder.</para>
 /// </remarks>
 internal sealed class ResultsFolder(UserPath path)
 {
-    // Caches the settings file.
     private IReadOnlyList<BatchSettings>? _batches;
 
     public UserPath Folder => path;

@@ -4,7 +4,7 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>An extension is a duration or a new deadline. It comes from the <see cref="ExtensionColumns"/>, or from the status text in
 /// Moodle's worksheet, as in 'Extension granted until: ...'.</para>
-/// <para>Overlooking an extension would cost a student points, so text that can't be parsed is never dropped silently. In the most specific
+/// <para>Overlooking an extension would cost a student points, so an extension that can't be parsed is reported. In the most specific
 /// extension column, it is an error. In a more general column or in Moodle's status, it may be a mere remark, so it is returned as
 /// <i>unread</i>, and the instructor can be asked about it.</para>
 /// </remarks>

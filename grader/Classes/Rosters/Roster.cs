@@ -8,9 +8,9 @@ namespace Labs.Grader.Classes;
 /// which rows were skipped (<see cref="LeftOut"/>), and what is doubtful (<see cref="Notes"/>).</para>
 /// <para>A <i>section</i> is a subdivision of the class, such as the Monday tutorial. A <i>group</i> is the students who have the same
 /// group name. It is a <i>team</i> only if its members submit together, since a group may also be just a tutorial.</para>
-/// <para>To support another platform's grade file, derive from <see cref="GradeSheet"/>, call the new class in <c>GradeSheet.Of</c>, and
-/// add the name of the platform's import file to <c>GradeSheet.FileNames</c>. Then describe the file in
-/// <c>grader/reference/classes.md</c>.</para>
+/// <para>The subfolder <c>People</c> finds a student by id or name, and <c>Sheets</c> has each platform's grade file. To support another
+/// platform, derive from <see cref="GradeSheet"/>, call the new class in <c>GradeSheet.Of</c>, and add the name of the platform's import
+/// file to <c>GradeSheet.FileNames</c>. Then describe the file in <c>grader/reference/classes.md</c>.</para>
 /// </remarks>
 internal sealed class Roster(IReadOnlyList<RosterStudent> members)
 {

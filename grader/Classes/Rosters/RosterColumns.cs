@@ -10,7 +10,7 @@ namespace Labs.Grader.Classes;
 /// <para>Rosters come from registrars, learning platforms and instructors' own spreadsheets, so they have no fixed layout. A field gets the
 /// columns that the instructor has named with <c>--roster-column</c>, or else those with a known heading (see
 /// <see cref="HeadingMatcher"/>). If the table is a <i>grade file</i>, the table of grades from a platform, the platform's fixed positions
-/// are the last resort. Columns are identified by their zero-based indexes.</para>
+/// are the last resort.</para>
 /// <para>One roster may serve all labs. A column for another lab or part, such as 'Extension (paxos)' while 'raft' is graded, is used only
 /// if the instructor names it. A column that nothing accounts for might still affect a score, so it is listed as <see cref="Unknown"/>, and
 /// the instructor can be asked about it.</para>

@@ -63,7 +63,6 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
             Alike = similarFailures.Take(SimilarFailuresMax).ToArray(),
             // Negative if all fit. The template shows only a positive number.
             AlikeLeftOut = similarFailures.Count - SimilarFailuresMax,
-            // Groups of submissions with exactly the same sources.
             Identical = _resultsThatRan.GroupBy(result => result.SubmissionHash).Where(same => same.Count() > 1)
                 .Select(same => same.Select(result => _authorsBySubmission[result.Submission]).ToArray()).ToArray(),
         };
@@ -108,7 +107,8 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
 
     private static decimal MedianOf(decimal[] sorted) => (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
 
-    // Returns the bars of the histogram of final scores. Each is labeled with the lowest percentage that it covers.
+    // Returns the bars of the histogram of final scores. Each is labeled with the lowest percentage that it covers, except the bar for full
+    // points.
     private IEnumerable<object> Histogram()
     {
         int[] counts = new int[StudentTable.Shares + 1];

@@ -38,7 +38,6 @@ internal sealed class StudentTable(
             States = lines.CountBy(line => line.State).Where(state => state.Key.Length > 0)
                 .OrderByDescending(state => state.Value).Take(StateFiltersMax)
                 .Select(state => new { Name = state.Key, Count = state.Value }),
-            // Whether the optional columns "Days late" and "Release" are shown.
             HasDays = rows.Any(row => row.Lateness.Days > 0),
             HasReleases = rows.Select(row => row.Result?.Framework ?? "").Except([""]).Count() > 1,
         };
