@@ -1,6 +1,6 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>What a column of a roster (the table of a course's students) can mean.</summary>
+/// <summary>What a column of a roster can mean.</summary>
 /// <remarks>Instructors type these names, as in <c>--roster-column login=Account</c>, so renaming a member changes the command line. Each
 /// member needs an entry in <see cref="RosterWords.Headings"/>, which lists the headings by which its column is recognized.</remarks>
 internal enum RosterField

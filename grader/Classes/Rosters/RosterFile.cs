@@ -140,8 +140,7 @@ internal static class RosterFile
 
     private static void CheckNumbersAreUnique(string path, List<StudentLine> students)
     {
-        // Two students with the same number are an error. But many rows may have a zero or a word in place of a missing number, so only
-        // values with a digit from 1 to 9 are compared.
+        // Many rows may have a zero or a word in place of a missing number, so only values with a digit from 1 to 9 are compared.
         var owners = from line in students
                      from id in line.Student.Person.Ids
                      where id.Kind is IdKind.Canvas or IdKind.Moodle or IdKind.Brightspace or IdKind.Number

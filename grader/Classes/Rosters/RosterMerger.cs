@@ -4,7 +4,7 @@ namespace Labs.Grader.Classes;
 /// extensions from both files.</summary>
 /// <remarks>
 /// <para>Each row of the grade file is looked up on the roster by its ids and name. A row that matches one student with certainty is
-/// <i>paired</i> with that student, and adds its data to the student's. Any other row becomes an additional student, marked as not
+/// normally <i>paired</i> with that student, and adds its data to the student's. Any other row becomes an additional student, marked as not
 /// enrolled.</para>
 /// <para>An unpaired row may still resemble an unpaired student, as 'Ana Lima' resembles 'Ana Maria Lima'. It is then unclear whose time or
 /// extension the row holds. The merger doesn't guess, but marks each of the two as a possible duplicate of the other.</para>

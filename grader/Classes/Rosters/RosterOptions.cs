@@ -2,10 +2,9 @@ using Labs.Testing;
 
 namespace Labs.Grader.Classes;
 
-/// <summary>Says how to read a roster (the table of a course's students) or a learning platform's grade file.</summary>
+/// <summary>Says how to read a roster or a learning platform's grade file.</summary>
 /// <remarks>Columns are normally recognized by their headings. The instructor can correct that with <c>--roster-column FIELD=HEADING</c>,
-/// whose values <see cref="Parse"/> reads. The remaining properties come from other options, or describe the lab and the role of the
-/// file.</remarks>
+/// whose values <see cref="Parse"/> reads.</remarks>
 internal sealed record RosterOptions
 {
     /// <summary>The word that stands in place of a field in <c>--roster-column ignore=HEADING</c>.</summary>

@@ -69,7 +69,7 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
     public Person Person() => new(FullName(), Ids());
 
     /// <summary>Returns the login, or else the e-mail address up to the '@', or else a student number or another id.</summary>
-    /// <remarks>The row must have an id, as every row does that <see cref="WhyLeftOut"/> accepts.</remarks>
+    /// <remarks>The row must have an id, which holds if <see cref="WhyLeftOut"/> returns null.</remarks>
     public string Login() => All(RosterField.Login).Concat(All(RosterField.Email).Select(email => email.Split('@')[0]))
         .Concat(All(RosterField.Number)).Concat(All(RosterField.Id)).First();
 

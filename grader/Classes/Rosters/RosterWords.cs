@@ -5,8 +5,8 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>Write each entry in lowercase, without spaces or punctuation: 'Student ID' is listed as <c>studentid</c>. A space separates two
 /// entries.</para>
-/// <para>The entries of most lists must equal a whole text, or a whole word of it. But a list whose name ends in <c>Stems</c> is searched
-/// for as substrings, so a short entry there can match unrelated words.</para>
+/// <para>The entries of most lists must equal a whole text, or a whole word of it. But the entries of <c>Drafts</c>, and of the lists whose
+/// names end in <c>Stems</c>, are searched for as substrings, so a short entry there can match unrelated words.</para>
 /// </remarks>
 internal static class RosterWords
 {

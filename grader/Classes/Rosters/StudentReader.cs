@@ -3,9 +3,9 @@ using Labs.Testing;
 namespace Labs.Grader.Classes;
 
 /// <summary>Turns the rows of a roster into <see cref="RosterStudent"/> records, parsing and checking their cells on the way.</summary>
-/// <remarks>An invalid cell in a known column is usually an error that names the line. The main exception is Moodle, a learning platform
-/// that writes dates in more languages than the grader can parse. Such a date is kept as an <see cref="UnreadCell{T}"/>, so that the
-/// instructor can be asked about it later if it matters.</remarks>
+/// <remarks>An invalid cell in a known column is usually an error that names the line. The main exception is Moodle, which writes dates in
+/// more languages than the grader can parse. Such a date is kept as an <see cref="UnreadCell{T}"/>, so that the instructor can be asked
+/// about it later if it matters.</remarks>
 internal sealed class StudentReader
 {
     private readonly RosterColumns _columns;
@@ -66,7 +66,6 @@ internal sealed class StudentReader
         Array.Find(row.All(RosterField.Id), id => id.Any(char.IsLetter)) ?? login;
 
     // A cell may list all of the student's groups, as in 'Tuesday lab, Team 1'. If exactly one of them could be a team, that group is used.
-    // Otherwise the whole cell is the group's name.
     private static string GroupIn(string cell)
     {
         if (cell.Length == 0 || RosterWords.MeansNoGroup(cell)) return "";

@@ -5,7 +5,6 @@ namespace Labs.Grader.Classes;
 /// <remarks>No word list can cover all headings that instructors write, and silently skipping a column of extensions would cost students
 /// points. So the test is reversed: a column is unknown unless it is read or known to be harmless. <see cref="UnreadInput"/> then decides
 /// whether it could change a score, in which case the instructor is asked about it.</remarks>
-/// <param name="Columns">The header of the column's table.</param>
 /// <param name="IsAssignment">Whether the column is an assignment in a platform's gradebook. Assignments count as harmless, unless the name
 /// suggests extensions, as 'Slip days' does.</param>
 internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAssignment)

@@ -2,9 +2,10 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Looks up a student's ids in a table of people, allowing for the ways in which different systems write the same id.</summary>
 /// <remarks>
-/// <para>A hit is <i>exact</i> if the row has the same id of the same kind, ignoring case. It is <i>loose</i> if the kinds differ, or if
-/// the ids agree only in their <i>core</i>, which is the id without leading zeros or an e-mail domain. So the login 'ana' loosely matches
-/// 'ana@example.org', and '6833' loosely matches '0006833'. A loose hit is weaker evidence; see <see cref="IdHit.DoubtAbout"/>.</para>
+/// <para>A hit is <i>exact</i> if the row has the same id, ignoring case, and the kind fits: it is the same, or the student's id is of
+/// unknown kind. A hit is <i>loose</i> if the kind doesn't fit, or if the ids agree only in their <i>core</i>, which is the id without
+/// leading zeros or an e-mail domain. So the login 'ana' loosely matches 'ana@example.org', and '6833' loosely matches '0006833'. A loose
+/// hit is weaker evidence; see <see cref="IdHit.DoubtAbout"/>.</para>
 /// <para>The numbers that a learning platform (Canvas, Moodle or Brightspace) assigns could equal unrelated ids by chance, so they mostly
 /// match only their own kind. A row is an index into <c>people</c>.</para>
 /// </remarks>
@@ -94,9 +95,9 @@ internal sealed record IdHit(PersonId Id, int[] Rows, bool IsExact)
         return IsExact ? null : DoubtAboutLooseHit(row, likeness);
     }
 
-    // The weaker the id, the better the names must agree. Names that agree only partly, or can't be compared, are enough for an exact hit
-    // but not for a loose hit. Moodle's numbers are weak even when exact, because each assignment numbers its participants anew, and a
-    // group may have the same number as a student.
+    // The weaker the id, the better the names must agree. Names that agree only partly, or are in different scripts, are enough for an
+    // exact hit but not for a loose hit. Moodle's numbers are weak even when exact, because each assignment numbers its participants anew,
+    // and a group may have the same number as a student.
     private bool NameSpeaksAgainst(Likeness likeness) => likeness switch
     {
         Likeness.Different => true,

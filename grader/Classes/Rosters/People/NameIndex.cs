@@ -6,7 +6,7 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>A name is indexed under each <i>rotation</i>: its words joined without spaces, starting at each word in turn. So 'Jürgen Müller'
 /// has the keys 'jürgenmüller' and 'müllerjürgen'. If that finds nothing, a second index tries the <i>spellings</i> without accents, such
-/// as 'juergenmueller'. <see cref="PersonNames"/> produces both.</para>
+/// as 'juergenmueller'.</para>
 /// <para>The keys have no word boundaries, so a hit is only a candidate: 'Li Nan' also finds 'Lin An'. <see cref="LikenessOf"/> tells them
 /// apart. A row is an index into the list of people.</para>
 /// </remarks>

@@ -16,7 +16,7 @@ internal sealed record Person(string Name, IReadOnlyList<PersonId> Ids)
     /// <summary>The names that other sources have for the same student.</summary>
     public IReadOnlyList<string> OtherNames { get; init; } = [];
 
-    /// <summary>The name, or else the last id, which is the least reliable kind, such as a login; empty if there is neither.</summary>
+    /// <summary>The name, or else the least reliable id, such as a login; empty if there is neither.</summary>
     public string Label => Name.Length > 0 || Ids.Count == 0 ? Name : Ids[^1].Value;
 
     /// <summary>Whether any id is of unknown kind. For a submission's author, this means that only the name of a folder or a file is

@@ -75,7 +75,6 @@ internal sealed partial class BlackboardSheet : GradeSheet
     public override IEnumerable<int> Kept(GradeColumn assignment) =>
         new[] { _lastName, _firstName, _login, _number, assignment.Index }.OfType<int>();
 
-    // Refuses an assignment that is displayed as something other than points, such as a percentage.
     public override void Check(string path, GradeColumn assignment)
     {
         string display = GradeHeading().Match(assignment.Heading).Groups["display"].Value.Trim();
