@@ -7,14 +7,21 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>Compiles and runs the solutions that <see cref="MutantsCommand"/> has selected for one lab, and reports on them.</summary>
-/// <remarks>Each mode has one method, which returns whether the suite has judged all solutions as expected.</remarks>
+/// <summary>Does the work of <c>labs mutants</c> for one lab: tests the lab's suite by running it on solutions whose proper outcome is
+/// known.</summary>
+/// <remarks>
+/// <para>A <i>mutant</i> is the reference solution with a deliberate bug, which some scenario must detect (<i>kill</i>). A <i>variant</i>
+/// is another correct design, which must pass. <see cref="MutantsCommand"/> selects the solutions and calls one of the <c>Test</c> methods.
+/// Each compiles them, runs the trials, prints a report, and returns whether the suite judged every solution as expected.</para>
+/// <para>The results form a <see cref="KillMatrix"/>, which says how each solution did in each scenario. A scenario that kills no mutant is
+/// called <i>idle</i>.</para>
+/// </remarks>
 internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPlan plan, MutantsReport report, CancellationToken cancel)
 {
-    private readonly Stopwatch _watch = Stopwatch.StartNew();
+    private readonly Stopwatch _stopwatch = Stopwatch.StartNew();
     private readonly Lab _lab = suite.Suite.Lab;
 
-    /// <summary>The lower labs that the suite's models replace.</summary>
+    /// <summary>The earlier labs for which the suite's own fake (its <i>model</i> of that lab) replaces the reference solution.</summary>
     public required IReadOnlyList<string> Models { get; init; }
 
     /// <summary>The number of trials that run at the same time.</summary>
@@ -27,7 +34,7 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
 
     private string Title => Models.Count == 0 ? _lab.Name : $"{_lab.Name} on the model of {string.Join(" and ", Models)}";
 
-    /// <summary>Tests the lab's mutants, which must all compile.</summary>
+    /// <summary>Tests the mutants that the lab's author wrote, which must all compile.</summary>
     public bool TestMutants(IReadOnlyList<Mutant> mutants, MutantBank bank)
     {
         var compiler = new MutantCompiler(suite, catalog, checksBans: false, Models);
@@ -54,18 +61,22 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
         return ConcludeMutants(matrix);
     }
 
-    /// <summary>Tests variants. Unlike mutants, they must obey the compiler's rules for students' code.</summary>
-    /// <param name="allVariants">All of the lab's variants, to print the parts that have no stub; null if only some were selected.</param>
+    /// <summary>Tests variants, and incomplete solutions that must lose points (see <see cref="VariantVerdict"/>).</summary>
+    /// <remarks>Unlike mutants, these solutions must not use the APIs that are banned in students' code.</remarks>
+    /// <param name="allVariants">All such solutions of the lab, to warn about each part of the lab that has no <i>stub</i>, a solution that
+    /// skips the part's work; null if only some were selected.</param>
     public bool TestVariants(IReadOnlyList<Mutant> variants, IReadOnlyList<Mutant>? allVariants)
     {
         var compiler = new MutantCompiler(suite, catalog, checksBans: true, Models);
         var matrix = RunTrials(compiler.All(variants, "solution", cancel), reference: null, "solution");
         if (allVariants is not null) report.PrintPartsWithoutStub(plan.Scenarios, allVariants);
-        report.PrintVariants(matrix, Title, _watch.Elapsed);
+        report.PrintVariants(matrix, Title, _stopwatch.Elapsed);
         Save(matrix);
         return matrix.Results.All(result => VariantVerdict.Of(result).IsRight);
     }
 
+    // A kill counts only if the reference solution passes the scenario. "reference" is null to skip that check. "noun" is what the output
+    // calls a solution.
     private KillMatrix RunTrials(CompiledMutant[] compiled, WorkerJob? reference, string noun)
     {
         MutantResult[] results = [];
@@ -73,6 +84,7 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
         report.PrintDetail(
             $"{Count(compiled.Length, noun)}, {Count(plan.Scenarios.Count, "scenario")}, "
             + $"{Count(plan.TrialsOfAll, "trial")} for each, base seed {Seeds.Format(plan.BaseSeed)}.");
+        // Watch shows the progress, and returns when RunAll has finished.
         report.Watch(plan.TrialsOfAll * compiled.Length, RunAll);
         return new KillMatrix(plan.Scenarios, results);
 
@@ -81,9 +93,10 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
 
     private bool ConcludeMutants(KillMatrix matrix)
     {
-        report.PrintSummary(matrix, Title, _watch.Elapsed);
+        report.PrintSummary(matrix, Title, _stopwatch.Elapsed);
         Save(matrix);
-        // Each mutant must fail a scenario (be "dead"), and often enough. The reference solution must not fail.
+        // Each mutant must be killed by some scenario, and at least at the rate that its file demands. The reference solution must not
+        // fail.
         return matrix.Results.All(result => result.IsDead && result.TooRare is null && result.ReferenceFailures.Count == 0);
     }
 

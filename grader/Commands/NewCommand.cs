@@ -5,7 +5,8 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs new NAME</c>: creates a new lab.</summary>
+/// <summary>Implements <c>labs new NAME</c>, which generates a small working lab from templates, as a starting point for a lab's
+/// author.</summary>
 internal sealed class NewCommand(CommandContext context) : LabsCommand(
     context, "new", "Creates a small working lab, with tests, starter code and a solution, for you to turn into your own.")
 {
@@ -22,6 +23,8 @@ internal sealed class NewCommand(CommandContext context) : LabsCommand(
     protected override int Run(ParseResult parsed)
     {
         var lab = LabName.Parse(parsed.GetRequiredValue(_name));
+        // Outside a repository, the catalog lists the labs that came with the tool, which must never be changed. So make the current folder
+        // a course of its own, and write the lab there by clearing BuiltIn below.
         if (Catalog.IsBuiltIn)
         {
             NewCourse.Write(Catalog.Root);

@@ -5,11 +5,14 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>The answer to <c>labs --help</c>, which groups the commands by their users.</summary>
-/// <param name="audiences">The users and their commands; the students come first.</param>
+/// <summary>Prints <c>labs --help</c>. Unlike the parser's default help, it groups the commands by who uses them, such as students or
+/// instructors.</summary>
+/// <param name="audiences">The groups of users with their commands. The students must come first.</param>
+/// <param name="isInHandout">Tells whether the tool runs in a student's repository, where only the students' commands are
+/// described.</param>
 internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isInHandout) : SynchronousCommandLineAction
 {
-    /// <summary>The answer to <c>labs</c> without a command.</summary>
+    /// <summary>The error message for <c>labs</c> without a command.</summary>
     public static string FirstSteps => $"""
         no command given. To begin:
 
@@ -19,12 +22,13 @@ internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isI
           {ShellWord.Launcher} --help       lists the commands for students and course staff
         """;
 
-    /// <inheritdoc/>
+    /// <summary>Lets <c>--help</c> work even if the rest of the command line is incomplete or wrong.</summary>
     public override bool ClearsParseErrors => true;
 
     /// <inheritdoc/>
     public override int Invoke(ParseResult parseResult)
     {
+        // Subcommands inherit the root's help option, so 'labs grade --help' also ends up here. It gets the default help.
         if (parseResult.CommandResult.Command is not RootCommand root) return new HelpAction().Invoke(parseResult);
         var output = parseResult.InvocationConfiguration.Output;
         foreach (string line in isInHandout() ? ForStudents() : ForAll(root)) output.WriteLine(line);
@@ -38,7 +42,7 @@ internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isI
         $"  For LAB, write a name from '{ShellWord.Launcher} list'.",
     ];
 
-    // A small terminal shows only the end, so the example is there.
+    // This text is long, and a small terminal shows only its end, so the example comes last.
     private IEnumerable<string> ForAll(RootCommand root) =>
     [
         $"{root.Description}", "", "Usage:", "  labs COMMAND [options]",
@@ -49,22 +53,24 @@ internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isI
 
     private IEnumerable<string> ForStudents()
     {
-        string lab = ShellWord.Launcher;
-        var others = Audience.CommandsOf(audiences).Except(audiences[0].Commands).Select(command => command.Name);
+        string launcher = ShellWord.Launcher;
+        var staffCommands = Audience.CommandsOf(audiences).Except(audiences[0].Commands).Select(command => command.Name);
         return
         [
-            "Tests your code in labs/LAB/src, and explains its failures.", "", .. Example(), "", $"Usage: {lab} COMMAND [options]", "",
+            "Tests your code in labs/LAB/src, and explains its failures.", "", .. Example(), "",
+            $"Usage: {launcher} COMMAND [options]", "",
             .. Table(audiences[0]), "",
-            .. ReportLine.Prose($"Course staff also use: {string.Join(", ", others)}."), "",
+            .. ReportLine.Prose($"Course staff also use: {string.Join(", ", staffCommands)}."), "",
             "To begin, read labs/README.md. Then:",
-            $"  {lab} watch LAB         runs your code each time you save",
-            $"  {lab} grade LAB         shows your points, and the failure to fix first",
-            $"  {lab} COMMAND --help    lists the options of a command",
+            $"  {launcher} watch LAB         runs your code each time you save",
+            $"  {launcher} grade LAB         shows your points, and the failure to fix first",
+            $"  {launcher} COMMAND --help    lists the options of a command",
         ];
     }
 
     private IEnumerable<string> Table(Audience audience)
     {
+        // Use the longest name of all groups, so that the groups' tables line up.
         int width = Audience.CommandsOf(audiences).Max(command => command.Name.Length);
         return audience.Commands.Select(command => $"  {command.Name.PadRight(width)}  {command.Description}");
     }

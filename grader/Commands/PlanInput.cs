@@ -4,12 +4,17 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>The plan file that the command line names.</summary>
+/// <summary>Loads and validates the file given with <c>--plan</c>.</summary>
+/// <remarks>A <i>search</i> is a scenario that chooses its steps at random. A <i>plan</i> is the list of steps of one such trial, saved as
+/// text that users can edit. It is validated in two stages: <see cref="Read"/> checks the header, but only the running search can parse the
+/// steps, so the caller must pass the run's result to <see cref="Check"/>.</remarks>
+/// <param name="Scenario">The search that runs the plan.</param>
 internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario)
 {
-    /// <summary>Reads the plan, if the option is given.</summary>
-    /// <param name="replaced">The options that a plan replaces.</param>
-    /// <exception cref="InputException">The file can't be read, is not a plan, or doesn't belong to a search of the suite.</exception>
+    /// <summary>Reads the plan that <paramref name="option"/> names; returns null if the option is not given.</summary>
+    /// <param name="replaced">The options that conflict with a plan, because the file has its own scenario and seed.</param>
+    /// <exception cref="InputException">A conflicting option is given, or the file can't be read, is not a plan, or doesn't fit a search of
+    /// this lab.</exception>
     public static PlanInput? Read(
         ParseResult parsed, CommandContext context, Option<string?> option, ScenarioSource scenarios, params Option[] replaced)
     {
@@ -22,12 +27,14 @@ internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario
         if (!scenario.IsSearch) throw new InputException($"{path}: {scenario.Name} is not a search; name a scenario that begins with Search_");
         if (plan.Attempt.Servers > scenario.PlanServersMax)
             throw new InputException($"{path}: {scenario.Name} has at most {scenario.PlanServersMax} servers; change the line 'servers'");
+        // A plan in the lab's hidden folder is an instructor's test. Grading runs it on every student's code, and so tolerates message
+        // types that a submission doesn't have. Do the same here, to get the same run.
         bool isHidden = path.Full.Replace('\\', '/').Contains($"/{plan.Lab}/{Lab.HiddenFolder}/", StringComparison.Ordinal);
         return new PlanInput(path, isHidden ? plan.ForAnySolution() : plan, scenario);
     }
 
-    /// <summary>Checks that the search has understood all steps.</summary>
-    /// <exception cref="InputException">A step is wrong.</exception>
+    /// <summary>Reports a step that the search couldn't parse while it ran the plan, with the step's line in the file.</summary>
+    /// <exception cref="InputException">There is such a step.</exception>
     public void Check(TrialResult result)
     {
         if (result.Run.Search is { WrongStep: > 0 and int step })

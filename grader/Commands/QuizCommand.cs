@@ -11,11 +11,19 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs quiz LAB [DIR]</c>: asks questions about runs of a student's own code, on paper or in the terminal.</summary>
+/// <summary>Implements <c>labs quiz LAB [DIR]</c>, which tests whether students understand their own code by asking about its simulated
+/// runs.</summary>
+/// <remarks>
+/// <para>Without <c>DIR</c>, a student practises in the terminal. With <c>DIR</c>, the submissions of a whole class, an instructor gets a
+/// printable <i>sheet</i> of questions and an answer key for each student. The class is read in the same way as for <c>labs batch</c>. In
+/// both modes, the questions come from runs of the lab's <i>searches</i>, the scenarios that choose their steps at random.</para>
+/// <para><c>Authorship.Questions</c> are not quiz questions. They are the cases in which the instructor must decide which submission counts
+/// for which student.</para>
+/// </remarks>
 internal sealed class QuizCommand(CommandContext context) : LabsCommand(
     context, "quiz", "Asks questions about runs of your solution, or writes a sheet of questions and a key for each student of a class.")
 {
-    private readonly Argument<string?> _class = new("DIR")
+    private readonly Argument<string?> _classSubmissions = new("DIR")
     {
         Arity = ArgumentArity.ZeroOrOne,
         Description = "The submissions of the class, as for 'labs batch'; without it, you practise with your own solution",
@@ -39,15 +47,15 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
     private readonly Option<string?> _part = Inputs.Part();
     private readonly Option<ulong?> _seed = Inputs.Seed("Practise with the questions of this seed (default: new questions)");
 
-    private Option[] OptionsOfClass => [_out, _seedSecret, _resume, .. _classOptions.All, _gradeFile, _jobs, _requireIsolation];
+    private Option[] ClassOnlyOptions => [_out, _seedSecret, _resume, .. _classOptions.All, _gradeFile, _jobs, _requireIsolation];
 
     protected override Symbol[] Symbols =>
-        [LabArgument, _class, .. OptionsOfClass, _part, ReferenceOption, ModelOption, _seed, SubmissionOption];
+        [LabArgument, _classSubmissions, .. ClassOnlyOptions, _part, ReferenceOption, ModelOption, _seed, SubmissionOption];
 
     protected override int Run(ParseResult parsed)
     {
-        var download = Context.PathOf(parsed.GetValue(_class));
-        if (download is null && Inputs.FirstGiven(parsed, OptionsOfClass) is { } forClass)
+        var download = Context.PathOf(parsed.GetValue(_classSubmissions));
+        if (download is null && Inputs.FirstGiven(parsed, ClassOnlyOptions) is { } forClass)
             throw new InputException($"{forClass.Name} is for a class; add the class's folder or download as the second argument");
         if (download is not null && Inputs.FirstGiven(parsed, _seed, SubmissionOption) is { } forPractice)
             throw new InputException($"{forPractice.Name} is for practice, and can't be combined with a class; remove it");
@@ -55,7 +63,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         var choice = ChoiceOf(parsed);
         choice.CheckReferences(suite.Suite.Lab);
         string? parts = parsed.GetValue(_part);
-        // Students see the runs of a quiz.
+        // The questions show students what happened in a run, so hidden scenarios must not be used.
         Scenario[] searches = [.. ScenarioChoice.Choose(suite.Suite, parts, patterns: null).Where(one => one.IsSearch && !one.IsHidden)];
         if (searches.Length == 0)
             throw new InputException($"the questions come from the runs of a search, and {(parts is null ? "this lab" : $"part {parts}")} has none");
@@ -74,19 +82,20 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         return right == questions.Count ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
-    private int Write(ParseResult parsed, UserPath download, BuiltSuite suite, SubmissionChoice course, Scenario[] searches)
+    // Writes the sheets and keys for a class. "choice" names no submission here. It only says which earlier labs are replaced by a
+    private int Write(ParseResult parsed, UserPath download, BuiltSuite suite, SubmissionChoice choice, Scenario[] searches)
     {
         var lab = suite.Suite.Lab;
         var path = PathOf(parsed, _out) ?? throw new InputException("--out is missing; add --out DIR, the folder for the sheets and keys");
         var secret = SeedSecret.Choose(PathOf(parsed, _seedSecret), seed: null, lab.Name, Context.Error)
             ?? throw new InputException("--seed-secret is missing; add --seed-secret FILE, so that students can't compute their sheets");
         var results = new ResultsFolder(path);
-        var import = Import(parsed, download, results, course, lab);
+        var import = Import(parsed, download, results, choice, lab);
         var quiz = new ClassQuiz
         {
             Students = Examinee.All(import),
             Suite = suite,
-            Course = course,
+            Course = choice,
             Scenarios = searches,
             Secret = secret,
             RequiredSandbox = parsed.GetValue(_requireIsolation) ? ProcessSandbox.Needed : SandboxFeatures.None,
@@ -94,14 +103,16 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         var folder = new QuizFolder(path, lab);
         folder.Open(quiz.Students.Select(student => student.FileName).ToHashSet(), parsed.GetValue(_resume));
         foreach (string line in import.Facts().Concat(import.Warnings())) Context.Print(PlainText.Lines(line));
-        ReportQuestions(import, results);
+        ReportUnresolvedCases(import, results);
+        // Reading the class has only planned the copies of the students' files. Make them before anything is compiled.
         import.Listing.Unpacker.Write();
 
         if (ProcessSandbox.WarningFor(ProcessSandbox.Probe()) is { } warning) Context.Print(warning);
+        // "done" counts all finished students, "made" the new sheets, and "empty" the new sheets that have no questions.
         int done = 0, made = 0, empty = 0;
         var printing = new Lock();
         Context.Print($"Making {Count(quiz.Students.Count, "sheet")}. If you press Ctrl-C, --resume continues from there.");
-        quiz.Write(folder, Inputs.JobsIn(parsed, _jobs), Finished, Context.Cancel);
+        quiz.Write(folder, Inputs.JobsIn(parsed, _jobs), OnStudentDone, Context.Cancel);
         foreach (var (student, reason) in quiz.Failed)
             Context.Error.WriteLine($"labs: {PlainText.Line(student)}: {PlainText.Lines(reason)}");
         int kept = done - made - quiz.Failed.Count;
@@ -109,9 +120,11 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
             + (kept > 0 ? $", and kept {kept:N0}." : ".")
             + (made + kept > 0 ? $" Print {path.Combine(QuizFolder.PrintName)}, and keep {path.Combine("keys")} to yourself." : ""));
         if (!quiz.Failed.IsEmpty) return ExitStatus.GraderFailed;
+        // PointsLost (status 1) tells a script that some submissions still need the instructor's decision.
         return import.Authorship.Questions.Count == 0 ? ExitStatus.Passed : ExitStatus.PointsLost;
 
-        void Finished(Sheet? sheet)
+        // Called from any thread. The sheet is null if --resume has kept the existing sheet, or if the grader failed.
+        void OnStudentDone(Sheet? sheet)
         {
             lock (printing)
             {
@@ -124,21 +137,22 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         }
     }
 
-    private ClassImport Import(ParseResult parsed, UserPath download, ResultsFolder results, SubmissionChoice course, Lab lab)
+    private ClassImport Import(ParseResult parsed, UserPath download, ResultsFolder results, SubmissionChoice choice, Lab lab)
     {
-        var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), new LabNames(lab.Name, course.Catalog.Labs()));
-        string[] replaced = [.. course.WithReference, .. course.ModelsOf(lab)];
-        settings = settings.For(course.Catalog, lab, replaced) with { Decisions = Decisions.Read(results.Folder) };
+        var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), new LabNames(lab.Name, choice.Catalog.Labs()));
+        string[] replaced = [.. choice.WithReference, .. choice.ModelsOf(lab)];
+        settings = settings.For(choice.Catalog, lab, replaced) with { Decisions = Decisions.Read(results.Folder) };
         return ClassImport.Read(download, results.Layout, settings);
     }
 
-    private void ReportQuestions(ClassImport import, ResultsFolder results)
+    // Lists the submissions that the instructor must still assign to a student, and writes the CSV file in which to enter the decisions.
+    private void ReportUnresolvedCases(ClassImport import, ResultsFolder results)
     {
-        var questions = import.Authorship.Questions;
-        if (questions.Count == 0) return;
-        if (import.Settings.Decisions.ToCsv(questions) is { } decisions) results.Write(Decisions.FileName, decisions);
-        Context.Print($"{Count(questions.Count, "case")} {(questions.Count == 1 ? "is" : "are")} unresolved, so no student gets a sheet for these submissions:");
-        foreach (var question in questions) Context.Print($"  {PlainText.Line(question.Problem)}.");
+        var cases = import.Authorship.Questions;
+        if (cases.Count == 0) return;
+        if (import.Settings.Decisions.ToCsv(cases) is { } decisions) results.Write(Decisions.FileName, decisions);
+        Context.Print($"{Count(cases.Count, "case")} {(cases.Count == 1 ? "is" : "are")} unresolved, so no student gets a sheet for these submissions:");
+        foreach (var unresolved in cases) Context.Print($"  {PlainText.Line(unresolved.Problem)}.");
         Context.Print($"To decide, open {results.Folder.Combine(Decisions.FileName)}, or replace it with that of the batch. In the column 'student', "
             + "write the login beside each submission that counts, or 'ignore'. Then repeat the command with --resume.");
     }

@@ -9,7 +9,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs replay LAB</c>: runs one trial again and prints its events.</summary>
+/// <summary>Implements <c>labs replay</c>, which runs one trial again and prints its events, so that a student can see how it
+/// failed.</summary>
+/// <remarks>
+/// <para>The trial is named by <c>--scenario</c> and <c>--seed</c>, or by a file, or else is the failure that was shown last. There are two
+/// kinds of file. A <i>schedule</i> lists the faults and delays that may happen. A <i>plan</i> lists the steps of a randomized scenario (a
+/// <i>search</i>) as editable text.</para>
+/// <para>The trial runs twice: as in a grade, for the verdict, and with tracing, for the events. The runs can differ, for example if the
+/// student's logging has side effects, and the command then doesn't exit as passed.</para>
+/// </remarks>
 internal sealed class ReplayCommand(CommandContext context) : LabsCommand(context, "replay", "Repeats one trial and shows its events.")
 {
     private readonly Argument<string> _lab = Inputs.Lab(context, " (default: that of the last failure)", isOptional: true);
@@ -52,7 +60,7 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 
     protected override void Validate(CommandResult result) => Inputs.RequireTrial(result, _lab, [_schedule, _plan], _scenario, _seed);
 
-    private static (string Name, object? Value)[] Fields(TraceEvent happened, LoadedSubmission submission) =>
+    private static (string Name, object? Value)[] TraceFileFields(TraceEvent happened, LoadedSubmission submission) =>
     [
         ("id", happened.Id), ("cause", happened.Cause), ("call", happened.Call), ("incarnation", happened.Incarnation),
         ("peer", happened.Peer), ("type", happened.Type), ("size", happened.Size),
@@ -67,14 +75,15 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         var last = Inputs.FirstGiven(parsed, _scenario, _schedule, _plan) is null ? LastFailure.In(Catalog, parsed.GetValue(_lab)) : null;
         var suite = Catalog.Open(last?.Lab ?? parsed.GetRequiredValue(_lab));
         var scenarios = new ScenarioSource(Catalog, suite, Context.Cancel);
-        var trial = Choose(parsed, scenarios, last);
+        var trial = ChooseTrial(parsed, scenarios, last);
         var scenario = scenarios.Find(trial.Name);
         var submission = scenarios.Load(ChoiceOf(parsed).OnCodeOf(last, Context.Print));
 
-        var (graded, traced) = Repeat(trial, scenario, submission);
+        var (graded, traced) = RunTwice(trial, scenario, submission);
 
         var events = new EventLines(parsed.GetValue(_server), parsed.GetValue(_last));
-        var place = submission.InTerminal(Catalog).Offering(CommandFor(parsed, trial, scenario, submission.Replay));
+        // Tells the report how to show source paths, and which command to suggest for repeating this run.
+        var place = submission.InTerminal(Catalog).Offering(ReplayCommandFor(parsed, trial, scenario, submission.Replay));
         var report = new ReplayReport(Screen.Open(Context), events, place)
         {
             IsVerbose = parsed.GetValue(_verbose),
@@ -88,15 +97,19 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 
         if (trace is not null) WriteTrace(trace, traced, submission);
         if (html is not null) WritePicture(html, shown, report);
+        // Print the result again if the events have pushed it off the screen.
         report.PrintReminder();
+        // Save the trial, so that a debugger or a later command can repeat it without being told its seed.
         shown.Keep(html?.Full);
         return StatusOf(scenario, graded, traced, caveat);
     }
 
-    private ChosenTrial Choose(ParseResult parsed, ScenarioSource scenarios, ShownTrial? last)
+    // "last" is the failure that was shown last; null if the command line names a trial.
+    private ChosenTrial ChooseTrial(ParseResult parsed, ScenarioSource scenarios, ShownTrial? last)
     {
         if (last is not null)
         {
+            // A schedule without keys allows all faults, as in an ordinary trial. A schedule with keys allows only the listed ones.
             bool isShrunk = last.Attempt.Schedule.Keys is not null;
             return new ChosenTrial(last.Scenario, last.Attempt.Seed, isShrunk ? last.Attempt : null) { IsLastShrunk = isShrunk };
         }
@@ -112,21 +125,26 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         return new ChosenTrial(parsed.GetRequiredValue(_scenario)!, parsed.GetRequiredValue(_seed)!.Value, Attempt: null);
     }
 
-    private (TrialResult Graded, TrialResult Traced) Repeat(ChosenTrial trial, Scenario scenario, LoadedSubmission submission)
+    private (TrialResult Graded, TrialResult Traced) RunTwice(ChosenTrial trial, Scenario scenario, LoadedSubmission submission)
     {
         var request = trial.Attempt is null ? new TrialRequest(scenario.Name, 0, trial.Seed) : TrialRequest.For(scenario, trial.Attempt);
+        // Schedule.Everything leaves the run as it is, but makes it record its faults and delays. KeepFields records the values of the
+        // fields in the student's objects.
         var asTraced = request with { KeepTrace = true, KeepFields = true, Schedule = request.Schedule ?? Schedule.Everything };
         var (graded, traced) = TrialReplay.Run(submission.Job, request, asTraced, Context.Cancel);
         trial.Plan?.Check(graded);
         return (graded, traced);
     }
 
-    private string CommandFor(ParseResult parsed, ChosenTrial trial, Scenario scenario, SuggestedCommands replay)
+    private string ReplayCommandFor(ParseResult parsed, ChosenTrial trial, Scenario scenario, SuggestedCommands commands)
     {
-        if (trial.IsLastShrunk) return replay.ForLast("replay");
-        return trial.Plan is { } plan ? replay.Plan(plan.Path.Shown) : replay.For(scenario.Name, trial.Seed, parsed.GetValue(_schedule));
+        if (trial.IsLastShrunk) return commands.ForLast("replay");
+        return trial.Plan is { } plan
+            ? commands.Plan(plan.Path.Shown)
+            : commands.For(scenario.Name, trial.Seed, parsed.GetValue(_schedule));
     }
 
+    // Returns a warning if another release recorded the trial, so that it may run differently today; otherwise null.
     private string? CaveatAbout(ParseResult parsed, ChosenTrial trial, Scenario scenario, TrialResult graded)
     {
         string? release = trial.Plan?.Plan.Release ?? parsed.GetValue(_release);
@@ -143,8 +161,9 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 
     private static void WriteTrace(UserPath path, TrialResult traced, LoadedSubmission submission) =>
         OutputFile.Write(path, stream => TraceFile.Write(stream, traced.Run.Trace.Select(happened =>
-            (happened.At, happened.Node, happened.Kind, submission.FromHere(happened.Text), Fields(happened, submission)))));
+            (happened.At, happened.Node, happened.Kind, submission.FromHere(happened.Text), TraceFileFields(happened, submission)))));
 
+    // The picture is an HTML page with a diagram of the run.
     private static void WritePicture(UserPath path, ShownFailure shown, ReplayReport report)
     {
         OutputFile.Write(path, shown.Page() ?? throw new GraderException($"the picture {path.Shown} could not be made"));
@@ -154,19 +173,22 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
     private static int StatusOf(Scenario scenario, TrialResult graded, TrialResult traced, string? caveat)
     {
         if (graded.Verdict != Verdict.Passed || !ShownFailure.IsSameRun(scenario, graded, traced)) return ExitStatus.PointsLost;
+        // With a caveat, a pass proves nothing: this may not be the run that once failed.
         return caveat is null ? ExitStatus.Passed : ExitStatus.Undecided;
     }
 
     /// <summary>The trial that the command line names: by a seed, by a file, or as the last failure.</summary>
-    /// <param name="Name">The scenario's name as it was given, which may be a former one.</param>
-    /// <param name="Attempt">The faults or steps; null if the seed alone decides them.</param>
+    /// <param name="Name">The scenario's name as it was given. It may be a former name, which can reveal the release that recorded the
+    /// trial.</param>
+    /// <param name="Attempt">The faults or steps to replay; null if the seed alone decides them.</param>
     private sealed record ChosenTrial(string Name, ulong Seed, Attempt? Attempt)
     {
         public PlanInput? Plan { get; init; }
 
         public ScheduleFile? Schedule { get; init; }
 
-        /// <summary>Whether it is the last failure after shrinking, which no seed can name.</summary>
+        /// <summary>Whether this is the last failure, and that was shrunk (reduced to the faults it needs), so that its seed alone would
+        /// give a different run.</summary>
         public bool IsLastShrunk { get; init; }
     }
 }

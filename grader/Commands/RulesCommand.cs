@@ -7,7 +7,15 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs rules LAB</c>: checks that the handout, the suite and the mutants agree on the lab's rules.</summary>
+/// <summary>Implements <c>labs rules LAB</c>, which checks for a lab's author that the suite demands only what students were told, and that
+/// its checks can fail.</summary>
+/// <remarks>
+/// <para>A <i>rule</i> is one requirement on students' code, declared in the suite's class <c>Rules</c>. Each rule must appear in the
+/// tables of the lab's README, and needs a <i>mutant</i>: a solution with a deliberate bug that breaks the rule.</para>
+/// <para>By default, a mutant only has to name the rule in its file. With <c>--search</c> or <c>--rule</c>, the mutants are also run. The
+/// violation must then show up in a <i>search</i> (a scenario with random steps), unless the rule says that only a scripted (<i>staged</i>)
+/// scenario can check it.</para>
+/// </remarks>
 internal sealed class RulesCommand(CommandContext context)
     : LabsCommand(context, "rules", "Checks that each rule of a lab's suite is stated in the README, and is broken by some mutant.")
 {
@@ -26,6 +34,7 @@ internal sealed class RulesCommand(CommandContext context)
     protected override int Run(ParseResult parsed)
     {
         var built = OpenLab(parsed);
+        // KeptRules omits the rules of the parts that the course has dropped from the lab.
         var rules = built.Suite.KeptRules;
         string[] chosenIds = parsed.GetValue(_rules) ?? [];
         CheckIds(built.Suite.Lab.Name, rules, chosenIds);
@@ -33,7 +42,6 @@ internal sealed class RulesCommand(CommandContext context)
         var readme = new RuleTables(Path.Combine(Catalog.LabsFolder, built.Suite.Lab.Name), built.Suite);
         if (parsed.GetValue(_write)) readme.Write();
 
-        // The evidence for a rule is a mutant that breaks it.
         var evidence = new RuleEvidence(Catalog, built, parsed.GetValue(_seed));
         foreach (string warning in evidence.Warnings) Context.Error.WriteLine($"Warning: {warning}");
         var problems = FindProblems(built, readme, evidence);
@@ -42,6 +50,7 @@ internal sealed class RulesCommand(CommandContext context)
         var threads = new TrialThreads(Inputs.JobsIn(parsed, _jobs), Context);
         if (parsed.GetValue(_search) || chosenIds.Length > 0)
         {
+            // No scenario gets more trials than in a grade, so the default of TrialsMax means no further limit.
             int trials = parsed.GetValue(_trials) ?? TrialsMax;
             bool areAllBroken = evidence.Run(rule => chosenIds.Length == 0 || chosenIds.Contains(rule.Id), trials, threads);
             if (!areAllBroken) return ExitStatus.PointsLost;
@@ -63,10 +72,10 @@ internal sealed class RulesCommand(CommandContext context)
     [
         .. readme.Problems(),
         .. evidence.Problems(),
-        // Checks in hidden scenarios that belong to no rule, and rules that are created there.
+        // Students can't read hidden scenarios, so every check and time limit in them must come from a rule that the README states.
         .. LooseChecks.InHidden(built),
         .. UnstatedTimeLimits.InHidden(built),
-        // Declared properties that demand nothing in a whole grade.
+        // Properties of a protocol that apply in no trial of a grade, and so test nothing. This may run the reference solution.
         .. UnusedProperties.In(built.Suite, () => TrustedSolution.Load(Catalog, built, null, []), Context.Cancel),
     ];
 
@@ -81,11 +90,11 @@ internal sealed class RulesCommand(CommandContext context)
             Context.Print($"  Only a staged scenario checks {rule.Id}: {rule.OnlyStaged}");
     }
 
-    // A rule with general hints comes from the framework, and needs no mutant.
+    // Returns the end of the success message. Only the framework's own rules have GeneralHints, and those rules need no mutant.
     private static string ClauseOnMutants(IReadOnlyList<Rule> rules)
     {
-        int ofFramework = rules.Count(rule => rule.GeneralHints is not null);
-        if (ofFramework == 0) return ", and each has a mutant";
-        return ofFramework < rules.Count ? ", and each that you have added has a mutant" : "";
+        int frameworkRules = rules.Count(rule => rule.GeneralHints is not null);
+        if (frameworkRules == 0) return ", and each has a mutant";
+        return frameworkRules < rules.Count ? ", and each that you have added has a mutant" : "";
     }
 }

@@ -11,7 +11,9 @@ using Labs.Wire;
 
 namespace Labs.Grader.Commands;
 
-/// <content><c>labs run LAB --input DIR</c>: runs a submission whose workers read and write files.</content>
+/// <content><c>labs run LAB --input DIR</c>: runs a batch job, such as MapReduce, on real processes. The workers are processes with the
+/// student's code, which share a folder with copies of the input files. Some are killed and restarted at random, and the output must still
+/// equal that of the lab's sequential implementation.</content>
 internal sealed partial class RunCommand
 {
     private const int WorkersDefault = 4;
@@ -28,11 +30,12 @@ internal sealed partial class RunCommand
     {
         string lab = suite.Suite.Lab.Name;
         var deployment = BuiltSuite.LoadJobDeployment(suite.Files) ?? throw new InputException($"{lab} does not work on files; leave out --input");
-        Option[] others = [.. ServiceOptions, _scenario, _seed];
-        if (Inputs.FirstGiven(parsed, others) is { } other)
+        Option[] forbidden = [.. ServiceOptions, _scenario, _seed];
+        if (Inputs.FirstGiven(parsed, forbidden) is { } other)
             throw new InputException($"{other.Name} can't be used with --input");
 
         using var folder = JobFolder.Create(input);
+        // The correct output, as text by file name. Input and output share one folder, so their names must not collide.
         var expected = deployment.Compute(folder.Inputs);
         if (expected.Keys.FirstOrDefault(folder.Inputs.ContainsKey) is { } taken)
             throw new InputException($"{input} contains '{taken}', which is the name of an output file; use a folder without old output");
@@ -40,10 +43,12 @@ internal sealed partial class RunCommand
         var submission = LoadedSubmission.Load(suite, ChoiceWithoutModels(parsed), Context.Cancel, isSimulated: false);
         int workers = parsed.GetValue(_workers) ?? WorkersDefault;
         Context.Print($"{lab}, {submission.Name}: {workers} workers on {folder.Inputs.Count} files.");
+        // These input files have names that the shared folder doesn't allow.
         foreach (string name in folder.Skipped)
             Context.Print($"skipped {PlainText.Line(name)}: {SharedFileName.Rule}");
         using var run = new JobRun(suite.Files, submission, folder, workers, Context.Print);
-        string? failure = run.Run(Context.Cancel) ?? Difference(expected, folder);
+        // Run returns the reason for a failure, or null if the job has finished.
+        string? failure = run.Run(Context.Cancel) ?? FirstDifference(expected, folder);
         string time = string.Create(CultureInfo.InvariantCulture, $"{run.Elapsed.TotalSeconds:0.0} s and {Quantity.Count(run.Kills, "kill")}");
         if (failure is not null)
         {
@@ -56,7 +61,8 @@ internal sealed partial class RunCommand
         return ExitStatus.Passed;
     }
 
-    private static string? Difference(IReadOnlyDictionary<string, string> expected, JobFolder folder)
+    // Describes the first expected file that is missing or wrong; null if all match. Other files in the folder are ignored.
+    private static string? FirstDifference(IReadOnlyDictionary<string, string> expected, JobFolder folder)
     {
         foreach (var (name, text) in expected)
         {

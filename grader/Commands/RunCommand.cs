@@ -8,16 +8,23 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs run LAB</c>: runs a submission as a real service, with a prompt or under load.</summary>
-/// <remarks>The first of these modes that applies is run: a job on files (<c>--input</c>); a scenario (<c>--scenario</c>); a comparison of
-/// load tests (several <c>--reads</c>); a load test (any of <see cref="LoadOptions"/>); or the prompt.</remarks>
+/// <summary>Implements <c>labs run LAB</c>, which runs a submission outside the simulator, as real processes with real time and
+/// disks.</summary>
+/// <remarks>
+/// <para>This class validates the options, compiles the submission, and starts a mode. How to run a particular lab's servers and clients is
+/// described by the suite's <see cref="Deployment"/>.</para>
+/// <para>The first mode that applies is used: a batch job on files (<c>--input</c>, in <c>RunCommand.Jobs.cs</c>); one of the suite's
+/// scenarios (<c>--scenario</c>); a comparison of load tests (several <c>--reads</c>); a load test (any of <see cref="LoadTestOptions"/>);
+/// or else a prompt at which the user types operations. Each mode refuses the options of the others, so add a new option to the lists that
+/// they check.</para>
+/// </remarks>
 internal sealed partial class RunCommand(CommandContext context)
     : LabsCommand(context, "run", "Runs a submission as real processes, with a prompt or with a load test.")
 {
     private const int PromptClients = 8;
     private const int LoadClientsDefault = 10;
 
-    // No scenario has more clients.
+    // The clients are started before the scenario runs, so this must be at least as many as any scenario uses.
     private const int ScenarioClients = 16;
 
     private static readonly TimeSpan DurationDefault = TimeSpan.FromSeconds(10);
@@ -55,10 +62,10 @@ internal sealed partial class RunCommand(CommandContext context)
         _scenario, _seed, _input, _workers, _output,
     ];
 
-    private Option[] LoadOptions => [_clients, _duration, _faults, _history, _json, _gets];
+    private Option[] LoadTestOptions => [_clients, _duration, _faults, _history, _json, _gets];
 
     // The options of the prompt and of load tests, which a job and a scenario refuse.
-    private Option[] ServiceOptions => [_servers, _data, .. LoadOptions, _reads];
+    private Option[] ServiceOptions => [_servers, _data, .. LoadTestOptions, _reads];
 
     protected override int Run(ParseResult parsed)
     {
@@ -66,13 +73,13 @@ internal sealed partial class RunCommand(CommandContext context)
         if (PathOf(parsed, _input) is { } input) return RunJob(parsed, suite, input);
         if (Inputs.FirstGiven(parsed, _workers, _output) is { } jobOption)
             throw new InputException($"{jobOption.Name} needs --input, the folder with the files that the workers read");
-        var deployment = BuiltSuite.LoadDeployment(suite.Files) ?? throw new InputException(NoService(suite));
+        var deployment = BuiltSuite.LoadDeployment(suite.Files) ?? throw new InputException(NoServiceMessage(suite));
         if (parsed.GetValue(_scenario) is { } name) return RunScenario(parsed, suite, deployment, name);
         if (parsed.GetResult(_seed) is not null) throw new InputException("--seed needs --scenario: only a scenario draws its faults from a seed");
 
         string lab = suite.Suite.Lab.Name;
-        var service = new ServiceChoice(suite, deployment, Servers(parsed, lab, deployment), ReadModes(parsed, lab, deployment));
-        bool isLoadTest = service.ReadModes.Length > 1 || Inputs.FirstGiven(parsed, LoadOptions) is not null;
+        var service = new ServiceChoice(suite, deployment, Servers(parsed, lab, deployment), ReadModesOf(parsed, lab, deployment));
+        bool isLoadTest = service.ReadModes.Length > 1 || Inputs.FirstGiven(parsed, LoadTestOptions) is not null;
         return isLoadTest ? RunLoadTest(parsed, service) : RunPrompt(parsed, service);
     }
 
@@ -86,13 +93,16 @@ internal sealed partial class RunCommand(CommandContext context)
 
     private int RunLoadTest(ParseResult parsed, ServiceChoice service)
     {
-        var plan = Plan(parsed, service.Lab, service.Deployment);
+        var plan = LoadPlanOf(parsed, service.Lab, service.Deployment);
         var choice = ChoiceWithoutModels(parsed);
         using var disks = DiskFolder.Open(PathOf(parsed, _data), service.Lab, service.Servers);
+        // Number counts the runs on these disks, including this one. Data from earlier runs would make correct answers look wrong, unless
+        // the test can avoid that data by using fresh keys.
         if (disks.Number > 1 && service.Deployment is ServiceDeployment { HasOnlyNewKeys: false })
             throw new InputException($"the answers of {service.Lab} depend on all earlier operations, so its load test needs empty disks; leave out --data, or name a new folder");
 
-        // Clerks also try the spares, so a load test has them only if the members change, or may have changed in an earlier run.
+        // Spares are extra servers that can join the group later. There is one for each server, and their numbers follow the servers'.
+        // Clients try the spares too, so a load test gets spares only if it changes the membership, or if an earlier run may have done so.
         bool hasDisksOfSpares = Enumerable.Range(service.Servers, service.Servers).Select(Deployment.ServerAddress).Any(disks.Has);
         bool mayChangeMembers = plan.Faults.Contains(FaultKind.Members) || hasDisksOfSpares;
         var request = Compile(service, choice, parsed.GetValue(_clients) ?? LoadClientsDefault, mayChangeMembers);
@@ -113,6 +123,7 @@ internal sealed partial class RunCommand(CommandContext context)
         };
     }
 
+    // A course may replace earlier labs by fakes (models) by default. A real run never uses them, and an empty list overrides that default.
     private SubmissionChoice ChoiceWithoutModels(ParseResult parsed) => ChoiceOf(parsed) with { WithModel = [] };
 
     private int RunScenario(ParseResult parsed, BuiltSuite suite, Deployment deployment, string name)
@@ -121,15 +132,17 @@ internal sealed partial class RunCommand(CommandContext context)
             throw new InputException($"{other.Name} can't be used with --scenario: the scenario says what happens");
         var scenario = ScenarioChoice.Find(suite.Suite, name);
         if (!deployment.Scenarios.Contains(scenario.Name))
-            throw new InputException(OnlySimulated(suite.Suite.Lab.Name, scenario.Name, deployment));
+            throw new InputException(OnlySimulatedMessage(suite.Suite.Lab.Name, scenario.Name, deployment));
         var choice = ChoiceWithoutModels(parsed);
         using var disks = DiskFolder.Open(null, suite.Suite.Lab.Name, scenario.Servers);
         var request = new RunRequest(
             suite, deployment, LoadedSubmission.Load(suite, choice, Context.Cancel), scenario.Servers, ScenarioClients);
+        // The two empty callbacks ignore new leaders and finished operations.
         using var service = new RunningService(request, disks, Context.Print, _ => { }, (_, _) => { }, Context.Cancel);
         ulong seed = parsed.GetValue(_seed) ?? 1;
         var result = new RealRun(deployment, service).Run(scenario, seed, Context.Cancel);
         Context.Cancel.ThrowIfCancellationRequested();
+        // Throws if the machine has killed one of the processes, because the verdict then says nothing about the submission.
         service.CheckMachine();
         var (word, status) = result.Verdict switch
         {
@@ -144,23 +157,24 @@ internal sealed partial class RunCommand(CommandContext context)
         return status;
     }
 
-    private static string OnlySimulated(string lab, string scenario, Deployment deployment) => deployment.Scenarios.Count == 0
+    private static string OnlySimulatedMessage(string lab, string scenario, Deployment deployment) => deployment.Scenarios.Count == 0
         ? $"{lab} has no scenario that runs on real servers; use 'labs grade {lab} --scenario {scenario}'"
         : $"{scenario} runs only in the simulation; on real servers run one of these: {string.Join(", ", deployment.Scenarios)}";
 
-    private LoadPlan Plan(ParseResult parsed, string lab, Deployment deployment)
+    private LoadPlan LoadPlanOf(ParseResult parsed, string lab, Deployment deployment)
     {
         if (!deployment.HasOperations) throw new InputException($"{lab} has no clients, so it has no load test; use the prompt of 'labs run {lab}'");
         var history = OutputOf(parsed, _history);
+        // Only checks that the file can be written, before the test begins.
         OutputOf(parsed, _json);
         return new LoadPlan(
             parsed.GetValue(_duration) ?? DurationDefault,
-            Faults(parsed.GetValue(_faults), lab, deployment),
+            ParseFaults(parsed.GetValue(_faults), lab, deployment),
             history,
             parsed.GetValue(_gets));
     }
 
-    private static List<FaultKind> Faults(string? given, string lab, Deployment deployment)
+    private static List<FaultKind> ParseFaults(string? given, string lab, Deployment deployment)
     {
         var faults = new List<FaultKind>();
         var all = Enum.GetValues<FaultKind>();
@@ -183,7 +197,7 @@ internal sealed partial class RunCommand(CommandContext context)
             : throw new InputException($"{lab} can run on at most {deployment.ServersMax} server{(deployment.ServersMax == 1 ? "" : "s")}, not {servers}");
     }
 
-    private string[] ReadModes(ParseResult parsed, string lab, Deployment deployment)
+    private string[] ReadModesOf(ParseResult parsed, string lab, Deployment deployment)
     {
         if (parsed.GetValue(_reads) is not { } given) return [];
         if (deployment.ReadModes.Count == 0) throw new InputException($"{lab} has only one way to answer gets; leave out --reads");
@@ -195,16 +209,16 @@ internal sealed partial class RunCommand(CommandContext context)
         return modes;
     }
 
-    private string NoService(BuiltSuite suite)
+    private string NoServiceMessage(BuiltSuite suite)
     {
         string lab = suite.Suite.Lab.Name;
         if (BuiltSuite.LoadJobDeployment(suite.Files) is not null) return $"{lab} works on files; name a folder of text files with --input";
-        string[] others = [.. Catalog.Labs().Where(other => Catalog.LabOf(other).BuildsOn.Contains(lab))];
-        string hint = others.Length == 0 ? "" : $"; run a lab that builds on it: {string.Join(", ", others)}";
+        string[] laterLabs = [.. Catalog.Labs().Where(other => Catalog.LabOf(other).BuildsOn.Contains(lab))];
+        string hint = laterLabs.Length == 0 ? "" : $"; run a lab that builds on it: {string.Join(", ", laterLabs)}";
         return $"{lab} has no service for clients{hint}";
     }
 
-    // What the prompt and a load test have in common.
+    // The settings that the prompt and a load test share. ReadModes has the values of --reads, and is empty for the lab's default.
     private sealed record ServiceChoice(BuiltSuite Suite, Deployment Deployment, int Servers, string[] ReadModes)
     {
         public string Lab => Suite.Suite.Lab.Name;

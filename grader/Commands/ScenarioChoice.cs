@@ -5,30 +5,34 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>Selects the scenarios that the command line names.</summary>
+/// <summary>Resolves the options <c>--part</c> and <c>--scenario</c> to scenarios of a lab's suite.</summary>
+/// <remarks>Users copy names from reports, which print <c>Leader_crashes</c> as <c>Leader crashes</c>. So both forms match, and case is
+/// ignored. A renamed scenario is also found by its former names, but only if no current name matches.</remarks>
 internal static class ScenarioChoice
 {
-    /// <summary>Selects the scenarios of some parts whose names match one of some patterns.</summary>
-    /// <param name="parts">The parts' letters, separated by commas; null for all parts.</param>
-    /// <param name="patterns">Names, in which * matches any text; null or none for all names.</param>
-    /// <exception cref="InputException">There is no such part or scenario.</exception>
+    /// <summary>Selects the scenarios that are in one of the given parts and match one of the patterns, in the suite's order.</summary>
+    /// <param name="parts">The letters of parts of the lab, such as <c>A,C</c>; null for all parts.</param>
+    /// <param name="patterns">Names, in which * matches any text; null or empty for all names.</param>
+    /// <exception cref="InputException">A part is unknown, a pattern matches nothing, or the parts have no scenario.</exception>
     public static IReadOnlyList<Scenario> Choose(Suite suite, string? parts, params string[]? patterns)
     {
         string[] letters = parts?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
         foreach (string letter in letters)
         {
-            if (!suite.Lab.Parts.Any(part => IsSame(part.Name, letter)))
+            if (!suite.Lab.Parts.Any(part => EqualsIgnoringCase(part.Name, letter)))
                 throw new InputException($"{suite.Lab.Name} has no part '{letter}'; {Nearest.Hint(letter, suite.Lab.Parts.Select(part => part.Name))}");
         }
 
         if (parts is not null && letters.Length == 0) throw new InputException("--part is empty; name a part, such as A");
-        Scenario[] ofParts = [.. suite.Scenarios.Where(scenario => parts is null || letters.Any(letter => IsSame(scenario.Part, letter)))];
+        Scenario[] ofParts =
+            [.. suite.Scenarios.Where(scenario => parts is null || letters.Any(letter => EqualsIgnoringCase(scenario.Part, letter)))];
         if (patterns is [_, ..]) return [.. ofParts.Intersect(patterns.SelectMany(pattern => Matching(ofParts, pattern)))];
         if (ofParts.Length > 0) return ofParts;
         throw new InputException($"part {string.Join(", ", letters)} of {suite.Lab.Name} has no scenario yet");
     }
 
-    /// <summary>Selects scenarios like <see cref="Choose"/>, for a command that also has <c>--mine</c>.</summary>
+    /// <summary>Like <see cref="Choose"/>, for a command that also has <c>--mine</c>. If the student has written tests of their own, a
+    /// pattern may have been meant for those, so the error suggests that option.</summary>
     public static IReadOnlyList<Scenario> ChooseOfLab(LabCatalog catalog, Suite suite, string? parts, string[]? patterns)
     {
         try
@@ -41,20 +45,20 @@ internal static class ScenarioChoice
         }
     }
 
-    /// <summary>Finds a scenario by its name, or by one that it had before.</summary>
+    /// <summary>Finds a scenario by its current or a former name, without wildcards.</summary>
     /// <exception cref="InputException">There is no such scenario.</exception>
     public static Scenario Find(Suite suite, string name) => TryFind(suite, name)
         ?? throw new InputException($"{suite.Lab.Name} has no scenario '{name}'; {Nearest.Hint(name, suite.Scenarios.Select(scenario => scenario.Name))}");
 
     /// <summary>Finds a scenario like <see cref="Find"/>; returns null if there is none.</summary>
     public static Scenario? TryFind(Suite suite, string name) =>
-        suite.Scenarios.FirstOrDefault(scenario => IsSame(scenario.Name, name) || IsSame(scenario.Title, name))
-        ?? suite.Scenarios.FirstOrDefault(scenario => scenario.Names.Any(former => IsSame(former, name.Replace(' ', '_'))));
+        suite.Scenarios.FirstOrDefault(scenario => EqualsIgnoringCase(scenario.Name, name) || EqualsIgnoringCase(scenario.Title, name))
+        ?? suite.Scenarios.FirstOrDefault(scenario => scenario.Names.Any(former => EqualsIgnoringCase(former, name.Replace(' ', '_'))));
 
     private static Scenario[] Matching(Scenario[] scenarios, string pattern)
     {
         Scenario[] chosen = [.. scenarios.Where(scenario => Matches(scenario.Name, pattern))];
-        // Former names count only now, so that they don't add to what a pattern selects by the names that reports show.
+        // Former names are only a fallback. Otherwise a pattern could also select scenarios whose names in reports don't match it.
         if (chosen.Length == 0) chosen = [.. scenarios.Where(scenario => scenario.Names.Any(name => Matches(name, pattern)))];
         if (chosen.Length > 0) return chosen;
         throw new InputException($"no scenario matches '{pattern}'; {Nearest.Hint(pattern.Replace("*", "", StringComparison.Ordinal), scenarios.Select(scenario => scenario.Name))}");
@@ -63,5 +67,5 @@ internal static class ScenarioChoice
     private static bool Matches(string name, string pattern) =>
         FileSystemName.MatchesSimpleExpression(pattern, name) || FileSystemName.MatchesSimpleExpression(pattern, name.Replace('_', ' '));
 
-    private static bool IsSame(string a, string b) => string.Equals(a, b, StringComparison.OrdinalIgnoreCase);
+    private static bool EqualsIgnoringCase(string a, string b) => string.Equals(a, b, StringComparison.OrdinalIgnoreCase);
 }

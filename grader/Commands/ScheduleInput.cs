@@ -2,7 +2,9 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary>Reads the schedule file that the command line names.</summary>
+/// <summary>Loads the file given with <c>--schedule</c>.</summary>
+/// <remarks>A <i>schedule</i> lists the faults and delays that a shrunk trial needs in order to fail. It makes sense only with the lab,
+/// scenario and seed for which it was saved, so a command line that names others is refused.</remarks>
 internal static class ScheduleInput
 {
     /// <summary>Reads a schedule, and checks that it belongs to the requested trial.</summary>
@@ -13,6 +15,7 @@ internal static class ScheduleInput
     {
         var file = InputException.OnFormatError($"{path}, ", () => ScheduleFile.Read(InputFile.ReadText(path)));
         Check("lab", file.Lab, scenarios.Lab);
+        // Compare the current names, because the file or the user may use a former name of the scenario.
         Check("scenario", scenarios.Find(file.Scenario).Name, scenarios.Find(scenario ?? file.Scenario).Name);
         Check("seed", Seeds.Format(file.Attempt.Seed), Seeds.Format(seed ?? file.Attempt.Seed));
         return file;

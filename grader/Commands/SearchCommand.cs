@@ -7,7 +7,11 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs search LAB</c>: looks for a bug for longer than a grade does, and explains the first one.</summary>
+/// <summary>Implements <c>labs search LAB</c>, which looks for bugs that are too rare to show up in a grade, and explains the first
+/// failure.</summary>
+/// <remarks>It runs only <i>searches</i>, the scenarios that choose their steps at random. By default, it tries new seeds until the time is
+/// up. With <c>--exhaustive N</c>, it instead takes a few short, fixed runs, and tries every way to add up to N faults to them. A failure
+/// is then <i>shrunk</i>: repeated with fewer and fewer faults and steps, until only those that it needs are left.</remarks>
 internal sealed class SearchCommand(CommandContext context)
     : LabsCommand(context, "search", "Looks for a bug with new seeds, for as long as you like, and shrinks the first failure.")
 {
@@ -34,7 +38,7 @@ internal sealed class SearchCommand(CommandContext context)
     protected override int Run(ParseResult parsed)
     {
         var suite = OpenLab(parsed);
-        var scenarios = Choose(suite.Suite, parsed);
+        var scenarios = ChooseSearches(suite.Suite, parsed);
         var submission = LoadedSubmission.Load(suite, ChoiceOf(parsed), Context.Cancel);
         int jobs = Inputs.JobsIn(parsed, _jobs);
         var (found, isDecided) = Search(parsed, submission, scenarios, jobs);
@@ -42,15 +46,17 @@ internal sealed class SearchCommand(CommandContext context)
         if (found is null) return isDecided ? ExitStatus.Passed : ExitStatus.Undecided;
 
         var graded = FailureReport.WithoutEvents(found.Scenario, found.Result);
+        // Not every failure can be shrunk, and there is no point if the student just hasn't written the code yet.
         var shown = graded is { CanShrink: true, IsUnwritten: false }
             ? Shrink(submission, found, jobs)
             : ShownFailure.Of(found.Scenario, graded, replay: null, submission.InTerminal(Catalog), new RunOrigin(found.Attempt));
+        // Write the HTML diagram of the run, and save the trial as the "last failure", which replay and shrink use by default.
         shown.Keep(shown.Draw());
         Screen.Open(Context).Print(shown.Lines(FailureOverview.StartHere));
         return ExitStatus.PointsLost;
     }
 
-    private List<Scenario> Choose(Suite suite, ParseResult parsed)
+    private List<Scenario> ChooseSearches(Suite suite, ParseResult parsed)
     {
         List<Scenario> chosen =
             [.. ScenarioChoice.Choose(suite, parsed.GetValue(_part), parsed.GetValue(_scenario)).Where(one => one.IsSearch)];
@@ -61,20 +67,24 @@ internal sealed class SearchCommand(CommandContext context)
             : $"none of these scenarios is a search; {suite.Lab.Name} has {string.Join(", ", searches)}");
     }
 
+    // Found is null if no trial has failed. IsDecided then says whether that counts as a pass: a random search needs at least one passed
+    // trial, and an exhaustive search must have tried everything.
     private (FoundFailure? Found, bool IsDecided) Search(
         ParseResult parsed, LoadedSubmission submission, List<Scenario> scenarios, int jobs)
     {
-        var (lab, faults) = (submission.Replay.Lab, parsed.GetValue(_exhaustive));
-        ulong seed = parsed.GetValue(_seed) ?? (faults is null ? Seeds.Parse("random") : Seeds.OfLab(lab));
-        var time = parsed.GetValue(_time) ?? (faults is null ? DefaultTime : Timeout.InfiniteTimeSpan);
+        // maxFaults is null for a random search.
+        var (lab, maxFaults) = (submission.Replay.Lab, parsed.GetValue(_exhaustive));
+        ulong seed = parsed.GetValue(_seed) ?? (maxFaults is null ? Seeds.Parse("random") : Seeds.OfLab(lab));
+        var time = parsed.GetValue(_time) ?? (maxFaults is null ? DefaultTime : Timeout.InfiniteTimeSpan);
         var report = new SearchReport(Screen.Open(Context));
         report.Print($"Searching {submission.Name} for {lab}: {Count(scenarios.Count, "scenario")}, "
-            + (faults is { } most ? $"every run with at most {Count(most, "fault")}" : $"for {time.TotalSeconds:N0} s")
+            + (maxFaults is { } most ? $"every run with at most {Count(most, "fault")}" : $"for {time.TotalSeconds:N0} s")
             + $", seed {Seeds.Format(seed)}, {Count(jobs, "trial")} at a time. Ctrl-C stops it.");
         using var end = CancellationTokenSource.CreateLinkedTokenSource(Context.Cancel);
         end.CancelAfter(time);
-        using var workers = new SearchWorkers(submission.Job, jobs, isLong: time > DefaultTime || faults > 2, end.Token);
-        if (faults is null)
+        // For a search that is likely to be long, it pays to use workers that start more slowly, but run faster.
+        using var workers = new SearchWorkers(submission.Job, jobs, isLong: time > DefaultTime || maxFaults > 2, end.Token);
+        if (maxFaults is null)
         {
             var random = new RandomSearch(scenarios, seed);
             var failure = report.Watch(() => $"no failure in {random.Passed:N0} trials", progressed => random.Run(workers, progressed));
@@ -82,13 +92,15 @@ internal sealed class SearchCommand(CommandContext context)
             return (failure, random.Passed > 0);
         }
 
-        var all = new ExhaustiveSearch(scenarios, faults.Value, seed);
+        var exhaustive = new ExhaustiveSearch(scenarios, maxFaults.Value, seed);
         var found = report.Watch(
-            () => $"{all.Passed:N0} of {all.Runs:N0} runs with {Count(all.Faults, "fault")}", progressed => all.Run(workers, progressed));
-        if (found is null && all.Starts.Count == 0 && !workers.HasEnded)
+            () => $"{exhaustive.Passed:N0} of {exhaustive.Runs:N0} runs with {Count(exhaustive.Faults, "fault")}",
+            progressed => exhaustive.Run(workers, progressed));
+        // Starts are the fixed runs to which the faults are added. HasEnded means that the time ran out or the user pressed Ctrl-C.
+        if (found is null && exhaustive.Starts.Count == 0 && !workers.HasEnded)
             throw new InputException($"these scenarios of {lab} have no fixed plan for an exhaustive search; leave out --exhaustive");
-        report.Print(all, found);
-        return (found, all.IsComplete);
+        report.Print(exhaustive, found);
+        return (found, exhaustive.IsComplete);
     }
 
     private ShownFailure Shrink(LoadedSubmission submission, FoundFailure found, int jobs)

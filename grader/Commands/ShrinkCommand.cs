@@ -7,7 +7,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs shrink LAB</c>: shrinks a failing trial and prints its events.</summary>
+/// <summary>Implements <c>labs shrink</c>, which makes a failure easier to understand by finding a smaller run that fails in the same
+/// way.</summary>
+/// <remarks>
+/// <para><see cref="ShrinkSession"/> repeats the trial with fewer and fewer of its faults, delays and steps. This class chooses the trial,
+/// and has the smallest run printed, drawn, and saved in a file for <c>labs replay</c>. The trial comes from <c>--scenario</c> and
+/// <c>--seed</c>, or from a <i>plan</i> (a file with the steps of a randomized scenario), or else is the failure that was shown
+/// last.</para>
+/// <para>The exit status says whether shrinking worked, so it is "passed" although the trial fails.</para>
+/// </remarks>
 internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
     context, "shrink", "Shrinks a failing trial: removes the faults that it doesn't need, and describes the run that remains.")
 {
@@ -39,40 +47,49 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         var plan = PlanInput.Read(parsed, Context, _plan, scenarios, _scenario, _seed);
         string name = plan?.Plan.Scenario ?? last?.Scenario ?? parsed.GetRequiredValue(_scenario)!;
         var scenario = scenarios.Find(name);
-        if (scenario.Plan is { } hidden) throw new InputException($"{name} is a plan; write --plan {ShellWord.Quote(hidden.Path)}");
+        // Some scenarios, such as an instructor's hidden plans, only replay a file. Their steps come from that file and not from a seed.
+        if (scenario.Plan is { } savedPlan)
+            throw new InputException($"{name} is a plan; write --plan {ShellWord.Quote(savedPlan.Path)}");
         ulong seed = plan?.Plan.Attempt.Seed ?? last?.Attempt.Seed ?? parsed.GetRequiredValue(_seed)!.Value;
+        // The run to start from. For a plain seed, that is the ordinary trial with all of its faults.
         var failing = plan?.Plan.Attempt ?? last?.Attempt ?? new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything);
-        var (html, given) = (OutputOf(parsed, _html), OutputOf(parsed, _out));
+        var (html, outPath) = (OutputOf(parsed, _html), OutputOf(parsed, _out));
         var submission = scenarios.Load(ChoiceOf(parsed).OnCodeOf(last, Context.Print));
         var report = new ShrinkReport(Screen.Open(Context));
         var session = new ShrinkSession(Catalog, submission, scenario, report);
-        var path = given ?? session.Files.DefaultPath(seed);
+        var path = outPath ?? session.Files.DefaultPath(seed);
         OutputFile.Check(path);
 
+        // If another release recorded the trial, its seed may give a different run today. Warn about that, and exit as undecided.
         string? release = plan?.Plan.Release ?? parsed.GetValue(_release);
         string? caveat = new RecordedTrial(scenario, name, release) { IsPlan = plan is not null }.CaveatBeforeRun();
         if (caveat is not null) Context.Print($"{caveat}\n");
 
         var timeLimit = parsed.GetValue(_timeLimit) ?? TimeLimits.Shrink;
+        // A plan's steps are parsed only when it runs, so the callback checks the first run for an invalid step.
         var shrunk = session.Shrink(failing, Inputs.JobsIn(parsed, _jobs), timeLimit, Context.Cancel, first => plan?.Check(first));
         var shown = session.PrintAndSave(shrunk, path);
         var picture = Draw(shown, html);
         report.PrintPicture(picture?.Shown);
+        // Make the shrunk run the "last failure", which a debugger and later commands use by default.
         shown.Keep(picture?.Kept);
         report.PrintSaved(path.Shown, session.Files.CommandFor(shrunk.Shrinker.Best, path));
 
+        // A run that failed in a different way during shrinking may show a second bug, so save it too.
         if (shrunk.Shrinker.Other is { } other)
         {
-            var beside = session.Files.Beside(path);
-            session.Files.Save(other, beside);
-            report.PrintOther(other, beside.Shown, session.Files.CommandFor(other, beside), shown.Report.PathFor);
+            var otherPath = session.Files.Beside(path);
+            session.Files.Save(other, otherPath);
+            report.PrintOther(other, otherPath.Shown, session.Files.CommandFor(other, otherPath), shown.Report.PathFor);
         }
 
+        // Report Ctrl-C only here, so that the smallest run found until then has been saved.
         Context.Cancel.ThrowIfCancellationRequested();
         return caveat is null ? ExitStatus.Passed : ExitStatus.Undecided;
     }
 
-    // Returns the picture's paths for the terminal and for the kept trial; null if there is no picture.
+    // Writes the HTML diagram of the run to --html, or else to its default place in the repository. Returns its path as it is printed
+    // (Shown) and as it is stored with the trial (Kept); null if there is no diagram.
     private static (string Shown, string Kept)? Draw(ShownFailure shown, UserPath? html)
     {
         if (html is null)

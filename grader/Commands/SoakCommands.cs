@@ -6,7 +6,14 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs soak</c>, <c>phantoms</c>, <c>record</c> and <c>compare</c>: check a suite against a correct solution.</summary>
+/// <summary>Defines four commands with which a lab's author checks a suite against a correct solution.</summary>
+/// <remarks>
+/// <para><c>labs soak</c> runs many trials, to show that the suite doesn't fail correct code by bad luck. <c>labs phantoms</c> shrinks the
+/// failures of mutants (solutions with a deliberate bug), and checks that correct code passes the shrunk runs. <c>labs record</c> saves a
+/// hash of each trial's events, and <c>labs compare</c> shows whether a later change has altered any of those trials.</para>
+/// <para>Unlike grading, these commands run the solution on threads of this process, without a sandbox. They are not for students'
+/// code.</para>
+/// </remarks>
 internal sealed class SoakCommands(CommandContext context)
 {
     private const int TrialsMax = 100_000_000;
@@ -49,17 +56,20 @@ internal sealed class SoakCommands(CommandContext context)
         {
             var trialsOf = TrialsOf(parsed.GetValue(trials), parsed.GetValue(grades));
             var (suite, load) = Open(parsed);
-            int? count = parsed.GetValue(servers);
+            int? serverCount = parsed.GetValue(servers);
+            // Here a pattern matches anywhere in a name, and not only the whole name.
             string[] patterns = [.. (parsed.GetValue(pattern) ?? []).Select(text => $"*{text}*")];
             var scenarios = ScenarioChoice.Choose(suite, parsed.GetValue(part), patterns)
-                .Where(scenario => count is null || count < scenario.Servers)
+                .Where(scenario => serverCount is null || serverCount < scenario.Servers)
                 .ToList();
-            if (scenarios.Count == 0) throw new InputException($"no scenario has more servers than {count}; give --servers a smaller number");
-            var soak = new Soak(load(), trialsOf, parsed.GetValue(seed) ?? 1, parsed.GetValue(subsets) ?? 0, count);
+            if (scenarios.Count == 0)
+                throw new InputException($"no scenario has more servers than {serverCount}; give --servers a smaller number");
+            var soak = new Soak(load(), trialsOf, parsed.GetValue(seed) ?? 1, parsed.GetValue(subsets) ?? 0, serverCount);
             return Status(() =>
             {
                 bool hasPassed = soak.Run(scenarios, Threads(parsed));
                 if (!hasPassed) return false;
+                // Warn about properties of a protocol that apply in no trial of a grade, and so test nothing.
                 var unused = UnusedProperties.In(suite, () => soak.Subject, context.Cancel);
                 unused.ForEach(line => context.Print($"WARNING: {line}"));
                 return true;
@@ -111,13 +121,16 @@ internal sealed class SoakCommands(CommandContext context)
         return command;
     }
 
+    // Returns a function that gives the number of trials for a scenario. Scenario.Trials is the number that one grade runs.
     private static Func<Scenario, int> TrialsOf(int? trials, int? grades) => (trials, grades) switch
     {
         (not null, not null) => throw new InputException("--trials and --grades both set the number of trials; give only one of them"),
-        (_, { } times) => scenario => (int)Math.Min((long)times * scenario.Trials, TrialsMax),
+        (_, { } gradeCount) => scenario => (int)Math.Min((long)gradeCount * scenario.Trials, TrialsMax),
         _ => _ => trials ?? 200,
     };
 
+    // Runs a command's work. A SubjectException means that the solution can't be loaded or lacks a class that the suite needs, which is the
+    // user's mistake and not a failure of the grader.
     private static int Status(Func<bool> passes)
     {
         try
@@ -130,6 +143,7 @@ internal sealed class SoakCommands(CommandContext context)
         }
     }
 
+    // Load compiles and loads the solution. It is deferred, so that a command can reject wrong input first.
     private (Suite Suite, Func<Subject> Load) Open(ParseResult parsed)
     {
         var catalog = LabCatalog.Find(context);

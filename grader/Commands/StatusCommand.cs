@@ -7,7 +7,9 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs status</c>: shows the last points of each lab, without compiling or running anything.</summary>
+/// <summary>Implements <c>labs status [LAB]</c>, which shows a student's latest points in each lab, and the command to run next.</summary>
+/// <remarks>It reads only stored results, and compiles and runs nothing. It also warns if the repository differs from what the course
+/// handed out, because the instructor's grade may then differ.</remarks>
 internal sealed class StatusCommand(CommandContext context)
     : LabsCommand(context, "status", "Shows your last points in each lab and part, and what to do next.")
 {
@@ -18,20 +20,27 @@ internal sealed class StatusCommand(CommandContext context)
     protected override int Run(ParseResult parsed)
     {
         string? chosen = parsed.GetValue(_lab);
-        var labs = (chosen is null ? CourseOrder.Of(Catalog) : [Catalog.Require(chosen)])
+        // A lab is shown in detail if the student has begun it or asked for it; the others are only named. LabWithout loads a lab without
+        // the parts that the course has dropped.
+        var labsByIsShown = (chosen is null ? CourseOrder.Of(Catalog) : [Catalog.Require(chosen)])
             .Select(name => new LabStatus(Catalog, DroppedParts.LabWithout(Catalog, name)))
             .ToLookup(lab => lab.IsBegun || chosen is not null);
         var edits = new CourseEdits(Catalog);
+        // An interrupted 'labs update' may have left files of two releases.
         if (edits.Interruption is { } interruption) Context.Print($"{interruption}{Environment.NewLine}");
-        foreach (var lab in labs[true])
+        foreach (var lab in labsByIsShown[true])
         {
             Context.Cancel.ThrowIfCancellationRequested();
             Context.Print(string.Join(Environment.NewLine, lab.Lines().Append("")));
         }
 
-        foreach (string line in edits.FileLines(labs.SelectMany(some => some).Select(lab => lab.Name))) Context.Print(line);
-        if (labs[false].Any()) Context.Print($"Not begun: {string.Join(", ", labs[false].Select(lab => lab.Name))}");
-        if (!labs[true].Any()) Context.Print($"  next: choose a lab in labs/README.md, and run {ShellWord.Launcher} watch LAB");
+        // Name the course's files, such as tests, that the student has edited, added or removed.
+        foreach (string line in edits.FileLines(labsByIsShown.SelectMany(group => group).Select(lab => lab.Name)))
+            Context.Print(line);
+        if (labsByIsShown[false].Any())
+            Context.Print($"Not begun: {string.Join(", ", labsByIsShown[false].Select(lab => lab.Name))}");
+        if (!labsByIsShown[true].Any())
+            Context.Print($"  next: choose a lab in labs/README.md, and run {ShellWord.Launcher} watch LAB");
         return ExitStatus.Passed;
     }
 }

@@ -6,7 +6,11 @@ using Labs.Testing;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs update SOURCE</c>: brings a students' repository to a newer handout.</summary>
+/// <summary>Implements <c>labs update [SOURCE]</c>, which updates a student's repository to a newer release of the course, and keeps the
+/// student's work.</summary>
+/// <remarks>A <i>handout</i> is one release of the repository that students get. This class finds the new handout and the repository to
+/// update. <see cref="UpdatePlanner"/> works out the changes without writing anything, and <see cref="UpdateWriter"/> applies
+/// them.</remarks>
 internal sealed class UpdateCommand(CommandContext context)
     : LabsCommand(context, "update", "Gets a newer release of the course, and keeps your work.")
 {
@@ -31,26 +35,32 @@ internal sealed class UpdateCommand(CommandContext context)
         bool isForced = parsed.GetValue(_force);
         var given = Context.PathOf(parsed.GetValue(_source));
         string root = PathOf(parsed, _into) is { } folder ? Path.GetFullPath(folder) : DefaultRoot(given);
-        string? known = RepositoryState.Read(root, isForced).Current.Notes.Source;
-        var from = given ?? Context.PathOf(known)
+        string? courseSource = RepositoryState.Read(root, isForced).Current.Notes.Source;
+        var from = given ?? Context.PathOf(courseSource)
             ?? throw new InputException($"your course names no place to update from; write '{ShellWord.Launcher} update SOURCE' with the folder, archive or Git URL from your instructor");
         Update(root, HandoutSource.Read(from, parsed.GetValue(_branch), Context), isForced, parsed.GetValue(_dryRun));
         return ExitStatus.Passed;
     }
 
-    // A repository from before 1.2.0 lacks this command, so its student runs the new handout's.
+    // Chooses the repository to update if --into is not given. Usually that is the repository whose labs the tool uses (Catalog.Root). But
+    // a repository from before 1.2.0 lacks this command, so its student runs the new handout's tool from inside the old repository. The
+    // repository around the working directory is therefore chosen if it is such an old one, or if Catalog.Root can't be meant, because it
+    // is the source of the update or is not a student's repository.
     private string DefaultRoot(UserPath? source)
     {
-        string own = Catalog.Root;
-        string here = Repository.RootAbove(Context.Folder) ?? Context.Folder;
-        bool isOld = RepositoryState.OtherKind(here) is null && !File.Exists(Path.Combine(here, CourseRelease.ManifestName));
-        bool isSource = source is not null && Path.GetRelativePath(own, Path.GetFullPath(source)) == ".";
-        return isOld || isSource || RepositoryState.OtherKind(own) is not null ? here : own;
+        string catalogRoot = Catalog.Root;
+        string workingRoot = Repository.RootAbove(Context.Folder) ?? Context.Folder;
+        // OtherKind returns null for a student's repository. The old ones are recognized by having no manifest.
+        bool isOldHandout = RepositoryState.OtherKind(workingRoot) is null
+            && !File.Exists(Path.Combine(workingRoot, CourseRelease.ManifestName));
+        bool isCatalogTheSource = source is not null && Path.GetRelativePath(catalogRoot, Path.GetFullPath(source)) == ".";
+        return isOldHandout || isCatalogTheSource || RepositoryState.OtherKind(catalogRoot) is not null ? workingRoot : catalogRoot;
     }
 
     private void Update(string root, NewHandout handout, bool isForced, bool isDryRun)
     {
-        using var only = isDryRun ? null : UpdateWriter.Lock(root);
+        // Keep other updates out, and read the state again under the lock. A dry run must write nothing, not even the lock file.
+        using var repositoryLock = isDryRun ? null : UpdateWriter.Lock(root);
         var plan = UpdatePlanner.Plan(RepositoryState.Read(root, isForced), handout, isForced);
         UpdateChecks.Check(plan, isForced);
         string report = UpdateReport.Of(plan);

@@ -4,7 +4,10 @@ using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Commands;
 
-/// <summary><c>labs watch LAB</c>: runs the last failure again whenever a file is saved.</summary>
+/// <summary>Implements <c>labs watch LAB</c>, which compiles and tests a student's code after every save, until Ctrl-C.</summary>
+/// <remarks>This class only turns the options into a <see cref="WatchSession"/>, which runs the loop. Usually the session runs the lab's
+/// scenarios that <c>--part</c> and <c>--scenario</c> select, and all tests that the student has written. With <c>--mine</c>, it runs only
+/// the student's tests, and the two options select among those.</remarks>
 internal sealed class WatchCommand(CommandContext context)
     : LabsCommand(context, "watch", "Compiles and runs your code each time you save, and shows what to look at next.")
 {
@@ -26,7 +29,9 @@ internal sealed class WatchCommand(CommandContext context)
         };
         using var session = new WatchSession(suite, choice, scenarios, report, Inputs.JobsIn(parsed, _jobs))
         {
+            // The student's tests can change with any save, so they are selected from each new build.
             ChooseOwnTests = build => onlyOwnTests ? ScenarioChoice.Choose(build.Require(), parts, patterns) : build.Suite.Scenarios,
+            // Store results for 'labs status' only if they are the student's own: without --submission and --with-reference.
             Records = choice.IsOwnWork
                 ? new WatchRecords(Catalog, suite.Suite.Lab.Name) { Models = choice.ModelsOf(suite.Suite.Lab) }
                 : null,
