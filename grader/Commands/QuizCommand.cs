@@ -83,6 +83,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
     }
 
     // Writes the sheets and keys for a class. "choice" names no submission here. It only says which earlier labs are replaced by a
+    // reference solution or by a fake (a "model").
     private int Write(ParseResult parsed, UserPath download, BuiltSuite suite, SubmissionChoice choice, Scenario[] searches)
     {
         var lab = suite.Suite.Lab;
