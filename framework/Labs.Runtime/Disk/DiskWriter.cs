@@ -1,22 +1,24 @@
 namespace Labs.Runtime;
 
-/// <summary>Writes a node's disk on a separate thread, so that the node doesn't wait.</summary>
-/// <remarks>One write covers all saves since the previous write.</remarks>
+/// <summary>Writes a node's saved state to the disk on a background thread, so that the node keeps running during the slow flush.</summary>
+/// <remarks>Saves have increasing numbers, and each contains the complete state. So only the newest waiting save needs to be written, and
+/// confirming that save also confirms all earlier ones (group commit).</remarks>
 internal sealed class DiskWriter
 {
     private readonly object _gate = new();
     private readonly StateFile _file;
-    private readonly Action _confirmed;
-    private readonly Action<Exception> _failed;
+    private readonly Action _onConfirmed;
+    private readonly Action<Exception> _onFailed;
     private readonly Thread _thread;
     private (long Save, byte[][] Parts)? _next;
     private long _lastConfirmed;
     private bool _isStopped;
 
-    /// <param name="failed">Called if a write fails. After that, nothing is written or confirmed.</param>
+    /// <param name="confirmed">Called on the writer's thread each time <see cref="LastConfirmed"/> advances.</param>
+    /// <param name="failed">Called on the writer's thread if a write fails. After that, nothing is written or confirmed.</param>
     public DiskWriter(StateFile file, Action confirmed, Action<Exception> failed)
     {
-        (_file, _confirmed, _failed) = (file, confirmed, failed);
+        (_file, _onConfirmed, _onFailed) = (file, confirmed, failed);
         _thread = new Thread(Run) { IsBackground = true, Name = "disk" };
         _thread.Start();
     }
@@ -24,7 +26,9 @@ internal sealed class DiskWriter
     /// <summary>The number of the last save that is on the disk.</summary>
     public long LastConfirmed => Volatile.Read(ref _lastConfirmed);
 
-    /// <summary>Queues arrays for the next write, instead of those that are still waiting.</summary>
+    /// <summary>Hands a save to the writer's thread, replacing any earlier save that is still waiting.</summary>
+    /// <param name="save">The save's number.</param>
+    /// <param name="parts">The complete state. The arrays are not copied, so they must never be changed afterwards.</param>
     public void Write(long save, byte[][] parts)
     {
         lock (_gate)
@@ -34,7 +38,7 @@ internal sealed class DiskWriter
         }
     }
 
-    /// <summary>Waits for the current write, and closes the file.</summary>
+    /// <summary>Waits for the write in progress, and closes the file. A save that is still waiting is dropped, as in a crash.</summary>
     public void Close()
     {
         lock (_gate)
@@ -51,16 +55,16 @@ internal sealed class DiskWriter
     {
         try
         {
-            while (Take() is var (save, parts))
+            while (WaitForPending() is var (save, parts))
             {
                 _file.Write(parts);
                 Volatile.Write(ref _lastConfirmed, save);
-                _confirmed();
+                _onConfirmed();
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            _failed(error);
+            _onFailed(error);
         }
         finally
         {
@@ -68,7 +72,8 @@ internal sealed class DiskWriter
         }
     }
 
-    private (long Save, byte[][] Parts)? Take()
+    // Blocks until there is a save to write. Returns null once the writer is stopped.
+    private (long Save, byte[][] Parts)? WaitForPending()
     {
         lock (_gate)
         {

@@ -3,7 +3,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Labs.Runtime;
 
-/// <summary>A folder of the file system.</summary>
+/// <summary>Implements <see cref="IFolder"/> with a real directory, and hides how each operating system makes a rename durable.</summary>
+/// <remarks>On Linux and macOS, the directory must be flushed after the rename. Windows has no documented way to flush a directory, so
+/// there the rename itself waits for the disk. .NET offers neither, hence the native calls.</remarks>
 internal sealed partial class Folder(string path) : IFolder
 {
     // MOVEFILE_REPLACE_EXISTING and MOVEFILE_WRITE_THROUGH.
@@ -37,17 +39,17 @@ internal sealed partial class Folder(string path) : IFolder
 
     public void Flush()
     {
-        // Windows has no documented way to flush a folder, so each rename waits for the disk instead.
         if (OperatingSystem.IsWindows())
             return;
-        int folder = OpenFile(path, flags: 0);
-        if (folder < 0)
+        // The flags mean O_RDONLY. .NET's own API refuses to open a directory.
+        int descriptor = OpenFile(path, flags: 0);
+        if (descriptor < 0)
             throw new IOException($"{path} can't be opened: {Marshal.GetLastPInvokeErrorMessage()}.");
-        using var handle = new SafeFileHandle(folder, ownsHandle: true);
+        using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
         DiskFlush.Flush(handle, path);
     }
 
-    // Without the prefix, Windows refuses a path of 260 characters.
+    // Windows refuses a path of 260 or more characters unless it has this prefix. The pattern matches paths with a drive letter.
     private static string LongPath(string file) => Path.GetFullPath(file) is [_, ':', ..] full ? @"\\?\" + full : file;
 
     [LibraryImport("kernel32", EntryPoint = "MoveFileExW", SetLastError = true, StringMarshalling = StringMarshalling.Utf16)]
@@ -59,6 +61,7 @@ internal sealed partial class Folder(string path) : IFolder
 
     private sealed class StoredFile(string file) : IStoredFile
     {
+        // FileShare.None locks the file, which keeps two processes from using the same folder as their disk.
         private readonly SafeFileHandle _handle = File.OpenHandle(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
 
         public void Write(long position, ReadOnlySpan<byte> bytes) => RandomAccess.Write(_handle, bytes, position);

@@ -1,16 +1,17 @@
 namespace Labs.Runtime;
 
-/// <summary>A folder whose changes survive a power failure only after a flush.</summary>
-/// <remarks>Tests use an implementation that loses all other changes.</remarks>
+/// <summary>The file operations that <see cref="StateFile"/> needs, whose changes are only sure to survive a power failure after a
+/// flush.</summary>
+/// <remarks>The interface exists so that tests can simulate a power failure, with an implementation that loses unflushed changes.</remarks>
 internal interface IFolder
 {
     /// <summary>Reads a whole file; <see langword="null"/> if there is none.</summary>
     byte[]? Read(string name);
 
-    /// <summary>Opens a file for writing; creates it if it is missing.</summary>
+    /// <summary>Opens a file for writing without truncating it; creates the file if it is missing.</summary>
     IStoredFile Open(string name);
 
-    /// <summary>Renames a file, and replaces the one that has the new name.</summary>
+    /// <summary>Renames a file, replacing any existing file with the new name.</summary>
     void Rename(string name, string newName);
 
     /// <summary>Makes sure that new files and names survive a power failure.</summary>

@@ -3,31 +3,38 @@ using System.Buffers.Binary;
 
 namespace Labs.Runtime;
 
-/// <summary>The difference between two byte arrays: the new length, and the parts that changed.</summary>
-/// <remarks>If a log grows, only its length and its end change, so the patch is about as small as the new entry.</remarks>
+/// <summary>Encodes the difference between two byte arrays, so that saving a large state writes only the bytes that have changed.</summary>
+/// <remarks>
+/// <para>When a log grows, only its length and its end change, so the patch is about as small as the new entry. Bytes are compared only at
+/// equal positions, so an insertion in the middle makes everything after it count as changed.</para>
+/// <para>A patch consists of the new length, then the position, length and bytes of each changed range, and finally -1. All numbers are
+/// 32-bit little-endian integers. This is part of the format on disk.</para>
+/// </remarks>
 internal static class Patch
 {
-    // Fewer equal bytes take less space inside a change than between two changes.
-    private const int EqualMin = 16;
+    // Each changed range has a header, so splitting a range at a few equal bytes doesn't pay. It takes this many in a row to end a range.
+    private const int GapMin = 16;
 
-    /// <summary>Writes the new length, then the position, the length and the bytes of each change, and finally -1.</summary>
+    /// <summary>Writes the patch that turns <paramref name="before"/> into <paramref name="after"/>.</summary>
     public static void Write(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, IBufferWriter<byte> output)
     {
         Write(after.Length, output);
-        int position = Equal(before, after, 0);
+        int position = CountEqualBytes(before, after, 0);
         while (position < after.Length)
         {
             int end = EndOfChange(before, after, position);
             Write(position, output);
             Write(end - position, output);
             output.Write(after[position..end]);
-            position = end + Equal(before, after, end);
+            position = end + CountEqualBytes(before, after, end);
         }
 
         Write(-1, output);
     }
 
-    /// <summary>Applies a patch, and advances the span to its end.</summary>
+    /// <summary>Returns a patched copy of <paramref name="before"/>, and advances <paramref name="patch"/> past the bytes
+    /// consumed.</summary>
+    /// <remarks>The patch is not validated, so the caller must have verified its checksum.</remarks>
     public static byte[] Apply(byte[] before, ref ReadOnlySpan<byte> patch)
     {
         byte[] after = new byte[ReadNumber(ref patch)];
@@ -42,21 +49,22 @@ internal static class Patch
         return after;
     }
 
+    /// <summary>Finds the exclusive end of the changed range that begins at a position.</summary>
     private static int EndOfChange(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, int position)
     {
         while (position < Math.Min(before.Length, after.Length))
         {
-            int equal = Equal(before, after, position);
-            if (equal >= EqualMin)
+            int equalCount = CountEqualBytes(before, after, position);
+            if (equalCount >= GapMin)
                 return position;
-            position += equal + 1;
+            position += equalCount + 1;
         }
 
         return after.Length;
     }
 
-    /// <summary>Returns the number of equal bytes from a position on.</summary>
-    private static int Equal(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, int position) =>
+    /// <summary>Counts the bytes that both arrays have in common from a position up to their next difference.</summary>
+    private static int CountEqualBytes(ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, int position) =>
         position < before.Length ? before[position..].CommonPrefixLength(after[position..]) : 0;
 
     private static void Write(int number, IBufferWriter<byte> output)

@@ -5,17 +5,24 @@ using Labs.Wire;
 
 namespace Labs.Runtime;
 
-/// <summary>A node's disk, whose saves return immediately.</summary>
-/// <remarks>Effects that others could observe wait for <see cref="LastConfirmed"/>.</remarks>
+/// <summary>Implements <see cref="IPersister"/>, the student's view of a node's disk, with real files but without blocking the
+/// node.</summary>
+/// <remarks>A save only updates the state in memory and gets the next number. <see cref="Write"/> later hands the newest save to a
+/// background thread. This is safe because the node holds back every output that others could observe until <see cref="LastConfirmed"/> has
+/// reached the number of the last save before that output.</remarks>
 internal sealed class Persister : IPersister
 {
+    // The file holds three arrays: the header "SIZE TYPE", the encoded state, and the snapshot. All are empty before the first save.
     private const int PartCount = 3;
 
     private readonly RealNode _owner;
+
+    // Null if the node has no disk. Every save then counts as confirmed at once.
     private readonly DiskWriter? _writer;
+
     private SavedState? _state;
     private byte[] _snapshot = [];
-    private long _lastWritten;
+    private long _lastSentToWriter;
 
     /// <param name="directory">The folder of its files; <see langword="null"/> to keep everything in memory.</param>
     /// <exception cref="HostException">The folder can't be used, or its files are damaged.</exception>
@@ -29,6 +36,7 @@ internal sealed class Persister : IPersister
             Directory.CreateDirectory(directory);
             var file = new StateFile(new Folder(directory), PartCount);
             Restore(file.Parts);
+            // Each confirmation wakes the event loop, so that it releases the output that was waiting for the save.
             _writer = new DiskWriter(file, owner.Host.Loop.Wake, error => owner.Host.Fail(new NodeFailure(
                 owner.Address, $"{owner.Address} can't save its state in {directory}: {error.Message}", "")));
         }
@@ -49,6 +57,7 @@ internal sealed class Persister : IPersister
 
     public long Size => _state?.Size ?? 0;
 
+    /// <summary>The number of the newest save, counted from 1 since this process started; 0 if there has been none.</summary>
     public long LastSave { get; private set; }
 
     /// <summary>The number of the last save that survives a crash.</summary>
@@ -63,12 +72,13 @@ internal sealed class Persister : IPersister
     public void Save<T>(T state, ReadOnlyMemory<byte> snapshot)
         where T : class => Save(state, snapshot.ToArray());
 
-    /// <summary>Starts to write the latest save; called at the end of each round.</summary>
+    /// <summary>Starts writing the newest save in the background, unless that has already been done.</summary>
+    /// <remarks>The event loop calls this after each batch of node code, so several saves in a row cost only one write.</remarks>
     public void Write()
     {
-        if (_writer is null || _lastWritten == LastSave || _state is null)
+        if (_writer is null || _lastSentToWriter == LastSave || _state is null)
             return;
-        _lastWritten = LastSave;
+        _lastSentToWriter = LastSave;
         _writer.Write(LastSave, [Encoding.UTF8.GetBytes($"{_state.Size} {_state.Type}"), _state.Bytes, _snapshot]);
     }
 

@@ -3,9 +3,10 @@ using Labs.Wire;
 
 namespace Labs.Runtime;
 
-/// <summary>A directory that the nodes of several processes use as their shared folder.</summary>
-/// <remarks>Others can observe an operation, so it waits until the disk has confirmed all earlier saves of its node. Written files are not
-/// flushed, so they survive the end of a process, but not a power failure.</remarks>
+/// <summary>Gives one node access to a real directory that it shares with the nodes of other processes.</summary>
+/// <remarks>Other nodes can observe an operation on the folder, just like a message. So each operation is held back until all earlier saves
+/// of the node are on its disk. The shared files themselves are not flushed: they survive the end of a process, but not a power
+/// failure.</remarks>
 internal sealed class SharedFolder(RealNode owner, string directory) : ISharedFolder
 {
     private readonly SharedFiles _files = new(directory);
@@ -13,20 +14,21 @@ internal sealed class SharedFolder(RealNode owner, string directory) : ISharedFo
     public Task<IReadOnlyList<string>> ListAsync(string prefix)
     {
         ArgumentNullException.ThrowIfNull(prefix);
-        return DoAsync<IReadOnlyList<string>>(() => [.. _files.List().Where(name => name.StartsWith(prefix, StringComparison.Ordinal))]);
+        return RunWhenDurableAsync<IReadOnlyList<string>>(
+            () => [.. _files.List().Where(name => name.StartsWith(prefix, StringComparison.Ordinal))]);
     }
 
     public Task<string?> ReadAsync(string name)
     {
         SharedFileName.Check(name);
-        return DoAsync(() => _files.Read(name));
+        return RunWhenDurableAsync(() => _files.Read(name));
     }
 
     public Task WriteAsync(string name, string text)
     {
         SharedFileName.Check(name);
         ArgumentNullException.ThrowIfNull(text);
-        return DoAsync(() =>
+        return RunWhenDurableAsync(() =>
         {
             _files.Write(name, text);
             return true;
@@ -37,14 +39,17 @@ internal sealed class SharedFolder(RealNode owner, string directory) : ISharedFo
     {
         SharedFileName.Check(name);
         SharedFileName.Check(newName);
-        return DoAsync(() =>
+        return RunWhenDurableAsync(() =>
         {
             _files.Rename(name, newName);
             return true;
         });
     }
 
-    private Task<T> DoAsync<T>(Func<T> operation)
+    // The operation runs on the event loop, but not as the node's code. The task is therefore completed through owner.Post, so that the
+    // code awaiting it resumes as the node. A student's mistake, such as renaming a missing file, faults the task. An I/O error stops the
+    // host.
+    private Task<T> RunWhenDurableAsync<T>(Func<T> operation)
     {
         owner.CheckCaller();
         var done = new TaskCompletionSource<T>();

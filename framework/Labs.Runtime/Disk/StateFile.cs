@@ -3,32 +3,36 @@ using System.Security.Cryptography;
 
 namespace Labs.Runtime;
 
-/// <summary>Keeps a few byte arrays on a disk, and replaces all of them atomically, even if there is a crash.</summary>
+/// <summary>Stores a node's saved state, a fixed number of byte arrays, so that each write replaces all of them atomically despite
+/// crashes.</summary>
 /// <remarks>
-/// <para>
-/// The file <c>state</c> begins with a <see cref="StateHeader"/> and a random number. Records follow: the first one contains all arrays,
-/// and each later one only the changes. Each checksum includes the previous one, so a record is valid at only one position. The file is
-/// filled with zeros in advance, because a flush takes twice as long if the file has grown. A full file is replaced by a new one.
-/// </para>
-/// <para>
-/// An incomplete record at the end has one of two causes. If the power failed while it was written, this is harmless, because nothing that
-/// depends on the record had left the process. But if a confirmed record was damaged later, the server must not continue. The file
-/// <c>confirmed</c> distinguishes the two cases: it contains the position up to which records were confirmed. It is never flushed, so after
-/// a power failure the position can be too low, but never too high.
-/// </para>
+/// <para>The file <c>state</c> is an append-only log. It begins with a <see cref="StateHeader"/> and a random ID. A sequence of
+/// <see cref="StateRecord"/>s follows: the first contains the whole arrays, and each later one only the changes. Each checksum is seeded
+/// with the previous checksum, and the first with the ID, so a record is valid only at its own position in its own file.</para>
+/// <para>The file is filled with zeros in advance, because a flush takes twice as long if the file has grown. When it is full, a new file
+/// with a single record is written, flushed, and renamed over the old file.</para>
+/// <para>An unreadable record at the end has one of two causes. If the power failed while the record was being written, this is harmless,
+/// because nothing that depends on the record had left the process. But if the record was <i>confirmed</i> (completely flushed) and damaged
+/// later, the server must not continue. The file <c>confirmed</c> tells the two cases apart: it holds the ID and the position at which the
+/// confirmed records end. It is written after each flush of the log and never flushed itself, so after a power failure it can be out of
+/// date, but never claims too much.</para>
 /// </remarks>
 internal sealed class StateFile : IDisposable
 {
     private const string Name = "state";
-    private const string NewName = "state.new";
+    private const string TempName = "state.new";
     private const string ConfirmedName = "confirmed";
     private const int IdSize = sizeof(long);
 
     private readonly IFolder _folder;
-    private readonly IStoredFile _confirmed;
-    private readonly int _spare;
-    private IStoredFile? _file;
+    private readonly IStoredFile _confirmedFile;
+    private readonly int _spareBytes;
+
+    // Null until the first write. A process never appends to a file that it found at startup, but begins a new one.
+    private IStoredFile? _stateFile;
     private byte[][] _parts;
+
+    // The current log: its ID, its last record's checksum, the offset after that record (0 if there is no log), and its preallocated size.
     private long _id;
     private long _checksum;
     private long _end;
@@ -37,21 +41,22 @@ internal sealed class StateFile : IDisposable
     /// <summary>Opens the file and reads the latest arrays.</summary>
     /// <param name="folder">A folder that is used for nothing else.</param>
     /// <param name="partCount">The number of arrays.</param>
-    /// <param name="spare">The space for changes in a new file, in bytes. If the first record is larger, there is as much space as for
-    /// that.</param>
+    /// <param name="spare">The bytes to preallocate for later records in each new file. If the first record is larger than this, its size
+    /// is used instead.</param>
     /// <exception cref="InvalidDataException">Data that was confirmed is lost.</exception>
     /// <exception cref="NotSupportedException">The file has the format of a later release.</exception>
     public StateFile(IFolder folder, int partCount, int spare = 1 << 20)
     {
-        (_folder, _spare) = (folder, spare);
+        (_folder, _spareBytes) = (folder, spare);
         _parts = Empty(partCount);
         if (folder.Read(Name) is { } file)
             Read(file);
         bool isConfirmed = CheckConfirmed();
-        _confirmed = folder.Open(ConfirmedName);
+        _confirmedFile = folder.Open(ConfirmedName);
         try
         {
-            // After a failed flush or a kill, the last record may be only in the system's cache, and the node is about to rely on it.
+            // After a failed flush or a killed process, the last record may exist only in the operating system's cache. The node is about
+            // to rely on that record, so write the state again to make it durable.
             if (!isConfirmed)
                 Write(_parts);
         }
@@ -68,37 +73,39 @@ internal sealed class StateFile : IDisposable
     /// <summary>Replaces the arrays, and returns when the new ones are on the disk.</summary>
     public void Write(params byte[][] parts)
     {
-        if (_file is null || !TryAppend(_file, parts))
+        if (_stateFile is null || !TryAppend(_stateFile, parts))
             Replace(parts);
         _parts = parts;
         Span<byte> confirmed = stackalloc byte[IdSize + sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(confirmed, _id);
         BinaryPrimitives.WriteInt64LittleEndian(confirmed[IdSize..], _end);
-        _confirmed.Write(0, confirmed);
+        _confirmedFile.Write(0, confirmed);
     }
 
     public void Dispose()
     {
-        _file?.Dispose();
-        _confirmed.Dispose();
+        _stateFile?.Dispose();
+        _confirmedFile.Dispose();
     }
 
     private static byte[][] Empty(int count) => [.. Enumerable.Repeat(Array.Empty<byte>(), count)];
 
+    // Replays the log up to the first record that is incomplete or damaged.
     private void Read(ReadOnlySpan<byte> file)
     {
-        int first = StateHeader.LengthIn(file) + IdSize;
-        if (file.Length >= first)
-            _id = _checksum = BinaryPrimitives.ReadInt64LittleEndian(file[(first - IdSize)..]);
-        _end = Math.Min(first, file.Length);
+        int firstRecordStart = StateHeader.LengthIn(file) + IdSize;
+        if (file.Length >= firstRecordStart)
+            _id = _checksum = BinaryPrimitives.ReadInt64LittleEndian(file[(firstRecordStart - IdSize)..]);
+        _end = Math.Min(firstRecordStart, file.Length);
         while (StateRecord.Read(file[(int)_end..], _parts, ref _checksum) is > 0 and var size)
             _end += size;
         // The first record was flushed before the file got its name, so it must be complete.
-        if (_end <= first)
+        if (_end <= firstRecordStart)
             throw new InvalidDataException($"The file '{Name}' is damaged from its beginning.");
     }
 
-    /// <summary>Returns whether all records that were read are known to be on the disk.</summary>
+    /// <summary>Compares the log that was just read with the file <c>confirmed</c>, and throws if confirmed data is lost.</summary>
+    /// <returns>Whether all records that were read are known to be on the disk. This is also true for an empty folder.</returns>
     private bool CheckConfirmed()
     {
         if (_folder.Read(ConfirmedName) is not { Length: IdSize + sizeof(long) } confirmed)
@@ -107,11 +114,13 @@ internal sealed class StateFile : IDisposable
         long end = BinaryPrimitives.ReadInt64LittleEndian(confirmed.AsSpan(IdSize));
         if (_end == 0)
             throw new InvalidDataException($"The file '{Name}' is missing.");
+        // A different ID is no damage: the log was replaced, and the process or the power died before "confirmed" caught up.
         if (id == _id && end > _end)
             throw new InvalidDataException($"The file '{Name}' is damaged: {end} bytes were saved, but only the first {_end} can be read.");
         return (id, end) == (_id, _end);
     }
 
+    // Returns false, and changes nothing, if the record doesn't fit into the preallocated space.
     private bool TryAppend(IStoredFile file, byte[][] parts)
     {
         long checksum = _checksum;
@@ -124,25 +133,27 @@ internal sealed class StateFile : IDisposable
         return true;
     }
 
+    // Starts a new log. The order of the steps matters: the content is flushed before the rename, and the folder after it, so that a crash
+    // at any point leaves either the old log or the complete new one.
     private void Replace(byte[][] parts)
     {
-        _file?.Dispose();
-        _file = _folder.Open(NewName);
+        _stateFile?.Dispose();
+        _stateFile = _folder.Open(TempName);
         _id = _checksum = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(IdSize));
         var record = StateRecord.Make(Empty(parts.Length), parts, ref _checksum);
         var header = StateHeader.Current;
         _end = header.Length + IdSize + record.Length;
-        byte[] content = new byte[_end + Math.Max(_spare, record.Length)];
+        byte[] content = new byte[_end + Math.Max(_spareBytes, record.Length)];
         header.CopyTo(content);
         BinaryPrimitives.WriteInt64LittleEndian(content.AsSpan(header.Length), _id);
         record.CopyTo(content.AsSpan(header.Length + IdSize));
         _capacity = content.Length;
-        _file.Write(0, content);
-        _file.Flush();
+        _stateFile.Write(0, content);
+        _stateFile.Flush();
         // Windows can't rename an open file.
-        _file.Dispose();
-        _folder.Rename(NewName, Name);
+        _stateFile.Dispose();
+        _folder.Rename(TempName, Name);
         _folder.Flush();
-        _file = _folder.Open(Name);
+        _stateFile = _folder.Open(Name);
     }
 }

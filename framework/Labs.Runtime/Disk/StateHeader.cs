@@ -2,10 +2,11 @@ using System.Text;
 
 namespace Labs.Runtime;
 
-/// <summary>The first line of a <see cref="StateFile"/>, which names the format of all files of a disk.</summary>
+/// <summary>The first line of a <see cref="StateFile"/>, which gives the format version of all files on a node's disk.</summary>
+/// <remarks>It lets a file from a later release of Labs be reported as such, and not as damaged.</remarks>
 internal static class StateHeader
 {
-    private const int DigitsMax = 4;
+    private const int VersionDigitsMax = 4;
 
     public static ReadOnlySpan<byte> Current => "labs-state/1\n"u8;
 
@@ -17,8 +18,9 @@ internal static class StateHeader
     {
         if (file.StartsWith(Current))
             return Current.Length;
+        // A well-formed header with another version: the prefix, a few digits, and a line break.
         if (file.StartsWith(Prefix)
-            && file[Prefix.Length..].IndexOfAnyExceptInRange((byte)'0', (byte)'9') is > 0 and <= DigitsMax and var digits
+            && file[Prefix.Length..].IndexOfAnyExceptInRange((byte)'0', (byte)'9') is > 0 and <= VersionDigitsMax and var digits
             && file[Prefix.Length + digits] == '\n')
         {
             throw new NotSupportedException(
@@ -26,7 +28,7 @@ internal static class StateHeader
                 + "Use the release that wrote it, or a later one.");
         }
 
-        // If the header is damaged, the first record's checksum fails.
+        // A damaged header also ends up here. It is then read as part of the data, so the first record fails its checks.
         return 0;
     }
 }

@@ -4,13 +4,17 @@ using System.IO.Hashing;
 
 namespace Labs.Runtime;
 
-/// <summary>An entry of a <see cref="StateFile"/>: its length, its checksum, and a patch for each of the arrays.</summary>
+/// <summary>Encodes and decodes one entry in the log of a <see cref="StateFile"/>: the changes that one write made to the saved
+/// arrays.</summary>
+/// <remarks>A record consists of the length of its body (32 bits), a checksum of the body (64 bits), and the body: one <see cref="Patch"/>
+/// for each array. The checksum is seeded with that of the previous record, so a stale or misplaced record is rejected like a torn
+/// one.</remarks>
 internal static class StateRecord
 {
-    private const int ChecksumPlace = sizeof(int);
-    private const int HeaderSize = ChecksumPlace + sizeof(long);
+    private const int ChecksumOffset = sizeof(int);
+    private const int HeaderSize = ChecksumOffset + sizeof(long);
 
-    /// <summary>Makes a record.</summary>
+    /// <summary>Encodes the record that turns one version of the arrays into the next.</summary>
     /// <param name="before">The arrays after the previous record.</param>
     /// <param name="checksum">The checksum of the previous record, which is replaced by that of the new record.</param>
     public static ReadOnlySpan<byte> Make(byte[][] before, byte[][] after, ref long checksum)
@@ -22,22 +26,24 @@ internal static class StateRecord
         byte[] record = output.WrittenSpan.ToArray();
         checksum = Checksum(record.AsSpan(HeaderSize), checksum);
         BinaryPrimitives.WriteInt32LittleEndian(record, record.Length - HeaderSize);
-        BinaryPrimitives.WriteInt64LittleEndian(record.AsSpan(ChecksumPlace), checksum);
+        BinaryPrimitives.WriteInt64LittleEndian(record.AsSpan(ChecksumOffset), checksum);
         return record;
     }
 
-    /// <summary>Reads a record and applies it, if it is complete.</summary>
-    /// <returns>The record's size; 0 if there is no complete record.</returns>
+    /// <summary>Applies the record at the start of the input to <paramref name="parts"/>, and updates <paramref name="checksum"/> as
+    /// <see cref="Make"/> does.</summary>
+    /// <returns>The record's size in bytes; 0 if there is no intact record, in which case nothing is changed.</returns>
     public static int Read(ReadOnlySpan<byte> input, byte[][] parts, ref long checksum)
     {
         if (input.Length < HeaderSize)
             return 0;
         int length = BinaryPrimitives.ReadInt32LittleEndian(input);
+        // A length of 0 is the normal end of the log, because the file is padded with zeros.
         if (length <= 0 || length > input.Length - HeaderSize)
             return 0;
         var patches = input.Slice(HeaderSize, length);
         long expected = Checksum(patches, checksum);
-        if (BinaryPrimitives.ReadInt64LittleEndian(input[ChecksumPlace..]) != expected)
+        if (BinaryPrimitives.ReadInt64LittleEndian(input[ChecksumOffset..]) != expected)
             return 0;
 
         checksum = expected;
@@ -46,5 +52,6 @@ internal static class StateRecord
         return HeaderSize + length;
     }
 
-    private static long Checksum(ReadOnlySpan<byte> patches, long before) => (long)XxHash3.HashToUInt64(patches, before);
+    private static long Checksum(ReadOnlySpan<byte> patches, long previousChecksum) =>
+        (long)XxHash3.HashToUInt64(patches, previousChecksum);
 }

@@ -3,37 +3,45 @@ using System.Runtime;
 
 namespace Labs.Runtime;
 
-/// <summary>The thread on which all nodes of a process run.</summary>
-/// <remarks>It works in rounds. In a round, all turns that are ready run one after the other, and then <paramref name="endRound"/> sends
-/// their messages. So one system call sends many messages.</remarks>
+/// <summary>Runs the code of all nodes in a real process on one thread, so that the student's code needs no locks, as in the
+/// simulator.</summary>
+/// <remarks>A <i>turn</i> is one callback of a node, typically its code from one <c>await</c> to the next. The loop works in <i>rounds</i>:
+/// it runs all work that is ready, in order, and then calls <paramref name="endRound"/>, which sends the resulting messages. This lets one
+/// system call send many messages. Work that is posted during a round waits for the next round.</remarks>
 /// <param name="endRound">Runs on the loop's thread after each round.</param>
 /// <param name="ended">Runs on the loop's thread when the loop has stopped.</param>
 internal sealed class EventLoop(Action endRound, Action ended)
 {
-    // No run lasts this long, and the calculations stay within 64 bits.
-    private const double SecondsMax = 1e8;
+    // Longer delays are capped at this, about three years. No run lasts so long, and the due time in Stopwatch ticks still fits a long.
+    private const double DelaySecondsMax = 1e8;
 
+    // Guards _posted, _isWaiting and _isStopped. No other state is written by other threads once the loop runs.
     private readonly object _gate = new();
+
+    // Delayed work, ordered by its due time as a Stopwatch timestamp, and among equal times by the order in which it was posted.
     private readonly PriorityQueue<CancelableEvent, (long Due, long Number)> _alarms = new();
-    private Queue<Work> _arriving = new();
+
+    // Any thread adds to _posted, while the loop drains _ready without holding the lock. The queues are swapped before each round.
+    private Queue<Work> _posted = new();
     private Queue<Work> _ready = new();
+
     private Thread? _thread;
-    private long _alarmsSet;
+    private long _nextAlarmNumber;
     private bool _isWaiting;
     private bool _isStopped;
 
     /// <summary>Whether the caller runs on the loop's thread.</summary>
     public bool IsCurrent => Thread.CurrentThread == _thread;
 
-    /// <summary>The node whose turn it is.</summary>
+    /// <summary>The node whose code is running; <see langword="null"/> between turns.</summary>
     public RealNode? Current { get; private set; }
 
-    /// <summary>The number of turns that have begun.</summary>
+    /// <summary>The number of turns that have begun, which tells the <see cref="Watchdog"/> whether the loop makes progress.</summary>
     public long Turns { get; private set; }
 
     /// <summary>Starts the thread.</summary>
-    /// <param name="abort">Throws a <see cref="ThreadAbortException"/> into the code that blocks the thread, which shows the code's stack.
-    /// After that, the process may be damaged, and should only report the failure.</param>
+    /// <param name="abort">Cancelling it throws a <see cref="ThreadAbortException"/> into whatever code is running on the thread, which
+    /// breaks an endless loop and reveals its stack. The process may be damaged after that, and should only report the failure.</param>
     public void Start(CancellationToken abort)
     {
         _thread = new Thread(() => RunUntilStopped(abort)) { IsBackground = true, Name = "nodes" };
@@ -60,19 +68,19 @@ internal sealed class EventLoop(Action endRound, Action ended)
     {
         lock (_gate)
         {
-            _arriving.Enqueue(work);
+            _posted.Enqueue(work);
             if (_isWaiting)
                 Monitor.Pulse(_gate);
         }
     }
 
-    /// <summary>Queues work for later.</summary>
+    /// <summary>Queues work to run after a delay.</summary>
     /// <remarks>Only the loop's own thread can call this method.</remarks>
     public CancelableEvent PostAfter(TimeSpan delay, Work work)
     {
         var alarm = new CancelableEvent(work);
-        long ticks = (long)(Math.Min(delay.TotalSeconds, SecondsMax) * Stopwatch.Frequency);
-        _alarms.Enqueue(alarm, (Stopwatch.GetTimestamp() + ticks, _alarmsSet++));
+        long ticks = (long)(Math.Min(delay.TotalSeconds, DelaySecondsMax) * Stopwatch.Frequency);
+        _alarms.Enqueue(alarm, (Stopwatch.GetTimestamp() + ticks, _nextAlarmNumber++));
         return alarm;
     }
 
@@ -86,7 +94,7 @@ internal sealed class EventLoop(Action endRound, Action ended)
         }
         catch (OperationCanceledException)
         {
-            // The node whose turn it was has failed.
+            // The watchdog has aborted the thread. The failure is reported by the node that was running, or else by ended().
         }
 
         ended();
@@ -94,7 +102,7 @@ internal sealed class EventLoop(Action endRound, Action ended)
 
     private void Run()
     {
-        while (TakeReady())
+        while (WaitForReadyWork())
         {
             while (_ready.TryDequeue(out var work))
                 Run(work);
@@ -102,9 +110,9 @@ internal sealed class EventLoop(Action endRound, Action ended)
         }
     }
 
-    /// <summary>Waits until something is ready.</summary>
-    /// <returns>Whether the loop continues.</returns>
-    private bool TakeReady()
+    /// <summary>Blocks until there is work for a round, and puts that work into the ready queue.</summary>
+    /// <returns>False if the loop has been stopped.</returns>
+    private bool WaitForReadyWork()
     {
         lock (_gate)
         {
@@ -112,19 +120,19 @@ internal sealed class EventLoop(Action endRound, Action ended)
             {
                 if (_isStopped)
                     return false;
-                (_ready, _arriving) = (_arriving, _ready);
-                int wait = TakeDueAlarms();
+                (_ready, _posted) = (_posted, _ready);
+                int waitMilliseconds = TakeDueAlarms();
                 if (_ready.Count > 0)
                     return true;
                 _isWaiting = true;
-                Monitor.Wait(_gate, wait);
+                Monitor.Wait(_gate, waitMilliseconds);
                 _isWaiting = false;
             }
         }
     }
 
     /// <summary>Moves the work of due alarms to the ready queue.</summary>
-    /// <returns>The time until the next alarm in milliseconds; -1 if there is none.</returns>
+    /// <returns>The milliseconds until the next alarm, rounded up; <see cref="Timeout.Infinite"/> if there is none.</returns>
     private int TakeDueAlarms()
     {
         long now = Stopwatch.GetTimestamp();
@@ -134,6 +142,7 @@ internal sealed class EventLoop(Action endRound, Action ended)
             {
                 if (order.Due > now)
                     return (int)Math.Min(int.MaxValue, ((order.Due - now) / (Stopwatch.Frequency / 1000)) + 1);
+                // Queue the alarm and not its work, so that an earlier turn of the same round can still cancel it.
                 _ready.Enqueue(new Work(work.Owner, static due => ((CancelableEvent)due!).Run(), alarm));
             }
 
@@ -155,6 +164,7 @@ internal sealed class EventLoop(Action endRound, Action ended)
             return;
         Turns++;
         Current = node;
+        // The context brings the node's awaits back to this loop. It must be a new object for each turn; see RealTurnContext.
         SynchronizationContext.SetSynchronizationContext(new RealTurnContext(node));
         try
         {
@@ -176,14 +186,14 @@ internal sealed class EventLoop(Action endRound, Action ended)
 /// <param name="Owner">The node whose code runs; <see langword="null"/> for the host's own work.</param>
 internal readonly record struct Work(RealNode? Owner, SendOrPostCallback Run, object? State);
 
-/// <summary>Work that is due at a later time and can be cancelled.</summary>
+/// <summary>An alarm: work that is due at a later time and can be cancelled until it runs.</summary>
 internal sealed class CancelableEvent(Work work)
 {
     /// <summary>The work; <see langword="null"/> once it is cancelled.</summary>
     public Work? Work { get; private set; } = work;
 
     /// <summary>Cancels the work.</summary>
-    /// <remarks>The alarm stays in the queue until it is due, but keeps nothing alive.</remarks>
+    /// <remarks>The alarm stays in the loop's queue until it reaches the front, but no longer keeps the callback's objects alive.</remarks>
     public void Cancel() => Work = null;
 
     /// <summary>Runs the work, unless an earlier turn of the same round has cancelled it.</summary>

@@ -1,10 +1,12 @@
 namespace Labs.Runtime;
 
-/// <summary>The synchronization context of one turn of a node.</summary>
-/// <remarks>Each turn has a new context, as in the simulation: a continuation runs inside the code that completes its task only if the
-/// captured context is the current object. So code between two awaits is atomic.</remarks>
+/// <summary>Makes a node's <c>await</c>s resume on the event loop, and detects code that blocks the loop's thread.</summary>
+/// <remarks>A <i>turn</i> is a node's code from one <c>await</c> to the next, and nothing may interrupt it. But when code completes a task,
+/// .NET runs the awaiting code inline if the context which that code captured is the current one. So, as in the simulator, each turn gets a
+/// new context object. Code that began to wait in an earlier turn is then always posted, and runs as a turn of its own.</remarks>
 internal sealed class RealTurnContext : SynchronizationContext
 {
+    // WAIT_TIMEOUT, the result of WaitHelper when the time is up.
     private const int WaitTimedOut = 258;
 
     private readonly RealNode _owner;
@@ -12,7 +14,7 @@ internal sealed class RealTurnContext : SynchronizationContext
     public RealTurnContext(RealNode owner)
     {
         _owner = owner;
-        // Code that blocks the thread then calls Wait below.
+        // Ask .NET to route blocking waits, such as Task.Result or a contended lock, through Wait below.
         SetWaitNotificationRequired();
     }
 
@@ -27,15 +29,16 @@ internal sealed class RealTurnContext : SynchronizationContext
 
     public override SynchronizationContext CreateCopy() => this;
 
-    /// <summary>Waits for a short time, and throws an exception if that is not enough.</summary>
-    /// <remarks>The base library needs only a moment to get a lock. If a wait takes longer, the student's code blocks its own
-    /// thread.</remarks>
+    /// <summary>Allows a short blocking wait, and throws an exception if the wait goes on for too long.</summary>
+    /// <remarks>Not every wait is an error, because the base library may block for a moment to get a lock. A long wait means that the
+    /// student's code blocks the only thread that could end the wait.</remarks>
     public override int Wait(IntPtr[] waitHandles, bool waitAll, int millisecondsTimeout)
     {
-        int limit = (int)_owner.Host.Options.TurnTimeMax.TotalMilliseconds / 2;
-        if (millisecondsTimeout >= 0 && millisecondsTimeout <= limit)
+        // Give up well before the watchdog aborts the turn, so that the student gets the more specific message below.
+        int limitMilliseconds = (int)_owner.Host.Options.TurnTimeMax.TotalMilliseconds / 2;
+        if (millisecondsTimeout >= 0 && millisecondsTimeout <= limitMilliseconds)
             return WaitHelper(waitHandles, waitAll, millisecondsTimeout);
-        int result = WaitHelper(waitHandles, waitAll, limit);
+        int result = WaitHelper(waitHandles, waitAll, limitMilliseconds);
         return result != WaitTimedOut ? result : throw new InvalidOperationException(
             "The code blocked its thread. Use await instead of .Result, .Wait() and the like.");
     }

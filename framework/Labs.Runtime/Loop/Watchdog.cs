@@ -3,27 +3,34 @@ using System.Runtime.ExceptionServices;
 
 namespace Labs.Runtime;
 
-/// <summary>Detects a turn that blocks the event loop for too long.</summary>
-/// <remarks>It counts its own checks instead of reading a clock, so time in which the whole process was suspended doesn't count.</remarks>
+/// <summary>Turns an endless loop in a student's code into a failure with a stack trace, instead of a process that silently
+/// hangs.</summary>
+/// <remarks>
+/// <para>A timer on another thread checks regularly whether the event loop is still in the same <i>turn</i> (a node's code between two
+/// <c>await</c>s). When the turn exceeds its time limit, the watchdog aborts the loop's thread. If the turn still hasn't ended after a
+/// grace period, the watchdog fails and closes the host itself.</para>
+/// <para>Time is measured by counting checks and not by reading a clock, so time in which the whole process was suspended doesn't
+/// count.</para>
+/// </remarks>
 internal sealed class Watchdog : IDisposable
 {
-    private const int ChecksMax = 10;
+    private const int ChecksUntilAbort = 10;
 
     // An abort usually takes effect immediately, but on a busy machine it can take longer.
-    private static readonly TimeSpan AbortTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AbortGraceTime = TimeSpan.FromSeconds(5);
 
-    private readonly int _abortChecks;
+    private readonly int _graceChecks;
     private readonly EventLoop _loop;
     private readonly Timer _timer;
     private readonly CancellationTokenSource _abort = new();
-    private long _turn;
-    private int _checks;
+    private long _lastSeenTurn;
+    private int _checksInSameTurn;
 
     public Watchdog(EventLoop loop, TimeSpan turnTimeMax)
     {
         _loop = loop;
-        var interval = turnTimeMax / ChecksMax;
-        _abortChecks = (int)(AbortTime / interval);
+        var interval = turnTimeMax / ChecksUntilAbort;
+        _graceChecks = (int)(AbortGraceTime / interval);
         _timer = new Timer(_ => Check(), null, interval, interval);
     }
 
@@ -32,17 +39,17 @@ internal sealed class Watchdog : IDisposable
 
     public bool HasAborted => _abort.IsCancellationRequested;
 
-    /// <summary>The stack of the thread when it was aborted.</summary>
+    /// <summary>The stack of the loop's thread at the moment of the abort; <see langword="null"/> if no abort has taken effect.</summary>
     public string? Stack { get; private set; }
 
     public void Dispose()
     {
-        AppDomain.CurrentDomain.FirstChanceException -= KeepStack;
+        AppDomain.CurrentDomain.FirstChanceException -= CaptureAbortStack;
         _timer.Dispose();
         _abort.Dispose();
     }
 
-    private void KeepStack(object? sender, FirstChanceExceptionEventArgs thrown)
+    private void CaptureAbortStack(object? sender, FirstChanceExceptionEventArgs thrown)
     {
         if (thrown.Exception is ThreadAbortException && _loop.IsCurrent)
             Stack ??= new StackTrace(1, fNeedFileInfo: true).ToString();
@@ -50,22 +57,25 @@ internal sealed class Watchdog : IDisposable
 
     private void Check()
     {
-        if (_loop.Turns != _turn || _loop.Current is not { } node)
+        // The loop has moved on, or is not running a node's code, so start counting again.
+        if (_loop.Turns != _lastSeenTurn || _loop.Current is not { } node)
         {
-            (_turn, _checks) = (_loop.Turns, 0);
+            (_lastSeenTurn, _checksInSameTurn) = (_loop.Turns, 0);
             return;
         }
 
-        _checks++;
-        if (_checks == ChecksMax)
+        _checksInSameTurn++;
+        if (_checksInSameTurn == ChecksUntilAbort)
         {
-            // An async method catches the abort, and the exception that reaches the event loop no longer has the stack.
-            AppDomain.CurrentDomain.FirstChanceException += KeepStack;
+            // Capture the stack at the moment the abort is thrown. An async method catches the abort, and the exception that later reaches
+            // the event loop no longer has that stack.
+            AppDomain.CurrentDomain.FirstChanceException += CaptureAbortStack;
             _ = _abort.CancelAsync();
         }
 
-        // Code that sleeps or waits can't be aborted, so its stack stays unknown.
-        if (_checks == ChecksMax + _abortChecks)
+        // The abort had no effect, because code that sleeps or waits can't be aborted. Its stack stays unknown, and the loop's thread will
+        // not get to close the host.
+        if (_checksInSameTurn == ChecksUntilAbort + _graceChecks)
         {
             node.Host.Fail(new NodeFailure(node.Address, $"{node.Address} hangs: its code waits without await, or sleeps.", ""));
             node.Host.Close();

@@ -1,7 +1,7 @@
 namespace Labs.Runtime;
 
-/// <summary>A queue of messages that wait because the other end is slow, or not connected yet.</summary>
-/// <remarks>Its size in bytes is limited.</remarks>
+/// <summary>Buffers outgoing messages while the receiving process is slow or not yet connected.</summary>
+/// <remarks>The total size in bytes is limited, so that a receiver that never reads can't exhaust the sender's memory.</remarks>
 internal sealed class Backlog
 {
     private const long SizeMax = 16 << 20;
@@ -9,10 +9,10 @@ internal sealed class Backlog
     private readonly Queue<Frame> _frames = new();
     private long _size;
 
-    /// <summary>Adds a message, unless the queue is full.</summary>
-    /// <remarks>Then the message is lost, as in any network.</remarks>
+    /// <summary>Adds a message, or returns false if the backlog is full. The message is then lost, as it could be in any network.</summary>
     public bool TryAdd(Frame frame)
     {
+        // An empty backlog accepts any message, because a single message may be larger than the limit.
         if (_size > 0 && _size + frame.Size > SizeMax)
             return false;
         _frames.Enqueue(frame);

@@ -2,25 +2,30 @@ using Labs.Wire;
 
 namespace Labs.Runtime;
 
-/// <summary>A call that waits for its reply.</summary>
-/// <remarks>It ends with the reply, its timeout or a lost connection, whichever comes first.</remarks>
+/// <summary>Tracks a remote call on the caller's side while it waits for its reply.</summary>
+/// <remarks>The call ends with its reply, its timeout or a lost connection, whichever comes first. In the last two cases the student's code
+/// gets a null reply, and not an exception.</remarks>
 internal abstract class Call(RealNode caller, string target, MessageType type)
 {
-    // As in the simulation, a caller learns within this time that a node can't be reached. Without a delay, a loop that tries again would
-    // never wait.
+    // As in the simulator, a caller learns after a random delay of up to this time that a node is unreachable. If the call failed
+    // instantly, a retry loop would spin.
     private static readonly TimeSpan LossDelayMax = TimeSpan.FromMilliseconds(100);
 
     public RealNode Caller => caller;
 
+    /// <summary>The address of the node that is called.</summary>
     public string Target => target;
 
     public bool IsDone { get; private set; }
 
+    /// <summary>The scheduled timeout, which is cancelled when the call ends.</summary>
     public CancelableEvent? Expiry { get; set; }
 
+    /// <summary>Runs when the call ends, so that the <see cref="Route"/> can remove it from its pending calls.</summary>
     public Action? Ended { get; set; }
 
-    /// <summary>Ends the call, in a turn of its node.</summary>
+    /// <summary>Completes the caller's task, unless the call has already ended.</summary>
+    /// <remarks>It must run as the calling node's code, so post it through <see cref="Caller"/>.</remarks>
     /// <param name="reply">The encoded reply; <see langword="null"/> if none came.</param>
     public void End(byte[]? reply)
     {
@@ -32,7 +37,7 @@ internal abstract class Call(RealNode caller, string target, MessageType type)
         SetResult(reply is null ? null : type.DecodeReply(reply));
     }
 
-    /// <summary>Ends the call soon, because no reply can come.</summary>
+    /// <summary>Ends the call without a reply after a short random delay, for when it is known that no reply can come.</summary>
     public void Lose()
     {
         if (!IsDone)
@@ -53,5 +58,8 @@ internal sealed class Call<TReply>(RealNode caller, string target, MessageType t
     protected override void SetResult(object? reply) => _reply.SetResult((TReply?)reply);
 }
 
-/// <summary>A request that has arrived.</summary>
+/// <summary>A remote call as the receiving node sees it.</summary>
+/// <param name="Type">The full name of the request's type, which selects the handler.</param>
+/// <param name="Payload">The encoded request.</param>
+/// <param name="Reply">Sends an encoded reply back to the caller.</param>
 internal sealed record Request(string Type, byte[] Payload, Action<byte[]> Reply);

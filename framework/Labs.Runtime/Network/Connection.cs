@@ -4,21 +4,23 @@ using Nerdbank.Streams;
 
 namespace Labs.Runtime;
 
-/// <summary>An open connection to another process.</summary>
-/// <remarks>It has two channels, so that a heartbeat does not wait until a large snapshot has gone through.</remarks>
+/// <summary>Sends and receives messages (<see cref="Frame"/>s) over one TCP connection to another process.</summary>
+/// <remarks>A heartbeat must not get stuck behind a large snapshot. So the connection is multiplexed into two channels, one for small
+/// messages and one for large ones, and a small message can overtake a large one. The sending end of each channel is a
+/// <see cref="Lane"/>.</remarks>
 internal sealed class Connection
 {
-    private const int LargeMin = 64 << 10;
+    private const int LargePayloadMin = 64 << 10;
 
-    // The number of bytes that can be in transit in a channel. It is large, because the sender waits for the receiver each time it is used
-    // up.
+    // The flow-control window: how many bytes can be in transit in a channel. It is large, because the sender has to wait for the receiver
+    // each time the window is used up.
     private const int WindowSize = 2 << 20;
 
     private readonly NodeHost _host;
-    private readonly MultiplexingStream _streams;
+    private readonly MultiplexingStream _multiplexer;
     private readonly PipeReader[] _inputs;
-    private readonly Lane _small;
-    private readonly Lane _large;
+    private readonly Lane _smallLane;
+    private readonly Lane _largeLane;
 
     /// <summary>Opens the channels.</summary>
     /// <remarks>Any thread can call this constructor.</remarks>
@@ -28,10 +30,10 @@ internal sealed class Connection
     public Connection(NodeHost host, Stream stream)
     {
         _host = host;
-        _streams = MultiplexingStream.Create(stream, NewOptions());
+        _multiplexer = MultiplexingStream.Create(stream, NewOptions());
         var (small, large) = (OpenChannel(0), OpenChannel(1));
         _inputs = [small.Input, large.Input];
-        (_small, _large) = (new Lane(host, small.Output, Close), new Lane(host, large.Output, Close));
+        (_smallLane, _largeLane) = (new Lane(host, small.Output, Close), new Lane(host, large.Output, Close));
         host.Network.Add(this);
     }
 
@@ -39,7 +41,7 @@ internal sealed class Connection
     public static bool IsBroken(Exception error) => error
         is SocketException or IOException or InvalidDataException or OperationCanceledException or InvalidOperationException;
 
-    /// <summary>Returns the options of both ends, with two channels that are open from the beginning.</summary>
+    /// <summary>Returns the multiplexer's options, which both ends must share. The two seeded channels exist without negotiation.</summary>
     public static MultiplexingStream.Options NewOptions() => new()
     {
         ProtocolMajorVersion = 3,
@@ -52,26 +54,27 @@ internal sealed class Connection
     /// <param name="closed">Runs when the connection has ended, on the event loop.</param>
     public async void Start(Action<Frame> receive, Action closed)
     {
+        // The connection is over as soon as either channel ends.
         await Task.WhenAny(_inputs.Select(input => ReadAsync(input, frame => receive((Frame)frame!)))).ConfigureAwait(false);
         _host.Loop.Post(new Work(null, _ => closed(), null));
     }
 
     /// <summary>Sends a message.</summary>
     /// <remarks>Only the event loop's thread can call this method.</remarks>
-    /// <returns>Whether the message may arrive; false if too many are already waiting.</returns>
-    public bool Send(Frame frame) => (frame.Payload.Length < LargeMin ? _small : _large).Send(frame);
+    /// <returns>False if the message was dropped because too much is already waiting. True doesn't guarantee delivery.</returns>
+    public bool Send(Frame frame) => (frame.Payload.Length < LargePayloadMin ? _smallLane : _largeLane).Send(frame);
 
     /// <summary>Ends the connection.</summary>
     /// <remarks>Any thread can call this method.</remarks>
     public void Close()
     {
         _host.Network.Remove(this);
-        _ = _streams.DisposeAsync().AsTask();
+        _ = _multiplexer.DisposeAsync().AsTask();
     }
 
-    /// <summary>Opens a channel.</summary>
-    /// <remarks>Both ends of its buffers run inline. So the event loop itself sends a message, and the thread that receives one decodes it.
-    /// A change of threads would take longer than the work.</remarks>
+    /// <summary>Attaches buffers to one of the seeded channels, and returns the ends from which to read and to which to write.</summary>
+    /// <remarks>The buffers run their continuations inline, because switching threads would take longer than the work. So the event loop's
+    /// thread itself sends a message, and the thread that receives a message also decodes its frame.</remarks>
     private (PipeReader Input, PipeWriter Output) OpenChannel(ulong id)
     {
         var options = new PipeOptions(
@@ -80,7 +83,8 @@ internal sealed class Connection
             pauseWriterThreshold: 2 * WindowSize,
             useSynchronizationContext: false);
         var (input, output) = (new Pipe(options), new Pipe(options));
-        _streams.AcceptChannel(id, new MultiplexingStream.ChannelOptions { ExistingPipe = new DuplexPipe(output.Reader, input.Writer) });
+        _multiplexer.AcceptChannel(
+            id, new MultiplexingStream.ChannelOptions { ExistingPipe = new DuplexPipe(output.Reader, input.Writer) });
         return (input.Reader, output.Writer);
     }
 
@@ -95,6 +99,7 @@ internal sealed class Connection
                 var bytes = result.Buffer;
                 while (Frame.TryRead(ref bytes, out var frame))
                     _host.Loop.Post(new Work(null, receive, frame));
+                // What is left is an incomplete frame. Keep it, but mark it as examined, so that the next read waits for more bytes.
                 input.AdvanceTo(bytes.Start, bytes.End);
             }
             while (!result.IsCompleted);

@@ -5,10 +5,14 @@ using Labs.Framework;
 
 namespace Labs.Runtime;
 
-/// <summary>A request or a reply that one process sends to another.</summary>
-/// <param name="Call">The call's number on this connection.</param>
-/// <param name="Source">The address of the node that calls; empty in a reply, like the next two.</param>
-/// <param name="Target">The address of the node that is called.</param>
+/// <summary>A request or a reply in the form in which it travels over TCP from one process to another.</summary>
+/// <remarks>On the wire, a frame consists of the length of the rest (32 bits), the call's number (64 bits), the three strings as UTF-8,
+/// each preceded by its length (32 bits), and the payload. All numbers are little-endian.</remarks>
+/// <param name="Call">The number that matches a reply to its request on this connection.</param>
+/// <param name="Source">The address of the calling node; empty in a reply.</param>
+/// <param name="Target">The address of the called node; empty in a reply.</param>
+/// <param name="Type">The full name of the request's type; empty in a reply.</param>
+/// <param name="Payload">The encoded request or reply.</param>
 internal sealed record Frame(long Call, string Source, string Target, string Type, byte[] Payload)
 {
     private const int PayloadMax = 64 << 20;
@@ -17,7 +21,7 @@ internal sealed record Frame(long Call, string Source, string Target, string Typ
     private const int HeaderSize = sizeof(int) + sizeof(long);
     private const int TextLengthsSize = 3 * sizeof(int);
 
-    /// <summary>The largest size that the encoded frame can have, in bytes.</summary>
+    /// <summary>An upper bound on the encoded size in bytes, which allows for three bytes of UTF-8 per character.</summary>
     public int Size => HeaderSize + TextLengthsSize + (3 * (Source.Length + Target.Length + Type.Length)) + Payload.Length;
 
     /// <summary>Checks the size of an encoded message before it is sent.</summary>
@@ -28,7 +32,7 @@ internal sealed record Frame(long Call, string Source, string Target, string Typ
             throw new MessageException($"This {type} has {payload.Length:N0} bytes, over the limit of {PayloadMax:N0}. Send it in parts.");
     }
 
-    /// <summary>Writes the length of the rest, the call's number, three texts with their lengths, and the payload.</summary>
+    /// <summary>Encodes the frame.</summary>
     public void Write(IBufferWriter<byte> output)
     {
         var span = output.GetSpan(Size);
@@ -43,6 +47,7 @@ internal sealed record Frame(long Call, string Source, string Target, string Typ
 
         Payload.CopyTo(span[end..]);
         end += Payload.Length;
+        // The length comes first in the frame, but is only known now.
         BinaryPrimitives.WriteInt32LittleEndian(span, end - sizeof(int));
         output.Advance(end);
     }

@@ -2,9 +2,14 @@ using System.Security.Cryptography;
 
 namespace Labs.Runtime;
 
-/// <summary>Proves to both ends of a connection that the other one knows the run's key, without sending the key.</summary>
-/// <remarks>Each end sends a number that it uses once, and proves the key by a hash of both numbers. The hash also says which end it comes
-/// from, so that neither end can send back the hash that it received.</remarks>
+/// <summary>Keeps unrelated programs out of a run: both ends of a new connection prove that they know the run's secret key, without sending
+/// it.</summary>
+/// <remarks>
+/// <para>This is a mutual challenge-response in three messages. The dialer (the end that connects) sends a random nonce. The listener
+/// answers with its own nonce and its proof, and then the dialer sends its proof.</para>
+/// <para>A proof is an HMAC of both nonces and the sender's role. The nonces prevent replaying an old proof, and the role prevents either
+/// end from echoing the proof that it has just received.</para>
+/// </remarks>
 internal static class Handshake
 {
     private const int NonceSize = 32;
@@ -13,23 +18,23 @@ internal static class Handshake
 
     public static async Task DialAsync(Stream stream, ReadOnlyMemory<byte> key, CancellationToken cancel)
     {
-        byte[] mine = RandomNumberGenerator.GetBytes(NonceSize);
-        await stream.WriteAsync(mine, cancel);
-        byte[] theirs = await ReadAsync(stream, NonceSize, cancel);
-        Check(await ReadAsync(stream, HMACSHA256.HashSizeInBytes, cancel), Proof(key, Listener, mine, theirs));
-        await stream.WriteAsync(Proof(key, Dialer, mine, theirs), cancel);
+        byte[] ownNonce = RandomNumberGenerator.GetBytes(NonceSize);
+        await stream.WriteAsync(ownNonce, cancel);
+        byte[] peerNonce = await ReadAsync(stream, NonceSize, cancel);
+        Check(await ReadAsync(stream, HMACSHA256.HashSizeInBytes, cancel), Proof(key, Listener, ownNonce, peerNonce));
+        await stream.WriteAsync(Proof(key, Dialer, ownNonce, peerNonce), cancel);
     }
 
     public static async Task AcceptAsync(Stream stream, ReadOnlyMemory<byte> key, CancellationToken cancel)
     {
-        byte[] theirs = await ReadAsync(stream, NonceSize, cancel);
-        byte[] mine = RandomNumberGenerator.GetBytes(NonceSize);
-        await stream.WriteAsync((byte[])[.. mine, .. Proof(key, Listener, theirs, mine)], cancel);
-        Check(await ReadAsync(stream, HMACSHA256.HashSizeInBytes, cancel), Proof(key, Dialer, theirs, mine));
+        byte[] peerNonce = await ReadAsync(stream, NonceSize, cancel);
+        byte[] ownNonce = RandomNumberGenerator.GetBytes(NonceSize);
+        await stream.WriteAsync((byte[])[.. ownNonce, .. Proof(key, Listener, peerNonce, ownNonce)], cancel);
+        Check(await ReadAsync(stream, HMACSHA256.HashSizeInBytes, cancel), Proof(key, Dialer, peerNonce, ownNonce));
     }
 
-    private static byte[] Proof(ReadOnlyMemory<byte> key, byte end, byte[] dialers, byte[] listeners) =>
-        HMACSHA256.HashData(key.Span, [end, .. dialers, .. listeners]);
+    private static byte[] Proof(ReadOnlyMemory<byte> key, byte role, byte[] dialerNonce, byte[] listenerNonce) =>
+        HMACSHA256.HashData(key.Span, [role, .. dialerNonce, .. listenerNonce]);
 
     private static void Check(byte[] proof, byte[] expected)
     {

@@ -5,8 +5,8 @@ namespace Labs.Runtime;
 /// <summary>Creates sockets for outgoing connections, which fail at once if no process listens.</summary>
 internal static class LoopbackSocket
 {
-    // SIO_TCP_INITIAL_RTO.
-    private const int InitialTimeout = unchecked((int)0x98000011);
+    // SIO_TCP_INITIAL_RTO, the Windows control code that configures how a socket retries its connection attempt.
+    private const int SetInitialTimeoutCode = unchecked((int)0x98000011);
 
     // TCP_INITIAL_RTO_PARAMETERS: 16 bits for "the usual round trip", 8 for "no retransmissions", and 8 of padding.
     private static readonly byte[] NoRetransmissions = [0xFF, 0xFF, 0xFE, 0];
@@ -18,7 +18,7 @@ internal static class LoopbackSocket
         {
             // Windows would repeat a refused attempt for two seconds, so each call to a killed server would use up its timeout.
             if (OperatingSystem.IsWindows())
-                socket.IOControl(InitialTimeout, NoRetransmissions, null);
+                socket.IOControl(SetInitialTimeoutCode, NoRetransmissions, null);
         }
         catch (SocketException)
         {

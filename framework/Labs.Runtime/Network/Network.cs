@@ -3,18 +3,19 @@ using System.Net.Sockets;
 
 namespace Labs.Runtime;
 
-/// <summary>The connections of a process.</summary>
+/// <summary>Carries the remote calls of this process's nodes over TCP on 127.0.0.1, and delivers incoming requests to those
+/// nodes.</summary>
 /// <remarks>
-/// <para>A request to another process takes that process's <see cref="Route"/>, which dials one <see cref="Connection"/>. A connection has
-/// two <see cref="Lane"/>s, for small and for large messages, and each lane has a <see cref="Backlog"/> for times when the other end is
-/// slow. The reply returns on the caller's connection. So two processes that call each other have two connections.</para>
-/// <para>Only the event loop's thread can use this class, except for <see cref="Add"/>, <see cref="Remove"/> and <see cref="Dispose"/>.
-/// New connections are accepted on other threads, and then handed to the loop.</para>
+/// <para>Each process listens on one port. A request to another process goes through the <see cref="Route"/> for that port, which opens a
+/// <see cref="Connection"/> on demand. The reply returns on the same connection, so two processes that call each other have two
+/// connections. A request to a node of this process is delivered directly.</para>
+/// <para>Only the event loop's thread can use this class, except for <see cref="Add"/>, <see cref="Remove"/> and <see cref="Dispose"/>. New
+/// connections are accepted on other threads, and then handed to the loop.</para>
 /// </remarks>
 internal sealed class Network : IDisposable
 {
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan AcceptPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly NodeHost _host;
     private readonly Socket _listener;
@@ -54,8 +55,8 @@ internal sealed class Network : IDisposable
 
     public bool IsCut(string address) => _cutAddresses.Contains(address);
 
-    /// <summary>Drops messages from and to a node.</summary>
-    /// <remarks>Calls that wait for it end without a reply.</remarks>
+    /// <summary>Simulates a partition by dropping messages from and to a node until <see cref="Restore"/> is called.</summary>
+    /// <remarks>Pending calls to that node over a connection end without a reply.</remarks>
     public void Cut(string address)
     {
         if (_cutAddresses.Add(address) && _routesByPort.TryGetValue(_host.Options.Ports[address], out var route))
@@ -64,6 +65,7 @@ internal sealed class Network : IDisposable
 
     public void Restore(string address) => _cutAddresses.Remove(address);
 
+    /// <summary>Sends the request of a call. The reply, if one comes, is passed to <see cref="Call.End"/>.</summary>
     public void Send(Call call, string type, byte[] payload)
     {
         int port = _host.Options.Ports[call.Target];
@@ -84,9 +86,10 @@ internal sealed class Network : IDisposable
         route.Send(call, type, payload);
     }
 
-    /// <summary>Flushes a lane at the end of the round.</summary>
+    /// <summary>Registers a lane with buffered messages for the next <see cref="Flush"/>.</summary>
     public void FlushLater(Lane lane) => _lanesToFlush.Add(lane);
 
+    /// <summary>Sends the buffered messages of all connections. The event loop calls this after each batch of work.</summary>
     public void Flush()
     {
         foreach (var lane in _lanesToFlush)
@@ -106,6 +109,7 @@ internal sealed class Network : IDisposable
             }
         }
 
+        // The network was disposed while this connection was being set up.
         connection.Close();
     }
 
@@ -129,7 +133,7 @@ internal sealed class Network : IDisposable
             connection.Close();
     }
 
-    // A request for a node that is not in this process, or has not run yet, is dropped like a lost message.
+    // A request is dropped like a lost message if its node is not in this process, or hasn't finished its constructor yet.
     private void Deliver(string target, Request request)
     {
         if (_host.FindLocal(target) is { } node)
@@ -142,12 +146,12 @@ internal sealed class Network : IDisposable
         {
             try
             {
-                _ = WelcomeAsync(await _listener.AcceptAsync().ConfigureAwait(false));
+                _ = SetUpIncomingAsync(await _listener.AcceptAsync().ConfigureAwait(false));
             }
             catch (SocketException)
             {
                 // The caller has given up, or the process has too many open files. Later connections may still work.
-                await Task.Delay(AcceptPause).ConfigureAwait(false);
+                await Task.Delay(AcceptRetryDelay).ConfigureAwait(false);
             }
             catch (ObjectDisposedException)
             {
@@ -156,15 +160,16 @@ internal sealed class Network : IDisposable
         }
     }
 
-    private async Task WelcomeAsync(Socket socket)
+    private async Task SetUpIncomingAsync(Socket socket)
     {
         try
         {
             socket.NoDelay = true;
             var stream = new NetworkStream(socket, ownsSocket: true);
-            using var limit = new CancellationTokenSource(HandshakeTimeout);
-            await Handshake.AcceptAsync(stream, _host.Options.Key, limit.Token).ConfigureAwait(false);
+            using var timeout = new CancellationTokenSource(HandshakeTimeout);
+            await Handshake.AcceptAsync(stream, _host.Options.Key, timeout.Token).ConfigureAwait(false);
             var connection = new Connection(_host, stream);
+            // Nothing needs to happen here when the connection closes, because the pending calls are tracked at the other end.
             _host.Loop.Post(new Work(null, _ => connection.Start(frame => Receive(connection, frame), () => { }), null));
         }
         catch (Exception error) when (Connection.IsBroken(error))
@@ -173,6 +178,7 @@ internal sealed class Network : IDisposable
         }
     }
 
+    // Handles a request from another process. The cut is checked again for the reply, because it may begin while the handler is at work.
     private void Receive(Connection connection, Frame frame)
     {
         if (IsCut(frame.Source))

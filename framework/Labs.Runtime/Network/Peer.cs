@@ -3,7 +3,9 @@ using Labs.Wire;
 
 namespace Labs.Runtime;
 
-/// <summary>Another node, as seen from one node.</summary>
+/// <summary>The handle through which a student's code calls another node when it runs in a real process.</summary>
+/// <remarks>A request is encoded immediately, so later changes to its object have no effect. But it is sent only after all earlier saves of
+/// the calling node are on the disk. The timeout includes that wait.</remarks>
 internal sealed class Peer(RealNode owner, string address) : IPeer
 {
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);

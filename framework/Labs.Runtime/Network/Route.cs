@@ -3,32 +3,42 @@ using System.Net.Sockets;
 
 namespace Labs.Runtime;
 
-/// <summary>The connection to another process, with the calls that wait for a reply.</summary>
-/// <remarks>It connects only when there is a message to send. Only the event loop's thread can use it.</remarks>
+/// <summary>Sends requests to one other process, and matches the replies to the pending calls by number.</summary>
+/// <remarks>
+/// <para>The route connects on demand, and buffers requests until the connection is open. If the connection fails or breaks, all pending
+/// calls end without a reply, and the next request connects again. No request is ever resent; retrying is up to the student's code.</para>
+/// <para>Only the event loop's thread can use this class. Connecting continues on other threads, and posts its outcome back to the
+/// loop.</para>
+/// </remarks>
 internal sealed class Route(NodeHost host, int port)
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<long, Call> _calls = [];
+    private readonly Dictionary<long, Call> _pendingCalls = [];
+
+    // Requests that were sent while no connection was open.
     private readonly Backlog _waiting = new();
+
     private Connection? _connection;
     private bool _isConnecting;
-    private long _lastCall;
+    private long _lastCallNumber;
 
     public void Send(Call call, string type, byte[] payload)
     {
-        var frame = new Frame(++_lastCall, call.Caller.Address, call.Target, type, payload);
+        var frame = new Frame(++_lastCallNumber, call.Caller.Address, call.Target, type, payload);
+        // Send the request, or buffer it if there is no connection yet. Either fails if too much is already waiting.
         if (!(_connection?.Send(frame) ?? _waiting.TryAdd(frame)))
         {
             call.Lose();
             return;
         }
 
-        // While the disk held the request back, its caller may have stopped waiting.
+        // The call may have timed out while its request waited for the caller's saves to reach the disk. The request is still sent, but the
+        // call must not be registered, because nothing would remove it again.
         if (!call.IsDone)
         {
-            _calls.Add(frame.Call, call);
-            call.Ended = () => _calls.Remove(frame.Call);
+            _pendingCalls.Add(frame.Call, call);
+            call.Ended = () => _pendingCalls.Remove(frame.Call);
         }
 
         if (_connection is null && !_isConnecting)
@@ -38,10 +48,10 @@ internal sealed class Route(NodeHost host, int port)
         }
     }
 
-    /// <summary>Ends all calls to a node without a reply.</summary>
+    /// <summary>Ends all pending calls to one node of that process without a reply.</summary>
     public void Lose(string target)
     {
-        foreach (var call in _calls.Values.Where(call => call.Target == target))
+        foreach (var call in _pendingCalls.Values.Where(call => call.Target == target))
             call.Lose();
     }
 
@@ -50,35 +60,37 @@ internal sealed class Route(NodeHost host, int port)
         var socket = LoopbackSocket.Create();
         try
         {
-            using var limit = new CancellationTokenSource(ConnectTimeout);
-            await socket.ConnectAsync(new IPEndPoint(IPAddress.Loopback, port), limit.Token).ConfigureAwait(false);
-            // TCP lets a socket connect to itself if the system assigns it the port that it connects to.
+            using var timeout = new CancellationTokenSource(ConnectTimeout);
+            await socket.ConnectAsync(new IPEndPoint(IPAddress.Loopback, port), timeout.Token).ConfigureAwait(false);
+            // If nothing listens on the port, the system may pick that same port as the socket's source, and TCP then connects it to
+            // itself.
             if (Equals(socket.LocalEndPoint, socket.RemoteEndPoint))
                 throw new IOException("The socket is connected to itself.");
             var stream = new NetworkStream(socket, ownsSocket: true);
-            await Handshake.DialAsync(stream, host.Options.Key, limit.Token).ConfigureAwait(false);
+            await Handshake.DialAsync(stream, host.Options.Key, timeout.Token).ConfigureAwait(false);
             var connection = new Connection(host, stream);
-            host.Loop.Post(new Work(null, _ => Opened(connection), null));
+            host.Loop.Post(new Work(null, _ => OnOpened(connection), null));
         }
         catch (Exception error) when (Connection.IsBroken(error))
         {
             socket.Dispose();
-            host.Loop.Post(new Work(null, _ => Closed(), null));
+            host.Loop.Post(new Work(null, _ => OnClosed(), null));
         }
     }
 
-    private void Opened(Connection connection)
+    private void OnOpened(Connection connection)
     {
         _isConnecting = false;
         _connection = connection;
-        _connection.Start(Receive, Closed);
+        _connection.Start(Receive, OnClosed);
         foreach (var frame in _waiting.TakeAll())
             _connection.Send(frame);
     }
 
     private void Receive(Frame frame)
     {
-        if (!_calls.TryGetValue(frame.Call, out var call))
+        // Ignore a late reply to a call that has already ended.
+        if (!_pendingCalls.TryGetValue(frame.Call, out var call))
             return;
         if (host.Network.IsCut(call.Target))
             call.Lose();
@@ -87,12 +99,12 @@ internal sealed class Route(NodeHost host, int port)
     }
 
     /// <summary>Ends all calls, because no reply can come after the connection has closed.</summary>
-    private void Closed()
+    private void OnClosed()
     {
         _connection = null;
         _isConnecting = false;
         _waiting.TakeAll();
-        foreach (var call in _calls.Values)
+        foreach (var call in _pendingCalls.Values)
             call.Lose();
     }
 }

@@ -1,9 +1,12 @@
 namespace Labs.Runtime;
 
-/// <summary>A timer whose callback is a turn of its node.</summary>
+/// <summary>A timer of <see cref="NodeClock"/>, whose callback runs on the event loop as the node's own code, and not on the thread
+/// pool.</summary>
 internal sealed class NodeTimer(RealNode node, NodeClock clock, TimerCallback callback, object? state) : ITimer
 {
+    // The next firing; null while the timer is stopped.
     private CancelableEvent? _alarm;
+
     private TimeSpan _period;
     private bool _isDisposed;
 
@@ -12,6 +15,8 @@ internal sealed class NodeTimer(RealNode node, NodeClock clock, TimerCallback ca
         if (!TryStop())
             return false;
         _period = period;
+        // A timer with an infinite due time is not scheduled. If it belongs to a PeriodicTimer, which passes an object of a nested class as
+        // the state, it must still be kept alive; see NodeClock.IdleTimers.
         if (dueTime != Timeout.InfiniteTimeSpan)
             _alarm = node.PostAfter(dueTime, Fire);
         else if (state?.GetType().DeclaringType == typeof(PeriodicTimer))
@@ -31,6 +36,7 @@ internal sealed class NodeTimer(RealNode node, NodeClock clock, TimerCallback ca
         return ValueTask.CompletedTask;
     }
 
+    // Cancels the next firing. Returns false, and does nothing, if the timer is disposed or the caller is not on the event loop.
     private bool TryStop()
     {
         // A finalizer may dispose of a timer on another thread. The timer then keeps running, as in the simulation.
@@ -44,6 +50,7 @@ internal sealed class NodeTimer(RealNode node, NodeClock clock, TimerCallback ca
 
     private void Fire(object? unused)
     {
+        // Schedule the next firing first, so that the callback can cancel or change it. A zero or infinite (negative) period fires once.
         _alarm = _period > TimeSpan.Zero ? node.PostAfter(_period, Fire) : null;
         callback(state);
     }
