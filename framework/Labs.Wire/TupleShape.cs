@@ -3,15 +3,22 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>The shape of a tuple or a <c>KeyValuePair</c>. It has the bytes and the size of a record with the same members.</summary>
+/// <summary>Serializes a tuple or a <c>KeyValuePair</c> in a message as a MessagePack array of its items, and describes it for
+/// reports.</summary>
+/// <remarks>
+/// <para>The bytes, and the size that counts toward a lab's limits, are the same as for a record with the same members. That size is the
+/// sum of what is passed to <see cref="ContentWriter.Add"/>: the array's header is free, and null costs one byte.</para>
+/// <para>.NET keeps only seven items directly in a tuple, and nests the others in an eighth member, <c>Rest</c>. This class flattens the
+/// nesting, so a tuple of nine items is one array of nine.</para>
+/// </remarks>
 internal sealed class TupleShape<T> : Shape<T>
 {
     private readonly RecordMember<T>[] _items;
     private readonly RecordReader<T> _read;
 
-    /// <summary>Compiles the code that takes such a tuple apart and puts it together.</summary>
-    /// <param name="names">The name of each item; empty if it has none.</param>
-    /// <param name="shapes">The <see cref="Shape{T}"/> of each item.</param>
+    /// <summary>Compiles the code that gets a tuple's items, and the code that reads the items and constructs a tuple.</summary>
+    /// <param name="names">The name of each item, used only in descriptions; empty for an item without a name.</param>
+    /// <param name="shapes">The <see cref="Shape{T}"/> (the serializer) of each item.</param>
     public TupleShape(string[] names, object[] shapes)
     {
         var tuple = Expression.Parameter(typeof(T), "tuple");
@@ -20,7 +27,7 @@ internal sealed class TupleShape<T> : Shape<T>
 
         var reader = Expression.Parameter(typeof(MessagePackReader).MakeByRefType(), "reader");
         Expression[] values = [.. items.Select((item, i) => RecordReader.Read(shapes[i], item.Type, reader))];
-        _read = Expression.Lambda<RecordReader<T>>(New(typeof(T), values), reader).Compile();
+        _read = Expression.Lambda<RecordReader<T>>(Construct(typeof(T), values), reader).Compile();
     }
 
     internal override void Write(ref ContentWriter writer, T value)
@@ -65,7 +72,8 @@ internal sealed class TupleShape<T> : Shape<T>
         text.Append(")");
     }
 
-    // The constructor's parameters are named after the members, apart from case.
+    // Returns an expression for each item, with Rest flattened. Every supported type names its constructor's parameters after its members,
+    // apart from case (item1 and Item1, key and Key), so the parameters give the members in order.
     private static Expression[] ItemsOf(Expression tuple)
     {
         var parameters = tuple.Type.GetConstructors()[0].GetParameters();
@@ -73,10 +81,11 @@ internal sealed class TupleShape<T> : Shape<T>
         return members.Length > WireForms.TupleRest ? [.. members[..^1], .. ItemsOf(members[^1])] : members;
     }
 
-    private static NewExpression New(Type tuple, Expression[] values)
+    // The inverse of ItemsOf: the values after the seventh go into a nested tuple, whose type is the last type argument.
+    private static NewExpression Construct(Type tuple, Expression[] values)
     {
         if (values.Length > WireForms.TupleRest)
-            values = [.. values[..WireForms.TupleRest], New(tuple.GenericTypeArguments[^1], values[WireForms.TupleRest..])];
+            values = [.. values[..WireForms.TupleRest], Construct(tuple.GenericTypeArguments[^1], values[WireForms.TupleRest..])];
         return Expression.New(tuple.GetConstructors()[0], values);
     }
 }

@@ -4,13 +4,19 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>The translator of an abstract record. It only chooses the kind, which writes its own name.</summary>
+/// <summary>Translates a value whose declared type is an abstract record, by finding its <i>kind</i> (the concrete derived record) and
+/// delegating to the translator of that kind.</summary>
+/// <remarks>The two formats tag the kind differently. MessagePack wraps the record in a pair, <c>["Get", ["x"]]</c>, which this class reads
+/// and writes. JSON has the tag inside the object, <c>{"$type":"Get","Key":"x"}</c>, where <see cref="RecordTranslator"/> writes
+/// it.</remarks>
 internal sealed class AbstractTranslator(Type type) : Translator(type)
 {
-    // The name in MessagePack depends on this abstract record, and that in JSON on the topmost one.
+    // PackedName is the kind's name in MessagePack, and Record.Kind is its name in JSON. They can differ, because a name includes its
+    // namespace only if the abstract record is in another namespace. MessagePack compares with this abstract record, but JSON compares with
+    // the topmost abstract record in the hierarchy.
     private readonly List<(byte[] PackedName, RecordTranslator Record)> _kinds = [];
 
-    /// <summary>Adds a kind. The constructor can't do this, because a kind may contain the abstract record.</summary>
+    /// <summary>Adds a kind after construction, because a kind's members may need this translator.</summary>
     /// <exception cref="MessageException">Another kind has the same name in JSON.</exception>
     public void Add(RecordKind kind, RecordTranslator record)
     {
@@ -23,6 +29,7 @@ internal sealed class AbstractTranslator(Type type) : Translator(type)
     {
         pack.ReadArrayHeader();
         var name = pack.ReadStringSequence().GetValueOrDefault().FirstSpan;
+        // The codec has just written this MessagePack itself, so the name is always in the list.
         int index = 0;
         while (!name.SequenceEqual(_kinds[index].PackedName))
             index++;

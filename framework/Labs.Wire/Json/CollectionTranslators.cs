@@ -3,9 +3,14 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>The translators of tuples, sequences and dictionaries.</summary>
+/// <summary>Translates tuples, sequences and dictionaries between MessagePack and JSON, delegating each item to its own
+/// translator.</summary>
+/// <remarks><c>Write</c> turns MessagePack into JSON, and <c>Read</c> turns JSON into MessagePack. MessagePack puts a collection's count
+/// before its items, but JSON reveals the count only at the end. So <c>Read</c> reserves room for the count, and fills it in
+/// afterwards.</remarks>
 internal static class CollectionTranslators
 {
+    /// <summary>Translates an array, list, queue or set, which is an array in both formats.</summary>
     internal sealed class Sequence(Type type, Translator item) : Translator(type)
     {
         protected override void Write(ref MessagePackReader pack, JsonTarget json)
@@ -24,7 +29,7 @@ internal static class CollectionTranslators
         protected override void Read(ref JsonSource json, ref PackTarget pack)
         {
             json.Expect(JsonTokenType.StartArray, Type);
-            int place = pack.BeginArray();
+            int countOffset = pack.BeginArray();
             int count = 0;
             for (json.Next(); json.Token != JsonTokenType.EndArray; json.Next())
             {
@@ -32,13 +37,15 @@ internal static class CollectionTranslators
                 count++;
             }
 
-            pack.SetCount(place, count);
+            pack.SetCount(countOffset, count);
         }
     }
 
+    /// <summary>Translates a tuple or a <c>KeyValuePair</c>, which is an array of a fixed length in both formats.</summary>
     internal sealed class Tuple(Type type, Translator[] items) : Translator(type)
     {
-        /// <summary>Translates the items, without the header that they have in MessagePack.</summary>
+        /// <summary>Writes the items as a JSON array, without reading a MessagePack array header. A map's entry has no such
+        /// header.</summary>
         public void WriteItems(ref MessagePackReader pack, JsonTarget json)
         {
             json.Append('[');
@@ -51,7 +58,7 @@ internal static class CollectionTranslators
             json.Append(']');
         }
 
-        /// <inheritdoc cref="WriteItems"/>
+        /// <summary>Reads a JSON array of exactly these items, without writing a MessagePack array header.</summary>
         public void ReadItems(ref JsonSource json, ref PackTarget pack)
         {
             json.Expect(JsonTokenType.StartArray, Type);
@@ -81,7 +88,8 @@ internal static class CollectionTranslators
         }
     }
 
-    /// <summary>The translator of a dictionary whose keys can be the names in an object.</summary>
+    /// <summary>Translates a dictionary whose keys can serve as JSON property names. It becomes an object, such as
+    /// <c>{"7":true}</c>.</summary>
     internal sealed class ByName(Type type, Translator key, Translator value) : Translator(type)
     {
         protected override void Write(ref MessagePackReader pack, JsonTarget json)
@@ -102,7 +110,7 @@ internal static class CollectionTranslators
         protected override void Read(ref JsonSource json, ref PackTarget pack)
         {
             json.Expect(JsonTokenType.StartObject, Type);
-            int place = pack.BeginMap();
+            int countOffset = pack.BeginMap();
             int count = 0;
             for (json.Next(); json.Token != JsonTokenType.EndObject; json.Next())
             {
@@ -112,11 +120,12 @@ internal static class CollectionTranslators
                 count++;
             }
 
-            pack.SetCount(place, count);
+            pack.SetCount(countOffset, count);
         }
     }
 
-    /// <summary>The translator of any other dictionary.</summary>
+    /// <summary>Translates a dictionary with any other keys. It becomes an array of key-value pairs, such as <c>[[["x",3],true]]</c> for
+    /// the key <c>("x", 3)</c>.</summary>
     internal sealed class Entries(Type type, Tuple entry) : Translator(type)
     {
         protected override void Write(ref MessagePackReader pack, JsonTarget json)
@@ -135,7 +144,7 @@ internal static class CollectionTranslators
         protected override void Read(ref JsonSource json, ref PackTarget pack)
         {
             json.Expect(JsonTokenType.StartArray, Type);
-            int place = pack.BeginMap();
+            int countOffset = pack.BeginMap();
             int count = 0;
             for (json.Next(); json.Token != JsonTokenType.EndArray; json.Next())
             {
@@ -143,7 +152,7 @@ internal static class CollectionTranslators
                 count++;
             }
 
-            pack.SetCount(place, count);
+            pack.SetCount(countOffset, count);
         }
     }
 }

@@ -6,15 +6,17 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>Converts a student's commands and snapshots to JSON and back, for <see cref="LabCodec"/>. FORMAT.md describes the
-/// JSON.</summary>
+/// <summary>Implements <see cref="LabCodec"/>, with which students turn their commands and snapshots into JSON and back.</summary>
 /// <remarks>
-/// <para>Labs does this for students, because encoding is not what a lab teaches. The values are JSON so that reports can show them without
-/// knowing their type, and so that they fit where a lab needs a string. A value is first encoded like a message, and only its MessagePack
-/// is translated. System.Text.Json would need a converter for tuples, keys, derived records, sets and strings, and its escapes either hide
-/// all letters outside ASCII, or depend on the runtime. So only its reader is used.</para>
-/// <para>A change must keep two rules. A value is refused, and copied, exactly like a member of a message. And this class keeps its name,
-/// by which <see cref="LabCodec"/> finds it at run time.</para>
+/// <para>Labs provides this because serialization is not what the labs teach. The format is JSON so that reports can show a value without
+/// knowing its type, and so that a value fits where a lab needs a string. FORMAT.md specifies it.</para>
+/// <para>Both directions go through MessagePack, the format of messages. To encode, the type's <see cref="Shape{T}"/> (its message
+/// serializer) writes MessagePack, and a <see cref="Translator"/> rewrites those bytes as JSON. Decoding runs the same two steps
+/// backwards.</para>
+/// <para>Of System.Text.Json, only the reader is used. Its serializer would need converters for tuples, keys, derived records, sets and
+/// strings. Its writer either escapes all non-ASCII characters, or chooses its escapes by the version of the runtime.</para>
+/// <para>A change must keep two rules. A value is refused or copied exactly as a member of a message would be. And this class keeps its
+/// name, because <see cref="LabCodec"/> looks it up by reflection.</para>
 /// </remarks>
 internal sealed class JsonCodec : IValueCodec
 {
@@ -72,7 +74,7 @@ internal sealed class JsonCodec : IValueCodec
         return status == OperationStatus.Done ? Decode<T>(bytes) : throw Refusal<T>(Shown(text), "the input is not valid Unicode");
     }
 
-    /// <summary>Describes a value as reports do, cut to a short length.</summary>
+    /// <summary>Describes a value as reports do, shortened if it is long, so that an error message can quote it.</summary>
     public static string Shown<T>(T value)
     {
         var text = new StringBuilder();
@@ -80,6 +82,7 @@ internal sealed class JsonCodec : IValueCodec
         return text.ToString();
     }
 
+    // The result is the thread's reusable buffer. The caller copies the JSON out, and gives the buffer back with SpareBuffer.Keep.
     private static ArrayBufferWriter<byte> ToJson<T>(T value)
     {
         var translator = TranslatorOf<T>();
@@ -92,9 +95,10 @@ internal sealed class JsonCodec : IValueCodec
     private static MessageException Refusal<T>(string input, string reason, string? advice = null) =>
         new($"LabCodec can't decode {input} as {TypeName.WithArticle(typeof(T))}: {reason}; {advice ?? GeneralAdvice}.");
 
-    private static Translator TranslatorOf<T>() => Found<T>.Translator ??= TranslatorBuilder.Build(typeof(T));
+    private static Translator TranslatorOf<T>() => Cache<T>.Translator ??= TranslatorBuilder.Build(typeof(T));
 
-    private static class Found<T>
+    // A static member of a generic class exists once for each T, so this caches translators without a dictionary.
+    private static class Cache<T>
     {
         internal static Translator? Translator { get; set; }
     }

@@ -5,23 +5,27 @@ using System.Text;
 
 namespace Labs.Wire;
 
-/// <summary>Writes the pieces of JSON as UTF-8.</summary>
-/// <remarks>Utf8JsonWriter either escapes all letters outside ASCII, or its choice depends on the runtime's version of Unicode.</remarks>
+/// <summary>Writes JSON as UTF-8 for <c>LabCodec</c>. The caller is responsible for the structure, such as matching brackets.</summary>
+/// <remarks>The output must be readable in reports, and its bytes are part of a trial, so they must be the same on every machine.
+/// <c>Utf8JsonWriter</c> can't do both: it either escapes all non-ASCII characters, or chooses by the runtime's version of Unicode. So this
+/// type escapes a fixed set of characters, which FORMAT.md lists.</remarks>
 internal readonly struct JsonTarget(ArrayBufferWriter<byte> buffer)
 {
-    // This is enough for any number, time or Guid.
+    // Enough bytes for any formatted number, TimeSpan or Guid.
     private const int FormattedMax = 64;
 
-    // A character that needs an escape begins with one of these bytes.
-    private static readonly SearchValues<byte> Suspects =
+    // The first UTF-8 byte of every character that AppendCharacter escapes. 0xC2 begins the control characters U+0080 to U+009F, and 0xE2
+    // begins the line and paragraph separators U+2028 and U+2029. Both also begin ordinary characters, which are written unchanged.
+    private static readonly SearchValues<byte> EscapeLeadBytes =
         SearchValues.Create([.. Enumerable.Range(0, ' ').Select(code => (byte)code), (byte)'"', (byte)'\\', 0x7F, 0xC2, 0xE2]);
 
-    public void Append(char mark)
+    public void Append(char punctuation)
     {
-        buffer.GetSpan(1)[0] = (byte)mark;
+        buffer.GetSpan(1)[0] = (byte)punctuation;
         buffer.Advance(1);
     }
 
+    /// <summary>Writes text that is already JSON, without escaping it.</summary>
     public void Append(ReadOnlySpan<byte> json)
     {
         json.CopyTo(buffer.GetSpan(json.Length));
@@ -35,6 +39,7 @@ internal readonly struct JsonTarget(ArrayBufferWriter<byte> buffer)
             Append(',');
     }
 
+    /// <summary>Writes a short value, such as a number, in the invariant culture and without quotes or escapes.</summary>
     public void AppendPlain<T>(T value, string? format = null)
         where T : IUtf8SpanFormattable
     {
@@ -58,10 +63,11 @@ internal readonly struct JsonTarget(ArrayBufferWriter<byte> buffer)
         Append('"');
     }
 
+    /// <summary>Writes valid UTF-8 text as a JSON string, with quotes and escapes.</summary>
     public void AppendString(ReadOnlySpan<byte> text)
     {
         Append('"');
-        for (int at = text.IndexOfAny(Suspects); at >= 0; at = text.IndexOfAny(Suspects))
+        for (int at = text.IndexOfAny(EscapeLeadBytes); at >= 0; at = text.IndexOfAny(EscapeLeadBytes))
         {
             Append(text[..at]);
             Rune.DecodeFromUtf8(text[at..], out var character, out int length);

@@ -9,10 +9,13 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>The translators of simple values, such as numbers and strings.</summary>
+/// <summary>Translates the simple values, such as numbers and strings, between MessagePack and the JSON of <c>LabCodec</c>.</summary>
+/// <remarks><c>Write</c> turns MessagePack into JSON, and <c>Read</c> turns JSON into MessagePack. <see cref="Translator"/> has already
+/// dealt with null. FORMAT.md specifies the JSON of each type, and later releases must still read it.</remarks>
 internal static class LeafTranslators
 {
-    /// <summary>A translator that leaves the MessagePack to the type's shape.</summary>
+    /// <summary>The base class for value types, whose subclasses only format and parse JSON. The MessagePack is read and written by the
+    /// type's <see cref="Shape{T}"/>, which also serializes it in messages.</summary>
     internal abstract class OfValue<T>() : Translator(typeof(T))
         where T : struct
     {
@@ -27,7 +30,7 @@ internal static class LeafTranslators
 
         protected abstract void Format(T value, JsonTarget json);
 
-        /// <summary>Returns the value of the current token; null if it isn't one.</summary>
+        /// <summary>Parses the current token; returns null if it is not a valid value of the type.</summary>
         protected abstract T? Parse(in JsonSource json);
     }
 
@@ -39,7 +42,7 @@ internal static class LeafTranslators
             json.Token is JsonTokenType.True or JsonTokenType.False ? json.Token == JsonTokenType.True : null;
     }
 
-    /// <summary>The translator of an integer or a <c>decimal</c>.</summary>
+    /// <summary>Translates an integer or a <c>decimal</c> as a JSON number with all of its digits.</summary>
     internal sealed class Digits<T> : OfValue<T>
         where T : struct, INumber<T>
     {
@@ -53,6 +56,8 @@ internal static class LeafTranslators
             json.MayBeNumber && T.TryParse(json.Text(), Style, CultureInfo.InvariantCulture, out var value) ? value : null;
     }
 
+    /// <summary>Translates a <c>float</c> or a <c>double</c>. JSON has no numbers for NaN and the infinities, so these become
+    /// strings.</summary>
     internal sealed class Real<T> : OfValue<T>
         where T : struct, IFloatingPointIeee754<T>
     {
@@ -69,13 +74,16 @@ internal static class LeafTranslators
             if (!json.IsString && !json.MayBeNumber)
                 return null;
             bool isParsed = T.TryParse(json.Text(), NumberStyles.Float, CultureInfo.InvariantCulture, out var value);
+            // A finite value must come from a number, and any other from a string. This refuses "1.5" in quotes, and also 1e999, which .NET
+            // parses as infinity.
             return isParsed && T.IsFinite(value) != json.IsString ? value : null;
         }
     }
 
+    /// <summary>Translates a <c>char</c> as a string. UTF-8 can't encode half of a surrogate pair, so a surrogate becomes a
+    /// number.</summary>
     internal sealed class Character : OfValue<char>
     {
-        // UTF-8 has no half of a surrogate pair.
         protected override void Format(char value, JsonTarget json)
         {
             if (char.IsSurrogate(value))
@@ -93,13 +101,15 @@ internal static class LeafTranslators
         }
     }
 
+    /// <summary>Translates an enum value as its name, or as a number if it has none, such as a combination of flags.</summary>
     internal sealed class Enumeration<T> : OfValue<T>
         where T : struct, Enum
     {
         private readonly Dictionary<T, byte[]> _names = [];
         private readonly Dictionary<string, T> _values = new(StringComparer.Ordinal);
 
-        // If a value has two names, ToString doesn't promise which one it returns.
+        // If a value has two names, ToString doesn't promise which it returns. The JSON must be deterministic, so the first declared name
+        // wins. Metadata tokens give the order of declaration.
         public Enumeration()
         {
             foreach (var field in typeof(T).GetFields(BindingFlags.Public | BindingFlags.Static).OrderBy(field => field.MetadataToken))
@@ -131,11 +141,12 @@ internal static class LeafTranslators
             string text = Encoding.UTF8.GetString(json.Text());
             if (_values.TryGetValue(text, out var named))
                 return named;
+            // Enum.TryParse also accepts lists of names, such as "Read, Write", so it gets only text that begins like a number.
             bool isNumber = json.MayBeNumber && text is ['-' or (>= '0' and <= '9'), ..];
             return isNumber && Enum.TryParse(text, out T value) ? value : null;
         }
 
-        // An enum's own format would use the minus sign of the current culture.
+        // An enum's own formatting would use the minus sign of the current culture. A decimal can hold every underlying integer type.
         private static byte[] DigitsOf(T value) =>
             Encoding.UTF8.GetBytes(Convert.ToDecimal(value, CultureInfo.InvariantCulture).ToString(CultureInfo.InvariantCulture));
     }
@@ -146,7 +157,7 @@ internal static class LeafTranslators
 
         protected override TimeSpan? Parse(in JsonSource json)
         {
-            // Without a colon, .NET would take any number for days.
+            // .NET would parse a bare number such as "5" as five days, so a colon is required.
             string text = json.IsString ? Encoding.UTF8.GetString(json.Text()) : "";
             bool isParsed = TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var value);
             return isParsed && text.Contains(':', StringComparison.Ordinal) ? value : null;
@@ -160,6 +171,8 @@ internal static class LeafTranslators
         protected override Guid? Parse(in JsonSource json) => json.IsString && Guid.TryParse(json.Text(), out var value) ? value : null;
     }
 
+    /// <summary>Translates a string. Both formats use UTF-8, so no <c>string</c> is created.</summary>
+    /// <remarks>The MessagePack is one contiguous array, so <c>FirstSpan</c> is the whole value.</remarks>
     internal sealed class Text() : Translator(typeof(string))
     {
         protected override void Write(ref MessagePackReader pack, JsonTarget json) =>
@@ -169,7 +182,7 @@ internal static class LeafTranslators
             pack.Writer.WriteString(json.IsString ? json.Text() : throw json.NotA(Type));
     }
 
-    /// <summary>The translator of any type that is sent as bytes.</summary>
+    /// <summary>Translates any collection of bytes, which is binary in MessagePack and a base64 string in JSON.</summary>
     internal sealed class Bytes(Type type) : Translator(type)
     {
         protected override void Write(ref MessagePackReader pack, JsonTarget json) =>
@@ -187,6 +200,7 @@ internal static class LeafTranslators
         }
     }
 
+    /// <summary>Translates a <c>T?</c>. The base class handles null, and any other value is translated as a plain <c>T</c>.</summary>
     internal sealed class Nullable(Type type, Translator inner) : Translator(type)
     {
         protected override void Write(ref MessagePackReader pack, JsonTarget json) => inner.ToJson(ref pack, json);

@@ -4,24 +4,33 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>The translator of a record that isn't abstract. It adds the names that MessagePack leaves out.</summary>
-/// <param name="kind">The name of its kind; empty if it derives from no abstract record.</param>
+/// <summary>Translates a concrete record between a MessagePack array of its values and a JSON object, which also names the
+/// members.</summary>
+/// <remarks>
+/// <para>For example, <c>["x", 3]</c> becomes <c>{"Key":"x","Version":3}</c>. A record that derives from an abstract record is called a
+/// <i>kind</i>. Its JSON begins with a type tag, as in <c>{"$type":"Get","Key":"x"}</c>, so that it can also be decoded as the abstract
+/// record.</para>
+/// <para>Reading is a single pass that writes each value as it comes. So the JSON must have exactly the record's members, in their
+/// order.</para>
+/// </remarks>
+/// <param name="kind">The type tag; empty if the record derives from no abstract record.</param>
 internal sealed class RecordTranslator(Type type, string kind) : Translator(type)
 {
     private readonly byte[] _kind = Encoding.UTF8.GetBytes(kind);
     private readonly List<Member> _members = [];
 
-    /// <summary>The name of its kind in UTF-8.</summary>
+    /// <summary>The type tag in UTF-8; empty if the record has none.</summary>
     public ReadOnlySpan<byte> Kind => _kind;
 
-    private static ReadOnlySpan<byte> KindMember => "$type"u8;
+    private static ReadOnlySpan<byte> KindProperty => "$type"u8;
 
-    /// <summary>Reads the beginning of a record, up to its first member, and returns its kind; empty if it has none.</summary>
+    /// <summary>Reads a record's opening brace and its type tag, and returns the tag; empty if there is none.</summary>
+    /// <remarks>Afterwards, the current token is the first member's name, or the closing brace.</remarks>
     public static ReadOnlySpan<byte> ReadKind(scoped ref JsonSource json, Type expected)
     {
         json.Expect(JsonTokenType.StartObject, expected);
         json.Next();
-        if (json.Token != JsonTokenType.PropertyName || !json.Text().SequenceEqual(KindMember))
+        if (json.Token != JsonTokenType.PropertyName || !json.Text().SequenceEqual(KindProperty))
             return [];
         json.Next();
         if (json.Token != JsonTokenType.String || json.Text().IsEmpty)
@@ -34,23 +43,24 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
     public static string DescribeKind(ReadOnlySpan<byte> name) =>
         name.IsEmpty ? "a record without a kind" : $"the kind {JsonSource.Quote(name)}";
 
-    /// <summary>Adds the next member. The constructor can't do this, because a record may contain itself.</summary>
+    /// <summary>Adds the next member. Members are added after construction, because a recursive record needs its own translator.</summary>
     public void Add(string name, Translator value) => _members.Add(new(Encoding.UTF8.GetBytes(name), $"{TypeName.Of(Type)}.{name}", value));
 
     /// <summary>Translates the rest of the record, after <see cref="ReadKind"/>.</summary>
     public void ReadMembers(ref JsonSource json, ref PackTarget pack)
     {
+        // The JSON reader has no depth limit, so this check keeps deeply nested input from overflowing the stack.
         if (pack.Content.Depth == ContentWriter.DepthMax)
             throw new ContentException($"more than {ContentWriter.DepthMax} records are nested inside each other");
         pack.Content.Depth++;
         pack.Writer.WriteArrayHeader(_members.Count);
-        string? outer = json.Member;
+        string? enclosingMember = json.Member;
         foreach (var member in _members)
         {
             if (json.Token == JsonTokenType.EndObject)
-                throw OtherMembers($"{member.FullName} is missing");
+                throw MemberMismatch($"{member.FullName} is missing");
             if (!json.Text().SequenceEqual(member.Name))
-                throw OtherMembers($"it found the member {json.Describe()} in place of {member.FullName}");
+                throw MemberMismatch($"it found the member {json.Describe()} in place of {member.FullName}");
             json.Member = member.FullName;
             json.Next();
             member.Value.FromJson(ref json, ref pack);
@@ -58,8 +68,8 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
         }
 
         if (json.Token != JsonTokenType.EndObject)
-            throw OtherMembers($"it found the extra member {json.Describe()} in {TypeName.WithArticle(Type)}");
-        json.Member = outer;
+            throw MemberMismatch($"it found the extra member {json.Describe()} in {TypeName.WithArticle(Type)}");
+        json.Member = enclosingMember;
         pack.Content.Depth--;
     }
 
@@ -70,7 +80,7 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
         int written = 0;
         if (_kind.Length > 0)
         {
-            json.AppendString(KindMember);
+            json.AppendString(KindProperty);
             json.Append(':');
             json.AppendString(_kind);
             written++;
@@ -96,10 +106,11 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
         ReadMembers(ref json, ref pack);
     }
 
-    private ContentException OtherMembers(string problem) => new(problem)
+    private ContentException MemberMismatch(string problem) => new(problem)
     {
         Advice = $"decode the type that was encoded, or give 'run --data' a new folder if you have changed {TypeName.Of(Type)} since it was saved",
     };
 
+    // Name is the JSON property name in UTF-8. FullName, such as Put.Key, is for error messages.
     private sealed record Member(byte[] Name, string FullName, Translator Value);
 }

@@ -4,10 +4,16 @@ using Labs.Framework;
 
 namespace Labs.Wire;
 
-/// <summary>Builds the translator of a type, and those of all types that it contains.</summary>
+/// <summary>Builds the <see cref="Translator"/> that converts a type between MessagePack and JSON, with those of all the types it
+/// contains.</summary>
+/// <remarks>The type is first checked by the rules for messages. The check also finds each record's members, and the <i>kinds</i> (concrete
+/// derived records) of each abstract record. The message serializer is built from the same check, so both agree on the layout of the
+/// MessagePack.</remarks>
 internal sealed class TranslatorBuilder
 {
     private readonly TypeCheck _check = ReflectedType.StrictCheck();
+
+    // A record may contain itself, so its translator is registered here before the translators of its members or kinds are built.
     private readonly Dictionary<Type, Translator> _records = [];
 
     private TranslatorBuilder()
@@ -20,74 +26,80 @@ internal sealed class TranslatorBuilder
     {
         var builder = new TranslatorBuilder();
         builder._check.CheckPart(ReflectedType.Of(type));
-        return builder.Find(type);
+        return builder.TranslatorFor(type);
     }
 
     private static WireForm FormOf(Type type) => WireForms.Of(ReflectedType.Of(type));
 
-    private static Translator Leaf(WireForm form, Type type) => form switch
+    private static Translator BuildLeaf(WireForm form, Type type) => form switch
     {
         WireForm.Boolean => new LeafTranslators.Boolean(),
         WireForm.Character => new LeafTranslators.Character(),
-        WireForm.Integer or WireForm.WideInteger or WireForm.Decimal => Make(typeof(LeafTranslators.Digits<>), type),
-        WireForm.Real => Make(typeof(LeafTranslators.Real<>), type),
+        WireForm.Integer or WireForm.WideInteger or WireForm.Decimal => CreateGeneric(typeof(LeafTranslators.Digits<>), type),
+        WireForm.Real => CreateGeneric(typeof(LeafTranslators.Real<>), type),
         WireForm.Text => new LeafTranslators.Text(),
         WireForm.Time => new LeafTranslators.Time(),
         WireForm.Identifier => new LeafTranslators.Identifier(),
         WireForm.Bytes or WireForm.ReadOnlyBytes => new LeafTranslators.Bytes(type),
-        WireForm.Enumeration => Make(typeof(LeafTranslators.Enumeration<>), type),
+        WireForm.Enumeration => CreateGeneric(typeof(LeafTranslators.Enumeration<>), type),
         _ => throw new UnreachableException($"{type} has passed the check, but has no translator."),
     };
 
-    private static Translator Make(Type translator, Type type) => (Translator)Activator.CreateInstance(translator.MakeGenericType(type))!;
+    private static Translator CreateGeneric(Type translator, Type type) =>
+        (Translator)Activator.CreateInstance(translator.MakeGenericType(type))!;
 
-    // A record must have the same name however it is declared, so only the topmost abstract record counts.
-    private static string KindOf(TypeView record) =>
+    // Returns the record's "$type" in JSON; empty if it derives from no abstract record. A kind's name is relative to an abstract record.
+    // But the tag must be the same whichever base type the value is declared as, so the topmost abstract record is always used.
+    private static string TypeTagOf(TypeView record) =>
         record.Hierarchy.LastOrDefault(level => level is { IsRecord: true, IsAbstract: true }) is { } topmost
             ? RecordKind.NameOf(record, topmost)
             : "";
 
-    private Translator Find(Type type)
+    private Translator TranslatorFor(Type type)
     {
+        // DeclaredType gives an array's element type as its argument, and flattens long tuples. JSON needs no names of tuple items.
         var declared = new DeclaredType(type, []);
         Type[] arguments = [.. declared.Arguments.Select(argument => argument.Type)];
         return FormOf(type) switch
         {
-            WireForm.Nullable => new LeafTranslators.Nullable(type, Find(arguments[0])),
-            WireForm.Tuple => new CollectionTranslators.Tuple(type, [.. declared.Items.Select(item => Find(item.Type))]),
+            WireForm.Nullable => new LeafTranslators.Nullable(type, TranslatorFor(arguments[0])),
+            WireForm.Tuple => new CollectionTranslators.Tuple(type, [.. declared.Items.Select(item => TranslatorFor(item.Type))]),
             WireForm.Record when _records.TryGetValue(type, out var known) => known,
-            WireForm.Record => type.IsAbstract ? Abstract(type) : Record(type),
+            WireForm.Record => type.IsAbstract ? BuildAbstractRecord(type) : BuildRecord(type),
             var form when WireForms.IsSequence(form) && arguments[0] == typeof(byte) => new LeafTranslators.Bytes(type),
-            var form when WireForms.IsSequence(form) => new CollectionTranslators.Sequence(type, Find(arguments[0])),
+            var form when WireForms.IsSequence(form) => new CollectionTranslators.Sequence(type, TranslatorFor(arguments[0])),
             var form when WireForms.IsDictionary(form) => Dictionary(type, arguments[0], arguments[1]),
-            var form => Leaf(form, type),
+            var form => BuildLeaf(form, type),
         };
     }
 
     private Translator Dictionary(Type type, Type key, Type value)
     {
+        // These keys can be JSON property names, so the dictionary becomes an object. Otherwise it becomes an array of key-value pairs.
         if (FormOf(key) is WireForm.Text or WireForm.Integer or WireForm.WideInteger or WireForm.Enumeration or WireForm.Identifier)
-            return new CollectionTranslators.ByName(type, Find(key), Find(value));
-        var entry = new CollectionTranslators.Tuple(typeof(KeyValuePair<,>).MakeGenericType(key, value), [Find(key), Find(value)]);
+            return new CollectionTranslators.ByName(type, TranslatorFor(key), TranslatorFor(value));
+        var entry = new CollectionTranslators.Tuple(
+            typeof(KeyValuePair<,>).MakeGenericType(key, value),
+            [TranslatorFor(key), TranslatorFor(value)]);
         return new CollectionTranslators.Entries(type, entry);
     }
 
-    private RecordTranslator Record(Type type)
+    private RecordTranslator BuildRecord(Type type)
     {
         var view = ReflectedType.Of(type);
-        var record = new RecordTranslator(type, KindOf(view));
+        var record = new RecordTranslator(type, TypeTagOf(view));
         _records.Add(type, record);
         foreach (var member in _check.Records[view].Members)
-            record.Add(member.Name, Find(((PropertyInfo)member.Source).PropertyType));
+            record.Add(member.Name, TranslatorFor(((PropertyInfo)member.Source).PropertyType));
         return record;
     }
 
-    private AbstractTranslator Abstract(Type type)
+    private AbstractTranslator BuildAbstractRecord(Type type)
     {
         var record = new AbstractTranslator(type);
         _records.Add(type, record);
         foreach (var kind in _check.Kinds[ReflectedType.Of(type)])
-            record.Add(kind, (RecordTranslator)Find((Type)kind.Type.Source));
+            record.Add(kind, (RecordTranslator)TranslatorFor((Type)kind.Type.Source));
         return record;
     }
 }

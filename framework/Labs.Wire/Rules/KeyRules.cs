@@ -1,9 +1,13 @@
 namespace Labs.Wire;
 
-/// <summary>The rules for a dictionary's keys and a set's items: the receiver must find and sort their copies as the sender did.</summary>
+/// <summary>Checks that a type in a message can be a dictionary's key or a set's item: the receiver's copy of the collection must find and
+/// sort the keys as the sender's did.</summary>
+/// <remarks>The receiver gets copies of the keys, and no comparer. So the key of a hashed collection must be compared by value: a
+/// <c>byte[]</c>, or a record that contains a list, would never equal its copy. And the key of a sorted collection must have a default
+/// order.</remarks>
 internal sealed class KeyRules
 {
-    // A generic record can contain itself with ever longer type arguments.
+    // A generic record can contain itself with ever longer type arguments, so the search needs a limit to be sure to end.
     private const int TypesMax = 256;
 
     private readonly HashSet<TypeView> _seen = [];
@@ -12,33 +16,38 @@ internal sealed class KeyRules
     {
     }
 
-    /// <summary>Returns the end of a sentence that begins with the member's name; null if the collection can have such keys.</summary>
+    /// <summary>Returns why a collection can't have such keys; null if it can, or if it is neither hashed nor sorted.</summary>
+    /// <remarks>The text is the rest of a sentence that the caller begins with the member's name.</remarks>
     public static string? ProblemOf(WireForm collection, TypeView key)
     {
         string keys = WireForms.IsDictionary(collection) ? "keys" : "set items";
-        if (collection is WireForm.HashSet or WireForm.Dictionary && new KeyRules().ComparedByReference(key) is { } part)
+        if (collection is WireForm.HashSet or WireForm.Dictionary && new KeyRules().FindPartComparedByReference(key) is { } part)
             return $"has {keys} of type {key}, but {SourceName.WithArticle(part)} is compared by reference, so a copy would never equal its original; "
                 + "use numbers, strings, or tuples and records of these, or send the items in a List";
-        if (!WireForms.IsSorted(collection) || WithoutOrder(key, isBoxed: false) is not { } unordered)
+        if (!WireForms.IsSorted(collection) || FindPartWithoutOrder(key, isBoxed: false) is not { } unordered)
             return null;
         string fix = unordered.IsRecord ? $"let {unordered} implement IComparable<{unordered}>" : "use a tuple such as (int, string)";
         return $"sorts {keys} of type {key}, but {SourceName.WithArticle(unordered)} has no order of its own, and a comparer is not sent; "
             + $"{fix}, or send the items in a List";
     }
 
-    private static bool IsComparable(TypeView record, bool isBoxed) => record.Interfaces.Any(one =>
-        one.Id == "System.IComparable"
-        || (!isBoxed && one.Id == "System.IComparable`1" && record.Hierarchy.Concat(record.Interfaces).Contains(one.Arguments[0])));
+    // IComparable always works. IComparable<T> works only if the record is a T, and is not compared as a plain object (isBoxed).
+    private static bool IsComparable(TypeView record, bool isBoxed) => record.Interfaces.Any(contract =>
+        contract.Id == "System.IComparable"
+        || (!isBoxed && contract.Id == "System.IComparable`1"
+            && record.Hierarchy.Concat(record.Interfaces).Contains(contract.Arguments[0])));
 
-    // The problems of the records themselves are reported where their members are checked.
-    private static IEnumerable<TypeView> ComparedParts(TypeView record)
+    // Lists the types of the members that the compiler-generated Equals compares; for an abstract record, in all of its concrete derived
+    // records. A hand-written Equals is trusted, both for its own record's members and for the inherited ones. Other problems of these
+    // records are ignored here, because TypeCheck reports them.
+    private static IEnumerable<TypeView> TypesComparedByEquals(TypeView record)
     {
         var kinds = record.IsAbstract ? RecordKind.Of(record, Ignore).Select(kind => kind.Type) : [record];
         return
             from kind in kinds
-            let generated = kind.Hierarchy.TakeWhile(level => !level.HasOwnEquals)
+            let withGeneratedEquals = kind.Hierarchy.TakeWhile(level => !level.HasOwnEquals)
             from member in new RecordRules(kind, Ignore).Members
-            where generated.Contains(member.Owner)
+            where withGeneratedEquals.Contains(member.Owner)
             select member.Type;
 
         static void Ignore(string problem, object source)
@@ -46,7 +55,8 @@ internal sealed class KeyRules
         }
     }
 
-    private TypeView? ComparedByReference(TypeView type)
+    // Returns the first collection or block of bytes that takes part in the type's equality; null if there is none.
+    private TypeView? FindPartComparedByReference(TypeView type)
     {
         if (_seen.Count > TypesMax || type.IsHuge || _seen.Contains(type))
             return null;
@@ -57,13 +67,15 @@ internal sealed class KeyRules
         var parts = form switch
         {
             WireForm.Nullable or WireForm.Tuple => type.Arguments,
-            WireForm.Record => ComparedParts(type),
+            WireForm.Record => TypesComparedByEquals(type),
             _ => [],
         };
-        return parts.Select(ComparedByReference).FirstOrDefault(found => found is not null);
+        return parts.Select(FindPartComparedByReference).FirstOrDefault(found => found is not null);
     }
 
-    private static TypeView? WithoutOrder(TypeView type, bool isBoxed)
+    // Returns the type to blame if the default comparer can't sort this type; null if it can. isBoxed says that the value is compared as a
+    // plain object.
+    private static TypeView? FindPartWithoutOrder(TypeView type, bool isBoxed)
     {
         var form = WireForms.Of(type);
         if (WireForms.HasItems(form) || type.Id == WireForms.PairId)
@@ -73,10 +85,11 @@ internal sealed class KeyRules
         if (form is not (WireForm.Nullable or WireForm.Tuple))
             return null;
 
-        // The class Tuple compares its items as objects, so IComparable<T> doesn't help there.
+        // Unlike ValueTuple, the class System.Tuple compares its items as objects, so IComparable<T> doesn't help there. The Tuple is then
+        // blamed in place of its item, so that the advice is to use a value tuple.
         bool isClass = type.Sort == TypeSort.Class;
         bool areBoxed = form == WireForm.Nullable ? isBoxed : isClass;
-        var unordered = type.Arguments.Select(item => WithoutOrder(item, areBoxed)).FirstOrDefault(found => found is not null);
+        var unordered = type.Arguments.Select(item => FindPartWithoutOrder(item, areBoxed)).FirstOrDefault(found => found is not null);
         return isClass && unordered is not null ? type : unordered;
     }
 }

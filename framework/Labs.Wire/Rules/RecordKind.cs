@@ -1,6 +1,10 @@
 namespace Labs.Wire;
 
-/// <summary>A kind of an abstract record: a record of the same assembly that derives from it at any depth, and isn't abstract.</summary>
+/// <summary>A <i>kind</i> of an abstract record: a concrete record in the same assembly that derives from it, directly or
+/// indirectly.</summary>
+/// <remarks>If a message's member is declared as an abstract <c>Command</c>, the receiver must learn whether the value is a <c>Put</c> or a
+/// <c>Get</c>. So the kind's <see cref="Name"/> is sent with the value. Saved states contain these names too, so a change to the naming
+/// would make existing disks unreadable.</remarks>
 internal sealed class RecordKind
 {
     private RecordKind(TypeView type, TypeView record)
@@ -9,27 +13,34 @@ internal sealed class RecordKind
         string[] path = PathOf(type, record);
         Name = string.Join(".", path);
 
-        string[] ofRecord = PathOf(record);
-        var own = path.SkipWhile((name, i) => i < path.Length - 1 && name == ofRecord.ElementAtOrDefault(i));
-        ShownName = string.Join(".", own.Prepend(SourceName.Declared(record)).Select(name => name.Split('`')[0]));
+        // The shown name is the abstract record's name, followed by the kind's path without the prefix that the two paths share. The last
+        // part of the path always stays, and a generic type's suffix, such as `1, is dropped.
+        string[] recordPath = PathOf(record);
+        var relativePath = path.SkipWhile((name, i) => i < path.Length - 1 && name == recordPath.ElementAtOrDefault(i));
+        ShownName = string.Join(".", relativePath.Prepend(SourceName.Declared(record)).Select(name => name.Split('`')[0]));
     }
 
     public TypeView Type { get; }
 
-    /// <summary>The name in the bytes. It doesn't depend on the other kinds, so a disk outlasts changes to them.</summary>
+    /// <summary>The name that is sent and saved, such as <c>Put</c>, or <c>Command.Put</c> if the record is nested in
+    /// <c>Command</c>.</summary>
+    /// <remarks>It begins with the namespace only if the abstract record is in another namespace. It doesn't depend on the other kinds, so
+    /// a saved state stays readable when they change.</remarks>
     public string Name { get; }
 
-    /// <summary>The name in descriptions, such as <c>Command.Put</c>. Reports may leave out a record's name, unless it has a dot.</summary>
+    /// <summary>The name in descriptions, such as <c>Command.Put</c>, whether or not <c>Put</c> is nested in <c>Command</c>.</summary>
+    /// <remarks>The dot matters: reports may leave out a record's name, but keep a name that has a dot.</remarks>
     public string ShownName { get; }
 
     /// <summary>Finds the kinds of an abstract record, sorted by name.</summary>
-    /// <param name="report">Takes each problem, and the source of the type that has it.</param>
+    /// <param name="report">Receives each problem, and the <see cref="TypeView.Source"/> of the derived record that has it. That record is
+    /// left out.</param>
     public static List<RecordKind> Of(TypeView record, Action<string, object> report)
     {
         var kinds = new List<RecordKind>();
         foreach (var declared in Descendants(record).Where(type => !type.IsAbstract))
         {
-            if (Close(declared, record, report) is not { } type)
+            if (CloseGeneric(declared, record, report) is not { } type)
                 continue;
             var kind = new RecordKind(type, record);
             if (kinds.Exists(other => other.Name == kind.Name))
@@ -52,12 +63,15 @@ internal sealed class RecordKind
         return needsNamespace ? [type.Namespace, .. PathOf(type)] : PathOf(type);
     }
 
+    // Lists the names of the enclosing types, outermost first, and then the type's own name.
     private static string[] PathOf(TypeView? type) => type is null ? [] : [.. PathOf(type.Outer), SourceName.Declared(type)];
 
     private static IEnumerable<TypeView> Descendants(TypeView type) => type.Derived.SelectMany(child => Descendants(child).Prepend(child));
 
-    // Gives a declared record the type arguments with which it derives from the abstract one. Returns null if there are none.
-    private static TypeView? Close(TypeView declared, TypeView record, Action<string, object> report)
+    // Fills in the type arguments with which a record derives from the abstract one: for Result<int>, Ok<T> : Result<T> becomes Ok<int>.
+    // Returns null if no arguments fit, as for a record that derives from Result<string>, which is not an error. Also returns null, and
+    // reports a problem, if the abstract record leaves a type parameter undetermined.
+    private static TypeView? CloseGeneric(TypeView declared, TypeView record, Action<string, object> report)
     {
         var inference = new TypeInference(declared);
         bool derives = inference.Match(declared.Hierarchy.First(record.HasSameDefinition), record);

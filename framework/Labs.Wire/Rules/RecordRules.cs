@@ -1,16 +1,22 @@
 namespace Labs.Wire;
 
-/// <summary>The rules for a record that is sent: all of its content must arrive.</summary>
+/// <summary>Works out how a record is serialized (which properties are sent, and which constructor recreates it), and reports anything that
+/// would be lost on the way.</summary>
+/// <remarks>A property is sent if it has a public getter, and the receiver can set it through a public setter or through a constructor
+/// parameter of the same name. Lost data is detected from the fields: every instance field must be the backing field of a property that is
+/// sent. A computed property such as <c>int Count =&gt; Items.Count</c> has no field, so it is simply not sent.</remarks>
 internal sealed class RecordRules
 {
     private readonly TypeView _record;
     private readonly Action<string, object> _report;
 
     /// <summary>Checks a record, but not the types of its members.</summary>
-    /// <param name="report">Takes each problem, and the source of the member or type that has it.</param>
+    /// <param name="report">Receives each problem, and the <c>Source</c> (the reflection object or compiler symbol) of the member or type
+    /// that has it.</param>
     public RecordRules(TypeView record, Action<string, object> report)
     {
         (_record, _report) = (record, report);
+        // The record and its base records, with the topmost base first.
         var levels = record.Hierarchy.Where(type => type.Id is not ("System.Object" or "System.ValueType")).Reverse().ToList();
         var properties = PropertiesOf(levels);
         bool isCreatable = ChooseConstructor();
@@ -21,18 +27,21 @@ internal sealed class RecordRules
                 _report(problem, parameter.Source);
         }
 
-        // Without a constructor, it isn't known which properties need a setter.
-        Members = properties.FindAll(p => p.IsReadable && (p.IsWritable || !isCreatable || parameters.Any(one => one.Matches(p))));
+        // If no constructor could be chosen, it isn't known which properties it would set. To avoid false reports of missing setters, all
+        // readable properties count as members while the fields are checked. The computed ones are removed afterwards.
+        Members = properties.FindAll(p => p.IsReadable && (p.IsWritable || !isCreatable || parameters.Any(param => param.Matches(p))));
         foreach (var level in levels)
             CheckFields(level);
         if (!isCreatable)
             Members = [.. Members.Where(p => p.IsWritable || p.Owner.Fields.Any(field => field.Name == p.Name))];
     }
 
-    /// <summary>The constructor with which the receiver creates the record; null if the record is created empty.</summary>
+    /// <summary>The constructor that the receiver calls with the values of members; null if it creates an empty record and uses only
+    /// setters, or if no constructor could be chosen.</summary>
     public ConstructorView? Constructor { get; private set; }
 
-    /// <summary>The properties that are sent, in the order of their declaration, a base record's first.</summary>
+    /// <summary>The properties that are sent, in declaration order, with those of base records first. This is their order in the
+    /// bytes.</summary>
     public IReadOnlyList<PropertyView> Members { get; }
 
     private static List<PropertyView> PropertiesOf(List<TypeView> levels)
@@ -51,11 +60,12 @@ internal sealed class RecordRules
         return properties;
     }
 
+    // Returns whether the receiver can create the record. A struct, or a class with a public parameterless constructor, is created empty.
+    // Any other record must have exactly one public constructor, which is stored in Constructor.
     private bool ChooseConstructor()
     {
-        // A struct is always created empty.
         var constructors = _record.Constructors.ToList();
-        if (_record.Sort == TypeSort.Struct || constructors.Exists(one => one.Parameters.Count == 0))
+        if (_record.Sort == TypeSort.Struct || constructors.Exists(constructor => constructor.Parameters.Count == 0))
             return true;
         if (constructors.Count == 1)
             Constructor = constructors[0];
@@ -68,6 +78,7 @@ internal sealed class RecordRules
         return Constructor is not null;
     }
 
+    // A constructor parameter must be passed by value, and match exactly one readable property, of the same type. Returns null if it does.
     private string? ProblemOf(ParameterView parameter, List<PropertyView> matches)
     {
         string name = parameter.Name;
@@ -83,20 +94,24 @@ internal sealed class RecordRules
                 + $"{SourceName.WithArticle(parameter.Type)}; make them the same type.";
     }
 
+    // Reports each field of the record or base record whose value would not be sent. A backing field has the name of its property here.
     private void CheckFields(TypeView level)
     {
         var properties = level.Properties.ToList();
         foreach (var field in level.Fields)
         {
-            var own = properties.Find(p => p.Name == field.Name);
+            var declared = properties.Find(p => p.Name == field.Name);
             var member = Members.FirstOrDefault(p => p.Name == field.Name);
             if (member is null)
-                _report($"{level}.{field.Name} {WhyNotSent(level, field, own)}", field.Source);
-            else if (!member.Owner.Equals(level) && !member.Origin.Equals(own?.Origin))
+                _report($"{level}.{field.Name} {WhyNotSent(level, field, declared)}", field.Source);
+            // A derived record declares the member of this name. An override is fine, and has the same Origin. Any other member hides the
+            // field's property.
+            else if (!member.Owner.Equals(level) && !member.Origin.Equals(declared?.Origin))
                 _report($"{level}.{field.Name} is hidden by {_record}.{field.Name}, so it would not be sent; rename one.", member.Source);
         }
     }
 
+    // Returns the rest of a sentence that begins with the field's name. The property is null if the field is not a backing field.
     private static string WhyNotSent(TypeView level, FieldView field, PropertyView? property)
     {
         if (property is null)

@@ -1,9 +1,10 @@
 namespace Labs.Wire;
 
-/// <summary>Writes the names of types as in C# source code.</summary>
+/// <summary>Spells a type as a student would write it, such as <c>List&lt;int?&gt;</c> in place of <c>List`1</c>, for error messages and
+/// reports. Namespaces and enclosing types are left out.</summary>
 internal static class SourceName
 {
-    // A generic record can contain itself with type arguments that double in length at each level.
+    // A generic record can contain itself with type arguments that double in length at each level. So deeper arguments are shown as "...".
     private const int DepthMax = 8;
 
     private static readonly Dictionary<string, string> Keywords = new(StringComparer.Ordinal)
@@ -32,10 +33,14 @@ internal static class SourceName
     /// <summary>Returns a type's name with its article, such as <c>an int</c> or <c>a DateTime</c>.</summary>
     public static string WithArticle(TypeView type) => type.IsTuple ? $"a tuple {type}" : WithArticle(Of(type));
 
+    /// <summary>Puts "a" or "an" before a name. A name that begins with U gets "a", as in "a uint".</summary>
     public static string WithArticle(string name) =>
         (name[0] is 'a' or 'A' or 'e' or 'E' or 'i' or 'I' or 'o' or 'O' ? "an " : "a ") + name;
 
-    /// <summary>Returns the name in an assembly, without the hash of a path that the modifier <c>file</c> puts before it.</summary>
+    /// <summary>Returns the type's metadata name, such as <c>Ok`1</c>, without the prefix that the compiler gives to a <c>file</c>
+    /// type.</summary>
+    /// <remarks>The compiler names <c>file record Put</c> as <c>&lt;FileName&gt;F{hash}__Put</c>, where the hash depends on the source
+    /// file's path.</remarks>
     public static string Declared(TypeView type)
     {
         string name = type.MetadataName;
@@ -58,6 +63,7 @@ internal static class SourceName
             return $"({Arguments()})";
         if (type.IsAnonymous)
             return "anonymous type";
+        // A generic type's name ends with a backtick and its number of type parameters.
         string[] parts = Declared(type).Split('`');
         return parts.Length == 1 ? parts[0] : $"{parts[0]}<{Arguments()}>";
 

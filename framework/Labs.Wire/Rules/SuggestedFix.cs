@@ -1,22 +1,25 @@
 namespace Labs.Wire;
 
-/// <summary>Explains why a type can't be serialized, and what to write instead.</summary>
+/// <summary>Words the part of an error that tells a student why a type can't be in a message, and what to write instead.</summary>
+/// <remarks>The methods return fragments of sentences, which the callers put together. For example: "Put.At is a DateTime", followed by ",
+/// which can't be serialized; send a TimeSpan or a long instead". A type is recognized by its <see cref="TypeView.Id"/>, because this code
+/// also runs in the compiler's analyzer, which has no <c>Type</c> objects for a student's code.</remarks>
 internal static class SuggestedFix
 {
     private const string Generic = "System.Collections.Generic.";
-    private const string GroupId = "System.Linq.IGrouping`2";
-    private const string SeveralKinds = "if the value can have several types, derive them from one abstract record";
+    private const string GroupingId = "System.Linq.IGrouping`2";
+    private const string AbstractRecordAdvice = "if the value can have several types, derive them from one abstract record";
 
-    /// <summary>Returns what follows a refused type's name in a message: <c>, which can't be serialized; send ... instead</c>.</summary>
+    /// <summary>Returns what follows a refused type's name in an error: <c>, which can't be serialized; send ... instead</c>.</summary>
     public static string For(TypeView type) =>
-        Reason(type) is var reason && reason[0] == ';' ? $", which can't be serialized{reason}" : reason;
+        ReasonAndFix(type) is var reason && reason[0] == ';' ? $", which can't be serialized{reason}" : reason;
 
     /// <summary>Says what to do with a message or a saved state that isn't a record.</summary>
     public static string ForMessage(TypeView type) =>
         type is { Id: "System.Object" } or { Sort: TypeSort.Interface, IsFromBaseLibrary: false }
-            ? $"Use the type of your record instead; {SeveralKinds}"
+            ? $"Use the type of your record instead; {AbstractRecordAdvice}"
         : type.IsFromBaseLibrary || type.Sort is TypeSort.Array or TypeSort.Enum ? "Make it a member of a 'sealed record'"
-        : $"Declare it as '{RecordFor(type)}'";
+        : $"Declare it as '{RecordKeywordsFor(type)}'";
 
     /// <summary>Says how to turn a field into a property that the same code can still assign.</summary>
     public static string ForField(bool isReadOnly) =>
@@ -31,24 +34,27 @@ internal static class SuggestedFix
             ? type.Arguments[0]
             : type.As(Generic + "IEnumerable`1")?.Arguments[0];
 
-    /// <summary>Returns the collection that behaves most like a refused one, and keeps its order.</summary>
+    /// <summary>Chooses the supported collection that behaves most like a refused one, and keeps its order.</summary>
     public static WireForm ReplacementOf(TypeView collection, TypeView element)
     {
-        // A builder is declared inside its collection.
+        // A builder, such as ImmutableSortedSet<T>.Builder, has "Sorted" only in the name of its enclosing type.
         bool isSorted = collection.Hierarchy.Any(level =>
             level.IsFromBaseLibrary && (level.Outer ?? level).MetadataName.Contains("Sorted"));
-        // An OrderedDictionary is a list, too. A Dictionary would lose its order after a removal.
+        // An OrderedDictionary is also an IList. It is replaced with a List, because a Dictionary would lose its order after a removal.
         bool isDictionary = collection.As(Generic + "IReadOnlyDictionary`2") is not null && collection.As(Generic + "IList`1") is null;
-        if ((isDictionary && element.Id == WireForms.PairId) || element.Id == GroupId)
+        // A sequence of IGroupings, such as an ILookup, is replaced with a dictionary of lists.
+        if ((isDictionary && element.Id == WireForms.PairId) || element.Id == GroupingId)
             return isSorted ? WireForm.SortedDictionary : WireForm.Dictionary;
         if (collection.As(Generic + "ISet`1") is not null)
             return isSorted ? WireForm.SortedSet : WireForm.HashSet;
         return WireForm.List;
     }
 
-    private static string Reason(TypeView type) => type.Sort == TypeSort.Array ? "; send an array of arrays instead" : type.Id switch
+    // A result that begins with ';' is only the fix, and For puts the standard reason before it. A result that begins with ',' has its own
+    // reason. An array gets here only if it is multidimensional.
+    private static string ReasonAndFix(TypeView type) => type.Sort == TypeSort.Array ? "; send an array of arrays instead" : type.Id switch
     {
-        "System.Object" => $", so the receiver can't know its type; use the value's real type instead, or, {SeveralKinds}",
+        "System.Object" => $", so the receiver can't know its type; use the value's real type instead, or, {AbstractRecordAdvice}",
         "System.DateTime" or "System.DateTimeOffset" or "System.DateOnly" or "System.TimeOnly" => "; send a TimeSpan or a long instead",
         "System.IntPtr" or "System.UIntPtr" => "; send a long instead",
         "System.Half" => "; send a float instead",
@@ -56,7 +62,7 @@ internal static class SuggestedFix
         _ when type.As("System.Delegate") is not null => ", which is code and can't be serialized; send its data instead",
         _ when IsTask(type) => "; await it and send its result instead",
         _ when type.As("System.Exception") is not null => "; send its message as a string instead",
-        _ when type.As("System.Collections.IEnumerable") is not null => $"; send {Collection(type)} instead",
+        _ when type.As("System.Collections.IEnumerable") is not null => $"; send {DescribeReplacement(type)} instead",
         _ when type.IsFromBaseLibrary => "; send numbers, strings, bytes, lists or records of these instead",
         _ => Own(type),
     };
@@ -65,27 +71,30 @@ internal static class SuggestedFix
         type.Id is "System.Threading.Tasks.ValueTask" or "System.Threading.Tasks.ValueTask`1"
         || type.As("System.Threading.Tasks.Task") is not null;
 
-    private static string Collection(TypeView type)
+    private static string DescribeReplacement(TypeView type)
     {
         if (ElementOf(type) is not { } element)
             return "an array or a List of a named type";
-        if (type.As(GroupId) is { } group)
+        if (type.As(GroupingId) is { } group)
             return $"a tuple ({group.Arguments[0]}, List<{element}>)";
         return ReplacementOf(type, element) switch
         {
             WireForm.List => $"a List<{element}> or {SourceName.WithArticle($"{element}[]")}",
-            var form when element.Id == GroupId => $"a {form}<{element.Arguments[0]}, List<{element.Arguments[1]}>>",
+            var form when element.Id == GroupingId => $"a {form}<{element.Arguments[0]}, List<{element.Arguments[1]}>>",
             var form when WireForms.IsDictionary(form) => $"a {form}<{element.Arguments[0]}, {element.Arguments[1]}>",
             var form => $"a {form}<{element}>",
         };
     }
 
+    // The reason and the fix for a student's own type that isn't a record.
     private static string Own(TypeView type) => type.Sort switch
     {
-        TypeSort.Interface => $", an interface, so the receiver can't know its type; use a record type instead, or, {SeveralKinds}",
+        TypeSort.Interface => $", an interface, so the receiver can't know its type; use a record type instead, or, {AbstractRecordAdvice}",
         TypeSort.Struct => ", a struct that isn't a record; declare it as 'record struct'",
-        _ => $", a class that isn't a record; declare it as '{RecordFor(type)}'",
+        _ => $", a class that isn't a record; declare it as '{RecordKeywordsFor(type)}'",
     };
 
-    private static string RecordFor(TypeView type) => type.IsAbstract || type.Derived.Any() ? "abstract record" : "sealed record";
+    // A record from which others derive can be sent only if it is abstract.
+    private static string RecordKeywordsFor(TypeView type) =>
+        type.IsAbstract || type.Derived.Any() ? "abstract record" : "sealed record";
 }

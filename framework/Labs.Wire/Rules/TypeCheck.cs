@@ -1,32 +1,38 @@
 namespace Labs.Wire;
 
-/// <summary>Checks whether a type, with all types that it contains, can be sent or saved.</summary>
+/// <summary>Checks whether a student's type, with all the types that it contains, can be sent in a message or saved to disk.</summary>
 /// <remarks>
-/// <para>The codec uses this class at run time, and the analyzer uses it at compile time. Both describe a type by a <see cref="TypeView"/>.
-/// <see cref="WireForms"/> lists the allowed types, and <see cref="SuggestedFix"/> says what to write in place of the others.</para>
-/// <para>A change must keep this rule: the compiler warns about exactly the types that the codec refuses. So the rules belong in this
-/// folder, which both projects compile.</para>
+/// <para>The check walks the type recursively, and visits each record once. <see cref="WireForms"/> lists the allowed types, and
+/// <see cref="SuggestedFix"/> says what to write in place of the others. The serializers are built from what the walk leaves in
+/// <see cref="Records"/> and <see cref="Kinds"/>.</para>
+/// <para>The codec runs the check at run time, and the analyzer runs it at compile time, each with its own <see cref="TypeView"/>. The
+/// compiler must warn about exactly the types that the codec refuses. So every rule belongs in this folder, which both projects
+/// compile.</para>
 /// </remarks>
-/// <param name="report">Takes each problem, and the sources of the members that lead to it, from the outermost. The codec throws at the
-/// first problem. The analyzer collects all.</param>
+/// <param name="report">Receives each problem, and the chain of members that leads to it, outermost first, as reflection objects or
+/// compiler symbols. The codec throws at the first problem. The analyzer collects them all, so the walk must be able to go on after a
+/// report.</param>
 internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
 {
     /// <summary>The <see cref="TypeView.Id"/> of the interface that marks a request.</summary>
     public const string RequestId = "Labs.Framework.IRequest`1";
 
-    // No real message comes near this. A generic record can contain itself with ever longer type arguments.
+    // A generic record can contain itself with ever longer type arguments, as in Node<T>(Node<List<T>> Next), so the walk gives up after
+    // this many record types. No real message comes close.
     private const int RecordsMax = 256;
 
-    private readonly List<object> _path = [];
-    private TypeView? _outermost;
-    private bool _isEndless;
+    private readonly List<object> _memberPath = [];
+    private TypeView? _outermostRecord;
+    private bool _hasGivenUp;
 
+    /// <summary>The members and the constructor of each concrete record that was checked.</summary>
     public Dictionary<TypeView, RecordRules> Records { get; } = [];
 
-    /// <summary>The kinds of each abstract record that was checked.</summary>
+    /// <summary>The kinds (concrete derived records) of each abstract record that was checked.</summary>
     public Dictionary<TypeView, List<RecordKind>> Kinds { get; } = [];
 
-    /// <summary>Checks the rules for requests, and returns the type of the reply; null if one of these rules is broken.</summary>
+    /// <summary>Checks the extra rules for a request, and returns the type of its reply; null if one of these rules is broken.</summary>
+    /// <remarks>The request's members are left to <see cref="CheckMessage"/>.</remarks>
     public TypeView? CheckRequest(TypeView request)
     {
         var contracts = request.Interfaces.Where(type => type.Id == RequestId).ToList();
@@ -41,23 +47,24 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
         return null;
     }
 
-    /// <summary>Checks a request, a reply or a saved state.</summary>
+    /// <summary>Checks a request, a reply or a saved state, which must be a record class.</summary>
     public void CheckMessage(TypeView type)
     {
         string what = type.IsRecord ? "a record struct" : "not a record";
         if (type.IsRecord && type.Sort == TypeSort.Class)
         {
-            Record(type, () => $"{type} is an abstract record");
+            CheckRecord(type, () => $"{type} is an abstract record");
             return;
         }
 
         Report($"{type} is {what}; messages and saved states must be records. {SuggestedFix.ForMessage(type)}.");
-        FutureRecord(type);
+        CheckAsIfRecord(type);
     }
 
-    /// <summary>Checks any type that a member can have.</summary>
+    /// <summary>Checks a value that need not be a record, by the rules for a message's members.</summary>
     public void CheckPart(TypeView type) => Part(type, () => "The value", "is");
 
+    // member and verb begin the sentence of an error, as in "Put.Key is" or "Put.Keys contains". The name is built only if it is needed.
     private void Part(TypeView type, Func<string> member, string verb)
     {
         var form = WireForms.Of(type);
@@ -71,28 +78,30 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
                 Items(form, type.Arguments, member);
                 break;
             case WireForm.Record:
-                Record(type, () => $"{member()} {verb} {SourceName.WithArticle(type)}, an abstract record");
+                CheckRecord(type, () => $"{member()} {verb} {SourceName.WithArticle(type)}, an abstract record");
                 break;
             case WireForm.None:
                 Report($"{member()} {verb} {SourceName.WithArticle(type)}{SuggestedFix.For(type)}.");
-                Elements(type, member);
-                FutureRecord(type);
+                CheckElementsOfRefused(type, member);
+                CheckAsIfRecord(type);
                 break;
             default:
                 break;
         }
     }
 
-    // The record that replaces a class of data has the same members. Other classes, such as a server, will never be records.
-    private void FutureRecord(TypeView type)
+    // The student has just been told to make this type a record. Check its members too, so that all problems show at once. This is done
+    // only for plain data, whose fields are all public or back properties. Other classes, such as a server, will never become records.
+    private void CheckAsIfRecord(TypeView type)
     {
         bool isOwn = type is { Sort: TypeSort.Class or TypeSort.Struct, IsFromBaseLibrary: false, IsAbstract: false, IsAnonymous: false };
         if (isOwn && type.Fields.All(field => field.Access == "public" || type.Properties.Any(property => property.Name == field.Name)))
             Members(type);
     }
 
-    // The collection that replaces a refused one has the same elements.
-    private void Elements(TypeView type, Func<string> member)
+    // The student has just been told to replace this type. If it is a .NET collection or an array, the replacement will have the same
+    // elements, so check them against that replacement. A plain element type that isn't a type argument of the collection is skipped.
+    private void CheckElementsOfRefused(TypeView type, Func<string> member)
     {
         if (type is { IsFromBaseLibrary: false, Sort: not TypeSort.Array } || SuggestedFix.ElementOf(type) is not { } element)
             return;
@@ -103,28 +112,31 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
             Items(form, [element], member);
     }
 
+    // Checks the type arguments of a collection or a tuple, and for a set or a dictionary also the rules for keys.
     private void Items(WireForm form, IReadOnlyList<TypeView> arguments, Func<string> member)
     {
         foreach (var argument in arguments)
             Part(argument, member, "contains");
-        if (!_isEndless && KeyRules.ProblemOf(form, arguments[0]) is { } problem)
+        if (!_hasGivenUp && KeyRules.ProblemOf(form, arguments[0]) is { } problem)
             Report($"{member()} {problem}.");
     }
 
-    private void Record(TypeView record, Func<string> asAbstract)
+    // abstractSubject begins the sentence of the error for an abstract record that has no kinds.
+    private void CheckRecord(TypeView record, Func<string> abstractSubject)
     {
         if (record.IsAbstract)
         {
-            AbstractRecord(record, asAbstract);
+            CheckAbstractRecord(record, abstractSubject);
             return;
         }
 
+        // The derived records are sorted so that the codec and the analyzer name the same one.
         if (record.Derived.OrderBy(type => type.MetadataName, StringComparer.Ordinal).FirstOrDefault() is { } derived)
             Report($"{derived} derives from {record}, so its extra members would be lost; make {record} abstract, or derive both from an abstract record.");
         Members(record);
     }
 
-    private void AbstractRecord(TypeView record, Func<string> subject)
+    private void CheckAbstractRecord(TypeView record, Func<string> subject)
     {
         if (Kinds.ContainsKey(record))
             return;
@@ -136,15 +148,16 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
             Members(kind.Type);
     }
 
+    // Checks a concrete record and, recursively, the types of its members. The record is registered first, because it may contain itself.
     private void Members(TypeView record)
     {
-        if (_isEndless || Records.ContainsKey(record))
+        if (_hasGivenUp || Records.ContainsKey(record))
             return;
-        _outermost ??= record;
+        _outermostRecord ??= record;
         if (Records.Count == RecordsMax || record.IsHuge)
         {
-            _isEndless = true;
-            report($"{_outermost} contains more than {RecordsMax} different record types; use fewer, or check whether a generic record contains itself.", []);
+            _hasGivenUp = true;
+            report($"{_outermostRecord} contains more than {RecordsMax} different record types; use fewer, or check whether a generic record contains itself.", []);
             return;
         }
 
@@ -152,13 +165,13 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
         Records.Add(record, rules);
         foreach (var member in rules.Members)
         {
-            _path.Add(member.Source);
+            _memberPath.Add(member.Source);
             Part(member.Type, () => $"{member.Owner}.{member.Name}", "is");
-            _path.RemoveAt(_path.Count - 1);
+            _memberPath.RemoveAt(_memberPath.Count - 1);
         }
     }
 
-    private void Report(string problem) => report(problem, _path);
+    private void Report(string problem) => report(problem, _memberPath);
 
-    private void ReportAt(string problem, object source) => report(problem, [.. _path, source]);
+    private void ReportAt(string problem, object source) => report(problem, [.. _memberPath, source]);
 }

@@ -1,40 +1,48 @@
 namespace Labs.Wire;
 
-/// <summary>Infers the type arguments of a declared type, such as <c>Ok&lt;T&gt;</c>, from those of its base type.</summary>
+/// <summary>Infers the type arguments of a generic derived record from those of its base type, by unification.</summary>
+/// <remarks>A member of type <c>Result&lt;int&gt;</c> may hold an <c>Ok&lt;T&gt; : Result&lt;T&gt;</c>, and the receiver must know which
+/// <c>T</c> to create it with. Matching the pattern <c>Result&lt;T&gt;</c> against <c>Result&lt;int&gt;</c> binds <c>T</c> to <c>int</c>,
+/// which gives <c>Ok&lt;int&gt;</c>. Call <see cref="Match"/> first, then check <see cref="Unknown"/>, and only then call
+/// <see cref="Result"/>.</remarks>
+/// <param name="declared">The derived record as it is declared, such as <c>Ok&lt;T&gt;</c>. It need not be generic.</param>
 internal sealed class TypeInference(TypeView declared)
 {
     private readonly IReadOnlyList<TypeView> _parameters = declared.Arguments;
-    private readonly Dictionary<TypeView, TypeView> _arguments = [];
+    private readonly Dictionary<TypeView, TypeView> _bindings = [];
 
-    /// <summary>The first type parameter that has no argument; null if all have one.</summary>
-    public TypeView? Unknown => _parameters.FirstOrDefault(parameter => !_arguments.ContainsKey(parameter));
+    /// <summary>The first type parameter that is still unbound; null if all are bound.</summary>
+    public TypeView? Unknown => _parameters.FirstOrDefault(parameter => !_bindings.ContainsKey(parameter));
 
-    /// <summary>Chooses the missing arguments so that a pattern becomes a given type, and returns whether that is possible.</summary>
+    /// <summary>Binds the type parameters in <paramref name="pattern"/> so that it equals <paramref name="actual"/>, and returns whether
+    /// that is possible. A failed match may leave bindings behind.</summary>
     public bool Match(TypeView pattern, TypeView actual)
     {
         if (!_parameters.Contains(pattern))
             return pattern.HasSameDefinition(actual) && pattern.Arguments.Zip(actual.Arguments, Match).All(matches => matches);
-        if (_arguments.TryGetValue(pattern, out var earlier))
+        if (_bindings.TryGetValue(pattern, out var earlier))
             return earlier.Equals(actual);
-        _arguments.Add(pattern, actual);
+        _bindings.Add(pattern, actual);
         return true;
     }
 
-    /// <summary>Returns the type with its arguments, which must all be known; null if they break a constraint.</summary>
+    /// <summary>Returns the record with the inferred arguments, which must all be known; null if they violate a <c>where</c>
+    /// clause.</summary>
     public TypeView? Result()
     {
         if (_parameters.Count == 0)
             return declared;
-        return _parameters.All(MeetsConstraints) ? declared.With([.. _parameters.Select(parameter => _arguments[parameter])]) : null;
+        return _parameters.All(MeetsConstraints) ? declared.With([.. _parameters.Select(parameter => _bindings[parameter])]) : null;
     }
 
-    // Reflection checks constraints only by throwing, and a trace would show that exception in the first trial of a process.
+    // Constraints are checked by hand, because reflection checks them only by throwing. A trace would show that exception, even if it is
+    // caught, and only in the first trial of a process, after which the type's serializer is cached.
     private bool MeetsConstraints(TypeView parameter)
     {
         var constraints = parameter.Constraints();
-        var argument = _arguments[parameter];
+        var argument = _bindings[parameter];
         bool isValue = argument.Sort is TypeSort.Struct or TypeSort.Enum;
-        bool isCreatable = isValue || (!argument.IsAbstract && argument.Constructors.Any(one => one.Parameters.Count == 0));
+        bool isCreatable = isValue || (!argument.IsAbstract && argument.Constructors.Any(ctor => ctor.Parameters.Count == 0));
         return (!constraints.NeedsClass || !isValue)
             && (!constraints.NeedsStruct || (isValue && WireForms.Of(argument) != WireForm.Nullable))
             && (!constraints.NeedsConstructor || isCreatable)

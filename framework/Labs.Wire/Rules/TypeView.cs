@@ -1,24 +1,32 @@
 namespace Labs.Wire;
 
-/// <summary>A type as the rules see it. The codec describes it by reflection, and the analyzer by the compiler's symbols.</summary>
-/// <remarks>Labs.Analyzers compiles the files of this folder, too, so they may use only .NET Standard 2.0.</remarks>
+/// <summary>A common view of a type, so that one set of rules can decide which types a message may contain, both at run time and at compile
+/// time.</summary>
+/// <remarks>
+/// <para>The codec implements it with reflection (<c>ReflectedType</c>), and the analyzer with the compiler's symbols (<c>SymbolType</c>).
+/// Both must give the same answers, or the compiler's warnings would disagree with the codec. A type can have many views, so compare them
+/// with <see cref="Equals"/>.</para>
+/// <para>Labs.Analyzers compiles the files of this folder too, so they may use only .NET Standard 2.0.</para>
+/// </remarks>
 internal abstract class TypeView
 {
-    private const int NamesMax = 1024;
+    private const int TypeNamesMax = 1024;
 
-    /// <summary>The <c>Type</c> or the symbol.</summary>
+    /// <summary>The underlying <c>Type</c> or compiler symbol.</summary>
     public abstract object Source { get; }
 
     public abstract TypeSort Sort { get; }
 
     public abstract string Namespace { get; }
 
-    /// <summary>The name in an assembly, such as <c>List`1</c>.</summary>
+    /// <summary>The name in compiled metadata, such as <c>List`1</c>, without the namespace or enclosing types.</summary>
     public abstract string MetadataName { get; }
 
-    /// <summary>The type arguments, those of an outer type first. An array has one: the type of its elements.</summary>
+    /// <summary>The type arguments, with those of an enclosing type first. For a generic definition, these are its type parameters. An
+    /// array has one: the type of its elements.</summary>
     public abstract IReadOnlyList<TypeView> Arguments { get; }
 
+    /// <summary>The number of dimensions. Only an array may be asked for it.</summary>
     public abstract int Rank { get; }
 
     /// <summary>Whether the compiler made the type from a <c>record</c> or a <c>record struct</c>.</summary>
@@ -26,7 +34,7 @@ internal abstract class TypeView
 
     public abstract bool IsAbstract { get; }
 
-    /// <summary>Whether a record declares its <c>Equals</c> in the source, in place of the compiler's.</summary>
+    /// <summary>Whether a record has a hand-written <c>Equals</c> in place of the compiler-generated one.</summary>
     public abstract bool HasOwnEquals { get; }
 
     public abstract TypeView? Base { get; }
@@ -37,30 +45,36 @@ internal abstract class TypeView
     /// <summary>All interfaces, including inherited ones.</summary>
     public abstract IEnumerable<TypeView> Interfaces { get; }
 
-    /// <summary>The classes of the same assembly that derive directly from this one, with any type arguments.</summary>
+    /// <summary>The classes in the same assembly that derive directly from this type, whichever type arguments they give it. Generic
+    /// classes are listed as their definitions, such as <c>Ok&lt;T&gt;</c>.</summary>
     public abstract IEnumerable<TypeView> Derived { get; }
 
     /// <summary>The public constructors.</summary>
     public abstract IEnumerable<ConstructorView> Constructors { get; }
 
-    /// <summary>The instance properties that the type itself declares, in this order, without indexers.</summary>
+    /// <summary>The instance properties that the type itself declares, in declaration order, without indexers.</summary>
     public abstract IEnumerable<PropertyView> Properties { get; }
 
     /// <summary>The instance fields that the type itself declares, including those that the compiler adds.</summary>
     public abstract IEnumerable<FieldView> Fields { get; }
 
-    /// <summary>The namespace and the name in an assembly, such as <c>System.Nullable`1</c>.</summary>
+    /// <summary>The namespace and the metadata name, such as <c>System.Nullable`1</c>, by which the rules recognize well-known
+    /// types.</summary>
     public string Id => $"{Namespace}.{MetadataName}";
 
     public bool IsFromBaseLibrary => Namespace == "System" || Namespace.StartsWith("System.", StringComparison.Ordinal);
 
     public bool IsAnonymous => MetadataName.StartsWith("<>f__AnonymousType", StringComparison.Ordinal);
 
+    /// <summary>Whether it is a value tuple. The class <c>System.Tuple</c> doesn't count.</summary>
     public bool IsTuple => Id.StartsWith("System.ValueTuple`", StringComparison.Ordinal);
 
-    /// <summary>Whether no source could spell it out. A generic record can contain itself with arguments that keep doubling.</summary>
-    public bool IsHuge => CountNames(0) > NamesMax;
+    /// <summary>Whether the type, with all nested type arguments, is too long for anyone to have written it.</summary>
+    /// <remarks>A generic record can contain itself with arguments that keep doubling, as in <c>Node&lt;T&gt;(Node&lt;(T, T)&gt; Next)</c>.
+    /// A recursive walk must stop at such a type.</remarks>
+    public bool IsHuge => CountTypeNames(0) > TypeNamesMax;
 
+    /// <summary>The type itself, and then its base types, from the nearest to <c>object</c>.</summary>
     public IEnumerable<TypeView> Hierarchy
     {
         get
@@ -70,15 +84,16 @@ internal abstract class TypeView
         }
     }
 
-    /// <summary>Finds the type itself, a base type or an interface by its <see cref="Id"/>.</summary>
+    /// <summary>Finds the type itself, a base type or an interface by its <see cref="Id"/>; null if there is none.</summary>
     public TypeView? As(string id) => Hierarchy.Concat(Interfaces).FirstOrDefault(type => type.Id == id);
 
     /// <summary>Whether two types differ at most in their <see cref="Arguments"/>.</summary>
     public abstract bool HasSameDefinition(TypeView other);
 
-    /// <summary>Gives a generic type its <see cref="Arguments"/>, which must meet its constraints.</summary>
+    /// <summary>Constructs a generic type from this definition and type arguments, which must meet its constraints.</summary>
     public abstract TypeView With(IReadOnlyList<TypeView> arguments);
 
+    /// <summary>Returns the <c>where</c> clause. Only a type parameter may be asked for it.</summary>
     public abstract ConstraintView Constraints();
 
     public abstract override bool Equals(object? obj);
@@ -88,11 +103,12 @@ internal abstract class TypeView
     /// <summary>Returns the name as in C# source code.</summary>
     public override string ToString() => SourceName.Of(this);
 
-    private int CountNames(int before) =>
-        before > NamesMax ? before : Arguments.Aggregate(before + 1, (count, argument) => argument.CountNames(count));
+    // Adds this type and all of its nested arguments to the count. It stops descending at the limit, because the total can be exponential.
+    private int CountTypeNames(int soFar) =>
+        soFar > TypeNamesMax ? soFar : Arguments.Aggregate(soFar + 1, (count, argument) => argument.CountTypeNames(count));
 }
 
-/// <summary>The sorts of types that C# has.</summary>
+/// <summary>The categories of types that the rules distinguish. A record is a class or a struct.</summary>
 internal enum TypeSort
 {
     Class,
@@ -118,7 +134,7 @@ internal sealed class ConstraintView(IReadOnlyList<TypeView> types)
 /// <summary>A member of a <see cref="TypeView"/>.</summary>
 internal abstract class MemberView(object source, string name)
 {
-    /// <summary>The object of reflection, or the symbol.</summary>
+    /// <summary>The underlying reflection object or compiler symbol.</summary>
     public object Source => source;
 
     public string Name => name;
@@ -144,9 +160,10 @@ internal sealed class PropertyView(object source, string name, TypeView type, Ty
 {
     public TypeView Type => type;
 
+    /// <summary>The type that declares the property.</summary>
     public TypeView Owner => owner;
 
-    /// <summary>The type that declares the first property that it overrides; its owner if it overrides none.</summary>
+    /// <summary>For an override, the base type that first declared the property; otherwise <see cref="Owner"/>.</summary>
     public TypeView Origin => origin;
 
     /// <summary>Whether it has a public getter.</summary>

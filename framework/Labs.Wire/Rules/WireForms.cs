@@ -1,7 +1,7 @@
 namespace Labs.Wire;
 
 // To allow another type in messages:
-// 1. Add it to this list. The compiler's warning about unsupported types uses the same code, so it needs no change.
+// 1. Add it to OfNamed below. The compiler's warning about unsupported types uses the same code, so it needs no change.
 // 2. For a collection, add a case to SequenceShape or DictionaryShape, and also to CopyCheck if it has a comparer. For any other type, add
 //    a Shape, which writes and reads its values, to ShapeBuilder.
 // 3. If the type is a single value, such as a number, add it to Json/TranslatorBuilder.cs, and its expected JSON to LabCodecTests.
@@ -9,19 +9,21 @@ namespace Labs.Wire;
 // 5. Add the type to CodecAgreementTests. In the tests' folder Wire, add a member of the type to Everything, and sample values to
 //    EverythingSource.
 // 6. List the type in Labs.Framework/IRequest.cs, which students read, and in FORMAT.md.
-/// <summary>The list of the types that a message can contain.</summary>
+/// <summary>Lists the types that a message can contain, and maps each to the way it is encoded, its <see cref="WireForm"/>.</summary>
 internal static class WireForms
 {
-    /// <summary>The <see cref="TypeView.Id"/> of a dictionary's entries.</summary>
+    /// <summary>The <see cref="TypeView.Id"/> of <c>KeyValuePair</c>, the type of a dictionary's entries.</summary>
     public const string PairId = Generic + "KeyValuePair`2";
 
-    /// <summary>The index of the type argument in which a long tuple keeps its further items, as another tuple.</summary>
+    /// <summary>The number of items that a .NET tuple holds directly, and so the index of <c>TRest</c>, the nested tuple with the
+    /// others.</summary>
     public const int TupleRest = 7;
 
     private const string Generic = "System.Collections.Generic.";
     private const string Immutable = "System.Collections.Immutable.";
 
-    /// <summary>Returns how a type is encoded, without looking at its elements or members.</summary>
+    /// <summary>Returns how a type is encoded, or <see cref="WireForm.None"/> if it can't be. Its elements and members are not
+    /// checked.</summary>
     public static WireForm Of(TypeView type) => type.Sort switch
     {
         TypeSort.Array => type.Rank == 1 ? WireForm.Array : WireForm.None,
@@ -42,8 +44,10 @@ internal static class WireForms
     public static bool HasItems(WireForm form) =>
         IsSequence(form) || IsDictionary(form) || form is WireForm.Bytes or WireForm.ReadOnlyBytes;
 
-    /// <summary>Whether a collection of this type is sent whatever its class and its comparer are.</summary>
-    /// <remarks>These dictionaries lose their comparer without an error, because existing solutions send them with one.</remarks>
+    /// <summary>Whether a member with this declared type accepts any collection, without a run-time check of its class and its
+    /// comparer.</summary>
+    /// <remarks>A comparer is not sent, so <c>CopyCheck</c> normally refuses a set or a dictionary whose copy would behave differently. The
+    /// dictionaries listed here silently lose their comparer instead, because existing solutions send them with one.</remarks>
     public static bool TakesAnyValue(TypeView collection) => collection.Id switch
     {
         Generic + "Dictionary`2" or Generic + "IReadOnlyDictionary`2" or Generic + "SortedDictionary`2" =>
@@ -68,7 +72,7 @@ internal static class WireForms
         "System.ReadOnlyMemory`1" when type.Arguments[0].Id == "System.Byte" => WireForm.ReadOnlyBytes,
         "System.Nullable`1" => WireForm.Nullable,
 
-        // The order of these collections doesn't depend on the process, so the same run always sends the same bytes.
+        // These collections list their items in the same order in every process, so the same run always sends the same bytes.
         Generic + "List`1" or Generic + "IList`1" or Generic + "IReadOnlyList`1" => WireForm.List,
         Generic + "ICollection`1" or Generic + "IReadOnlyCollection`1" or Generic + "IEnumerable`1" => WireForm.List,
         Generic + "Queue`1" => WireForm.Queue,
@@ -86,6 +90,8 @@ internal static class WireForms
         _ => type.IsRecord ? WireForm.Record : WireForm.None,
     };
 
+    // The eighth type argument must be a tuple of the same family, so that its items can be flattened. Spelled out by hand, it can be
+    // another type.
     private static bool IsTuple(TypeView type, string family) => type.Id.StartsWith(family, StringComparison.Ordinal)
         && (type.Arguments.Count <= TupleRest || IsTuple(type.Arguments[TupleRest], family));
 }
