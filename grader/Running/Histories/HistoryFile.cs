@@ -3,43 +3,48 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>A recorded history of operations on keys, with the line of each.</summary>
-/// <remarks>HISTORIES.md beside the checker describes the format.</remarks>
+/// <summary>Parses a history file into the <see cref="Checking.History"/> that the consistency checkers need, and remembers the line of
+/// each operation, so that errors and counterexamples can point into the file.</summary>
+/// <remarks>A history lists the clients' operations with their results, call times and return times. The format is described in
+/// <c>framework/Labs.Checking/HISTORIES.md</c>.</remarks>
 internal sealed class HistoryFile
 {
+    // Operations are records, so two identical lines would give equal keys. Compare by reference instead.
     private readonly Dictionary<Operation, int> _lines = new(ReferenceEqualityComparer.Instance);
 
-    private HistoryFile(HistoryText text, ServiceModel model, IEnumerable<(int Line, Operation Item)> read)
+    private HistoryFile(HistoryText text, ServiceModel model, IEnumerable<(int Line, Operation Item)> parsed)
     {
         var operations = new List<Operation>();
-        foreach (var (line, operation) in read)
+        foreach (var (line, operation) in parsed)
         {
             if (model.Objection(operation) is { } objection) throw text.Mistake(line, objection);
             operations.Add(operation);
             _lines.Add(operation, line);
         }
 
-        History = Make(text.Path, operations);
+        History = BuildHistory(text.Path, operations);
     }
 
     public History History { get; }
 
-    /// <summary>Reads a history file.</summary>
+    /// <summary>Reads a history of a built-in model, in the grader's own format or in Jepsen's.</summary>
     /// <exception cref="InputException">The file has an invalid line.</exception>
     /// <exception cref="OperationCanceledException">The read was canceled.</exception>
     public static HistoryFile Read(HistoryText text, ServiceModel model, CancellationToken cancel) =>
         new(text, model, text.Items(line => new OperationReader(model, line).Read(), new JepsenOperations(model).Read, cancel));
 
-    /// <summary>Reads the history of a declared service.</summary>
+    /// <summary>Reads the history of a declared service, which is a service whose lab defines its own operations and model.</summary>
     /// <inheritdoc cref="Read(HistoryText, ServiceModel, CancellationToken)"/>
     public static HistoryFile Read(HistoryText text, ServiceDeployment service, CancellationToken cancel)
     {
         var wrongFormat = new FormatException($"a history of {service.Model.Name} must be in the format that 'labs run' writes");
-        // Neither 1.4.0 nor 1.5.0 named a format, and their texts differ for some results.
+        // Results are compared as text, and releases 1.4.0 and 1.5.0 wrote some results differently. Neither release named its format, so
+        // accept both spellings if the file does not name the current format.
         Func<Operation, Operation> inModel = text.NamesFormat() ? service.InModel : service.InModelWithEarlierTexts;
-        return new(text, service.Model, text.Items(line => inModel(Read(line)), _ => throw wrongFormat, cancel));
+        return new(text, service.Model, text.Items(line => inModel(ReadDeclaredOperation(line)), _ => throw wrongFormat, cancel));
 
-        static Operation Read(HistoryLine line) =>
+        // The key stays empty, because the arguments of a declared operation are all in "input".
+        static Operation ReadDeclaredOperation(HistoryLine line) =>
             new(line.Required("client"), OperationKind.Defined, "", line.Required("call"), line.Number("return"))
             {
                 Name = line.Text("op"),
@@ -48,9 +53,10 @@ internal sealed class HistoryFile
             };
     }
 
+    /// <summary>Returns the line number of an operation, which must be the very object from <see cref="History"/>, not a copy.</summary>
     public int Line(Operation operation) => _lines[operation];
 
-    private History Make(string path, List<Operation> operations)
+    private History BuildHistory(string path, List<Operation> operations)
     {
         try
         {
@@ -58,6 +64,8 @@ internal sealed class HistoryFile
         }
         catch (HistoryException error)
         {
+            // Either two operations of one client overlap (Other is then the index of the other operation), or an operation returns before
+            // it is called.
             string hint = error.Other is { } index
                 ? $" (line {Line(operations[index])}); a client has one operation at a time, so use another client number for concurrent ones"
                 : "; take both times from a single clock that never goes back";

@@ -5,26 +5,31 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The known fields of a line in a history file.</summary>
-/// <remarks>Unknown fields are ignored.</remarks>
+/// <summary>Parses one line of a history file, which is a JSON object, and gives access to its fields by name.</summary>
+/// <remarks>This class checks only the JSON type of each field, and stores the value as text. Which fields are required, and what they
+/// mean, depends on the model and is up to the caller. Unknown fields are ignored, because other programs write histories too. A new field
+/// must be added to <see cref="KnownFields"/> before the accessors can be asked for it.</remarks>
 internal sealed class HistoryLine
 {
     /// <summary>The number of characters of an invalid value that error messages show.</summary>
     public const int ShownMax = 60;
 
-    private const string Hint = """write one operation on each line, such as {"client":0,"key":"x","op":"get","value":"a","call":1,"return":2}""";
+    private const string FormatHint =
+        """write one operation on each line, such as {"client":0,"key":"x","op":"get","value":"a","call":1,"return":2}""";
 
-    private static readonly JsonTokenType[] Texts =
+    // Values are compared as text, so any scalar will do: the number 4 is stored as "4".
+    private static readonly JsonTokenType[] ScalarTypes =
         [JsonTokenType.String, JsonTokenType.Number, JsonTokenType.True, JsonTokenType.False, JsonTokenType.Null];
 
-    private static readonly (string Name, JsonTokenType[] Types, string Kind)[] Known =
+    // The JSON types that each field may have, and how an error message describes them.
+    private static readonly (string Name, JsonTokenType[] Types, string TypeDescription)[] KnownFields =
     [
         ("client", [JsonTokenType.Number], "a whole number"),
         ("key", [JsonTokenType.String, JsonTokenType.Null], "a string"),
         ("op", [JsonTokenType.String], "a string"),
         ("input", [JsonTokenType.String, JsonTokenType.Null], "a string"),
-        ("value", Texts, "a string or null"),
-        ("expected", Texts, "a string or null"),
+        ("value", ScalarTypes, "a string or null"),
+        ("expected", ScalarTypes, "a string or null"),
         ("call", [JsonTokenType.Number], "a whole number"),
         ("return", [JsonTokenType.Number, JsonTokenType.Null], "a whole number or null"),
         ("ok", [JsonTokenType.True, JsonTokenType.False, JsonTokenType.Null], "true or false"),
@@ -35,8 +40,9 @@ internal sealed class HistoryLine
         ("txn", [JsonTokenType.StartArray], "a list of steps"),
     ];
 
-    private readonly bool[] _has = new bool[Known.Length];
-    private readonly string?[] _text = new string?[Known.Length];
+    // Both arrays are indexed like KnownFields.
+    private readonly bool[] _isPresent = new bool[KnownFields.Length];
+    private readonly string?[] _texts = new string?[KnownFields.Length];
 
     /// <summary>Parses a line.</summary>
     /// <exception cref="FormatException">The line is not a JSON object, or a field has the wrong type.</exception>
@@ -45,24 +51,28 @@ internal sealed class HistoryLine
         var fields = new HistoryLine();
         try
         {
-            // Unknown fields may be nested deeply.
+            // Lift the depth limit, because an unknown field must be skipped however deeply it is nested.
             var reader = new Utf8JsonReader(line, new JsonReaderOptions { MaxDepth = int.MaxValue });
-            if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) throw new FormatException($"this is not a JSON object; {Hint}");
-            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName) fields.Take(ref reader, line);
-            // Reads to the end, to detect text after the object.
+            if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject)
+                throw new FormatException($"this is not a JSON object; {FormatHint}");
+            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName) fields.ReadField(ref reader, line);
+            // This read throws if there is more text after the object.
             reader.Read();
             return fields;
         }
         catch (JsonException error)
         {
-            throw new FormatException($"this is not a JSON object ({error.Message.Split(" LineNumber:")[0].TrimEnd('.')}); {Hint}", error);
+            // The parser sees only this line, so the line number at the end of its message would mislead. Cut it off.
+            throw new FormatException(
+                $"this is not a JSON object ({error.Message.Split(" LineNumber:")[0].TrimEnd('.')}); {FormatHint}", error);
         }
     }
 
-    public bool Has(string name) => _has[Index(name)];
+    /// <summary>Whether the line contains the field, even with the value null.</summary>
+    public bool Has(string name) => _isPresent[Index(name)];
 
     /// <summary>Returns a field's text, or the JSON of a list; null if the field is null or missing.</summary>
-    public string? Text(string name) => _text[Index(name)];
+    public string? Text(string name) => _texts[Index(name)];
 
     /// <summary>Returns a whole number; null if the field is null or missing.</summary>
     /// <exception cref="FormatException">The field is a number, but not a whole one.</exception>
@@ -78,34 +88,36 @@ internal sealed class HistoryLine
     /// <exception cref="FormatException">The field is missing, or is not a whole number.</exception>
     public long Required(string name) => Number(name) ?? throw new FormatException($"{name} is missing");
 
-    private static int Index(string name) => Array.FindIndex(Known, field => field.Name == name);
+    private static int Index(string name) => Array.FindIndex(KnownFields, field => field.Name == name);
 
-    private void Take(ref Utf8JsonReader reader, ReadOnlySpan<byte> line)
+    // Expects the reader at a property name, and leaves it at the last token of the value.
+    private void ReadField(ref Utf8JsonReader reader, ReadOnlySpan<byte> line)
     {
         int field = 0;
-        while (field < Known.Length && !IsName(ref reader, Known[field].Name)) field++;
+        while (field < KnownFields.Length && !IsName(ref reader, KnownFields[field].Name)) field++;
         reader.Read();
-        // Histories from before release 1.6.0 may have a field 'format' of their own, with any type.
-        if (field == Known.Length || (Known[field].Name == "format" && reader.TokenType != JsonTokenType.String))
+        // Skip unknown fields. A "format" that is not a string counts as unknown, because histories from before release 1.6.0 may use that
+        // name for a field of their own.
+        if (field == KnownFields.Length || (KnownFields[field].Name == "format" && reader.TokenType != JsonTokenType.String))
         {
             reader.Skip();
             return;
         }
 
-        var (name, types, kind) = Known[field];
-        if (_has[field]) throw new FormatException($"the field '{name}' occurs twice");
-        if (!types.Contains(reader.TokenType)) throw new FormatException($"{name} is not {kind}");
-        _has[field] = true;
-        _text[field] = reader.TokenType switch
+        var (name, types, typeDescription) = KnownFields[field];
+        if (_isPresent[field]) throw new FormatException($"the field '{name}' occurs twice");
+        if (!types.Contains(reader.TokenType)) throw new FormatException($"{name} is not {typeDescription}");
+        _isPresent[field] = true;
+        _texts[field] = reader.TokenType switch
         {
             JsonTokenType.Null => null,
-            JsonTokenType.String => Decode(ref reader, name),
-            JsonTokenType.StartArray => Json(ref reader, line),
+            JsonTokenType.String => ReadString(ref reader, name),
+            JsonTokenType.StartArray => ReadRawJson(ref reader, line),
             _ => Encoding.UTF8.GetString(reader.ValueSpan),
         };
     }
 
-    private static string Json(ref Utf8JsonReader reader, ReadOnlySpan<byte> line)
+    private static string ReadRawJson(ref Utf8JsonReader reader, ReadOnlySpan<byte> line)
     {
         int start = (int)reader.TokenStartIndex;
         reader.Skip();
@@ -125,8 +137,8 @@ internal sealed class HistoryLine
         }
     }
 
-    // The parser checks only the form of a string. Its bytes and escapes are checked when the text is read.
-    private static string? Decode(ref Utf8JsonReader reader, string name)
+    // Utf8JsonReader.Read checks only the syntax of a string. Invalid UTF-8 and unpaired surrogates are not detected until GetString.
+    private static string? ReadString(ref Utf8JsonReader reader, string name)
     {
         try
         {

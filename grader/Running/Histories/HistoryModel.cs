@@ -4,15 +4,21 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>A model to check recorded histories against.</summary>
+/// <summary>A specification against which a recorded history of client operations can be checked, such as a linearizable key/value
+/// store.</summary>
+/// <remarks>Each subclass connects one of the checkers in <c>Labs.Checking</c> to the command line: it parses the file, runs the checker,
+/// and prints the verdict.</remarks>
 internal abstract class HistoryModel(string name)
 {
+    /// <summary>The built-in models.</summary>
     public static IReadOnlyList<HistoryModel> All { get; } =
         [.. SequentialModel.All.Select(model => new LinearizableHistory(model)), new ListAppendHistory(), new SessionHistory()];
 
     /// <summary>The model's name on the command line.</summary>
     public string Name => name;
 
+    /// <summary>Returns the model that a lab's service must satisfy.</summary>
+    /// <remarks>A <see cref="ServiceDeployment"/> declares a model of its own. Any other deployment must use a built-in model.</remarks>
     public static HistoryModel Of(Deployment deployment) => deployment is ServiceDeployment declared
         ? new LinearizableHistory(declared.Model, declared)
         : All.First(history => history.Name == deployment.Model.Name);

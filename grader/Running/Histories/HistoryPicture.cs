@@ -4,40 +4,54 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Draws a recorded history with a column for each client, and highlights the evidence against it.</summary>
+/// <summary>Draws a recorded history as an HTML page with a column for each client, and highlights why it is not linearizable.</summary>
+/// <remarks>
+/// <para>The page is the one that shows simulated runs (<see cref="RunPage"/>). To reuse it, this class makes up a trial whose trace has an
+/// event for each call and each return, followed by events for the evidence. Use an instance for only one <see cref="Draw"/>.</para>
+/// <para>The evidence is a <see cref="Contradiction"/> for each illegal key: the longest legal order of the key's operations
+/// (<c>Prefix</c>), and the operation that no legal order can continue with (<c>Blocked</c>).</para>
+/// </remarks>
 internal sealed class HistoryPicture(History history, ServiceModel model, CheckResult result)
 {
-    private const int PlacesMax = 50;
+    // A legal order can be long, so only its last operations are numbered in the picture.
+    private const int OrderedOperationsMax = 50;
 
-    // 'labs run' records nanoseconds. With another unit, the picture's times are only in proportion.
-    private const int UnitsPerTick = 100;
+    // Times are assumed to be nanoseconds, as 'labs run' records them. With another unit, the picture has the wrong scale.
+    private const int NanosecondsPerTick = 100;
 
     private readonly long _start = history.Operations.Select(operation => operation.Call).DefaultIfEmpty().Min();
     private readonly List<TraceEvent> _events = [];
-    private readonly Dictionary<Operation, int> _begun = new(ReferenceEqualityComparer.Instance);
-    private readonly Dictionary<Operation, int> _ended = new(ReferenceEqualityComparer.Instance);
+
+    // An event ID is a position in _events, counted from 1. The ID 0 means no event.
+    private readonly Dictionary<Operation, int> _callEventIds = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<Operation, int> _returnEventIds = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>Draws the picture.</summary>
     /// <remarks>If some keys have no legal order, it shows only the operations on these keys.</remarks>
     public RunPage Draw()
     {
         var contradictions = result.Contradictions;
-        var keys = contradictions.SelectMany(found => found.Prefix.Append(found.Blocked), (_, operation) => operation.Key)
+        var illegalKeys = contradictions
+            .SelectMany(contradiction => contradiction.Prefix.Append(contradiction.Blocked), (_, operation) => operation.Key)
             .ToHashSet(StringComparer.Ordinal);
-        Operation[] operations = [.. history.Operations.Where(operation => keys.Count == 0 || keys.Contains(operation.Key))];
+        Operation[] operations =
+            [.. history.Operations.Where(operation => illegalKeys.Count == 0 || illegalKeys.Contains(operation.Key))];
         var calls = operations.Select(operation => (Time: operation.Call, IsReturn: false, Operation: operation));
         var returns = operations.Where(operation => operation.Return is not null)
             .Select(operation => (Time: operation.Return!.Value, IsReturn: true, Operation: operation));
+        // The sort is stable, so calls stay ahead of returns with the same time. A call's text leaves out the result, which is not known
+        // yet.
         foreach (var (time, isReturn, operation) in calls.Concat(returns).OrderBy(moment => moment.Time))
         {
             if (isReturn)
-                _ended[operation] = Add(time, operation, EventKind.Return, operation.Tell());
+                _returnEventIds[operation] = Add(time, operation, EventKind.Return, operation.Tell());
             else
-                _begun[operation] = Add(time, operation, EventKind.Invoke, (operation with { Return = null }).Tell());
+                _callEventIds[operation] = Add(time, operation, EventKind.Invoke, (operation with { Return = null }).Tell());
         }
 
-        // The title is about the first contradiction, and the page opens at the last evidence.
-        foreach (var found in contradictions.Reverse()) AddEvidence(found);
+        // The page's title describes the first contradiction, and the page opens at the last evidence in the trace. Add the contradictions
+        // in reverse order, so that the two agree.
+        foreach (var contradiction in contradictions.Reverse()) AddEvidence(contradiction);
         return new RunPage($"Recorded history as {model.Name}", Result(contradictions));
     }
 
@@ -47,8 +61,8 @@ internal sealed class HistoryPicture(History history, ServiceModel model, CheckR
         Failure? failure = null;
         if (contradictions.Count > 0)
         {
-            string evidence = string.Join('\n', contradictions[0].Tell(time: Time));
-            failure = new Failure(FailureKind.Safety, contradictions[0].InOneSentence(Time), end, evidence);
+            string evidence = string.Join('\n', contradictions[0].Tell(time: FormatTime));
+            failure = new Failure(FailureKind.Safety, contradictions[0].InOneSentence(FormatTime), end, evidence);
             var failed = TraceEvent.Of(end, "world", EventKind.Failure, failure.Reason);
             _events.Add(failed with { Id = _events.Count + 1, Cause = _events.Count });
         }
@@ -59,29 +73,32 @@ internal sealed class HistoryPicture(History history, ServiceModel model, CheckR
         return new TrialResult(Seed: 0, verdict, run);
     }
 
-    private void AddEvidence(Contradiction found)
+    private void AddEvidence(Contradiction contradiction)
     {
-        int count = found.Prefix.Count;
-        long time = found.Blocked.Return ?? found.Blocked.Call;
-        for (int i = Math.Max(0, count - PlacesMax); i < count; i++)
-            Add(time, found.Prefix[i], EventKind.Order, $"{i + 1} of {count} in the longest legal order: {found.Prefix[i].Tell()}", i + 1);
-        Add(time, found.Blocked, EventKind.Conflict, $"doesn't fit into any legal order: {found.Blocked.Tell()}");
+        int count = contradiction.Prefix.Count;
+        long time = contradiction.Blocked.Return ?? contradiction.Blocked.Call;
+        for (int i = Math.Max(0, count - OrderedOperationsMax); i < count; i++)
+            Add(time, contradiction.Prefix[i], EventKind.Order,
+                $"{i + 1} of {count} in the longest legal order: {contradiction.Prefix[i].Tell()}", i + 1);
+        Add(time, contradiction.Blocked, EventKind.Conflict, $"doesn't fit into any legal order: {contradiction.Blocked.Tell()}");
     }
 
+    // Returns the ID of the new event, which is linked to the operation's earlier events. "place" is the operation's position in the legal
+    // order, counted from 1, or 0 for none.
     private int Add(long time, Operation operation, EventKind kind, string text, int place = 0)
     {
         _events.Add(TraceEvent.Of(At(time), $"client/{operation.Client}", kind, text) with
         {
             Id = _events.Count + 1,
-            Call = _begun.GetValueOrDefault(operation),
-            Cause = _ended.GetValueOrDefault(operation, _begun.GetValueOrDefault(operation)),
+            Call = _callEventIds.GetValueOrDefault(operation),
+            Cause = _returnEventIds.GetValueOrDefault(operation, _callEventIds.GetValueOrDefault(operation)),
             Type = operation.Key,
             Operation = place == 0 ? null : new OperationDetail { Place = place },
         });
         return _events.Count;
     }
 
-    private TimeSpan At(long time) => TimeSpan.FromTicks((time - _start) / UnitsPerTick);
+    private TimeSpan At(long time) => TimeSpan.FromTicks((time - _start) / NanosecondsPerTick);
 
-    private string Time(long time) => TraceText.Time(At(time));
+    private string FormatTime(long time) => TraceText.Time(At(time));
 }

@@ -4,20 +4,25 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The content of a history file, in the grader's own format or in one of Jepsen's.</summary>
-/// <param name="Path">The file, for messages.</param>
+/// <summary>Holds the bytes of a history file, detects its format, and splits it into operations, so that all models share the handling of
+/// encodings, formats and line numbers.</summary>
+/// <remarks>A history lists the clients' operations. The grader's own format has one JSON object per line (<see cref="HistoryLine"/>). The
+/// formats of the testing tool Jepsen are also accepted (<see cref="JepsenHistory"/>). Parsers report invalid input with a
+/// <see cref="FormatException"/>, which this class turns into an error that names the file and line.</remarks>
+/// <param name="Path">The file's path as error messages show it.</param>
 /// <param name="Content">The text in UTF-8, without a byte order mark.</param>
 internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
 {
     public const string TooLargeFix = "record a shorter history, or use a machine with more memory";
 
-    /// <summary>The format that the grader writes. A file that names none has the first version.</summary>
+    /// <summary>The format that the grader writes into the first line. A file that names no format has version 1.</summary>
     public const string Format = FormatFamily + "2";
 
     private const string FormatFamily = "labs-history/";
     private const int Megabyte = 1024 * 1024;
 
-    /// <summary>The largest size of a file: a quarter of the memory, because its operations and their check need the rest.</summary>
+    /// <summary>The largest file size: a quarter of the memory, because the parsed operations and the checker need the rest.</summary>
+    /// <remarks>It also stays below 2 GB, because the file is read into a single array.</remarks>
     public static int BytesMax => (int)Math.Min(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4 / Megabyte, 2047) * Megabyte;
 
     /// <summary>Reads a file.</summary>
@@ -26,28 +31,30 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
     public static HistoryText Read(UserPath path, CancellationToken cancel)
     {
         const string Fix = "that is a quarter of the memory; " + TooLargeFix;
-        // Opening a pipe blocks until there is a writer. In another thread, it doesn't keep Ctrl-C from working.
+        // The path may be a named pipe, and opening a pipe blocks until it has a writer. Read on another thread, so that Ctrl-C still
+        // works.
         return Of(path.Shown, Task.Run(() => InputFile.Read(path, BytesMax, Fix), cancel).WaitAsync(cancel).GetAwaiter().GetResult());
     }
 
-    /// <summary>Takes the bytes of a file in UTF-8, or with a byte order mark.</summary>
+    /// <summary>Wraps a file's bytes, which must be UTF-8 unless they begin with a byte order mark of UTF-16 or UTF-32.</summary>
     public static HistoryText Of(string path, byte[] bytes)
     {
-        // A history can be very large, and its readers take UTF-8, so only the other encodings are decoded here.
+        // A history can be very large, and the parsers work on UTF-8 directly. So only the other encodings are converted.
         if (bytes is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0, 0, 0xFE, 0xFF, ..])
             bytes = Encoding.UTF8.GetBytes(TextDecoder.Decode(bytes).RequireIntact(path));
         return new HistoryText(path, bytes.AsMemory(bytes.AsSpan().StartsWith("\uFEFF"u8) ? 3 : 0));
     }
 
-    /// <summary>Finds the model that the first operation names or implies; null if there is none.</summary>
-    public string? Model() => JepsenHistory.Of(this) is { } jepsen ? jepsen.Model() : OfFirstLine("model");
+    /// <summary>Returns the name of the model that the first operation names or, in a Jepsen history, implies; null if there is
+    /// none.</summary>
+    public string? Model() => JepsenHistory.Of(this) is { } jepsen ? jepsen.Model() : FirstLineField("model");
 
     /// <summary>Whether the first operation says that the file has the current <see cref="Format"/>.</summary>
-    public bool NamesFormat() => OfFirstLine("format") == Format;
+    public bool NamesFormat() => FirstLineField("format") == Format;
 
-    /// <summary>Reads all operations or transactions, each with the number of its line.</summary>
-    /// <param name="fromLine">Reads one from a line of the grader's format.</param>
-    /// <param name="fromCall">Reads one from a call of Jepsen's; returns null if it had no effect.</param>
+    /// <summary>Lazily parses all operations or transactions, each with its line number.</summary>
+    /// <param name="fromLine">Parses a line, if the file has the grader's format.</param>
+    /// <param name="fromCall">Converts a call, if the file is from Jepsen. It returns null to leave out a call that had no effect.</param>
     /// <exception cref="InputException">The file is invalid.</exception>
     public IEnumerable<(int Line, T Item)> Items<T>(Func<HistoryLine, T> fromLine, Func<JepsenCall, T?> fromCall, CancellationToken cancel)
         where T : class
@@ -55,7 +62,8 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
         if (JepsenHistory.Of(this) is not { } jepsen)
         {
             RefuseLaterFormat();
-            foreach (var (number, text) in Lines(cancel)) yield return (number, At(number, () => fromLine(HistoryLine.Parse(text.Span))));
+            foreach (var (number, text) in NonBlankLines(cancel))
+                yield return (number, At(number, () => fromLine(HistoryLine.Parse(text.Span))));
             yield break;
         }
 
@@ -63,21 +71,23 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
             if (At(call.Line, () => fromCall(call)) is { } item) yield return (call.Line, item);
     }
 
+    /// <summary>Creates the error for an invalid line, in the form <c>path:line: message</c>.</summary>
     public InputException Mistake(int line, string message) => new($"{Path}:{line}: {PlainText.Line(message)}");
 
-    // Another program's history may use the field for something else.
+    // Refuses only unknown versions of our own format, because another program may use the field "format" for something else.
     private void RefuseLaterFormat()
     {
-        string format = OfFirstLine("format") ?? Format;
+        string format = FirstLineField("format") ?? Format;
         if (format.StartsWith(FormatFamily, StringComparison.Ordinal) && format is not (Format or FormatFamily + "1"))
             throw new InputException($"{Path} has the format {PlainText.Line(format, HistoryLine.ShownMax)}; check it with a later release of Labs");
     }
 
-    private string? OfFirstLine(string name)
+    // Returns null if the field is missing or the first line is invalid. An invalid line is reported when Items parses it.
+    private string? FirstLineField(string name)
     {
         try
         {
-            return Lines(CancellationToken.None).Select(line => HistoryLine.Parse(line.Text.Span).Text(name)).FirstOrDefault();
+            return NonBlankLines(CancellationToken.None).Select(line => HistoryLine.Parse(line.Text.Span).Text(name)).FirstOrDefault();
         }
         catch (FormatException)
         {
@@ -85,6 +95,7 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
         }
     }
 
+    // Runs a parser, and blames any FormatException on the given line.
     private T At<T>(int line, Func<T> read)
     {
         try
@@ -97,15 +108,15 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
         }
     }
 
-    // The lines that are not blank. They end with LF or CR LF, or all with CR.
-    private IEnumerable<(int Number, ReadOnlyMemory<byte> Text)> Lines(CancellationToken cancel)
+    // Blank lines still count for the line numbers. Lines end with LF or CR LF, or with CR if the file contains no LF at all.
+    private IEnumerable<(int Number, ReadOnlyMemory<byte> Text)> NonBlankLines(CancellationToken cancel)
     {
-        byte end = Content.Span.Contains((byte)'\n') ? (byte)'\n' : (byte)'\r';
+        byte lineEnd = Content.Span.Contains((byte)'\n') ? (byte)'\n' : (byte)'\r';
         int number = 1;
         for (int start = 0; start < Content.Length; number++)
         {
             cancel.ThrowIfCancellationRequested();
-            int length = Content.Span[start..].IndexOf(end);
+            int length = Content.Span[start..].IndexOf(lineEnd);
             if (length < 0) length = Content.Length - start;
             var text = Content.Slice(start, length);
             start += length + 1;

@@ -7,11 +7,13 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Operations that must be linearizable.</summary>
-/// <param name="declared">The service that has declared the model; null for a built-in one.</param>
+/// <summary>Checks that a recorded history is linearizable with respect to a model, and prints the verdict with a counterexample.</summary>
+/// <remarks>The checker searches each key's operations for a legal order, which can take exponential time. If it runs out of time or
+/// memory, the verdict is UNKNOWN.</remarks>
+/// <param name="declared">The lab's service, if the lab declares its own operations and model; null for a built-in model.</param>
 internal sealed class LinearizableHistory(ServiceModel model, ServiceDeployment? declared = null) : HistoryModel(model.Name)
 {
-    private const int KeysMax = 5;
+    private const int KeysShownMax = 5;
 
     protected override int Decide(HistoryText text, UserPath? html, TimeSpan timeLimit, CommandContext context)
     {
@@ -25,6 +27,7 @@ internal sealed class LinearizableHistory(ServiceModel model, ServiceDeployment?
             Cancel = deadline.Token,
             Jobs = Environment.ProcessorCount,
         });
+        // To the checker, Ctrl-C looks like the end of the time limit. It must not be reported as UNKNOWN.
         context.Cancel.ThrowIfCancellationRequested();
         Print(context.Output, file, result, Stopwatch.GetElapsedTime(start));
         if (html is not null) OutputFile.Write(html, new HistoryPicture(file.History, model, result).Draw().Write);
@@ -40,23 +43,26 @@ internal sealed class LinearizableHistory(ServiceModel model, ServiceDeployment?
     {
         string work = $"{result.States:N0} configurations in {time.TotalSeconds:N3} s";
         int keys = file.History.Operations.Select(operation => operation.Key).Distinct().Count();
-        bool hasKeys = declared is null || declared.HasOnlyNewKeys;
-        string history = $"{Count(file.History.Operations.Count, "operation")}{(hasKeys ? $" on {Count(keys, "key")}" : "")}";
-        string illegal = hasKeys ? $": {Count(result.Contradictions.Count, "key")} without a legal order" : "";
+        // A declared service need not be a keyed store. Speak of keys only if each of its operations has a string key.
+        bool mentionsKeys = declared is null || declared.HasOnlyNewKeys;
+        string history = $"{Count(file.History.Operations.Count, "operation")}{(mentionsKeys ? $" on {Count(keys, "key")}" : "")}";
+        string illegal = mentionsKeys ? $": {Count(result.Contradictions.Count, "key")} without a legal order" : "";
         writer.WriteLine(result.Verdict switch
         {
             CheckVerdict.Ok => $"OK: {history}, linearizable as {model.Name}; {work}.",
             CheckVerdict.Illegal => $"ILLEGAL: {history}, not linearizable as {model.Name}{illegal}; {work}.",
             _ => $"UNKNOWN: {history}, undecided as {model.Name}; {work}.",
         });
-        foreach (var contradiction in result.Contradictions.Take(KeysMax))
+        foreach (var contradiction in result.Contradictions.Take(KeysShownMax))
         {
             foreach (string line in contradiction.Tell(place: operation => $"line {file.Line(operation)}: ")) writer.WriteLine(line);
         }
 
-        if (result.Contradictions.Count > KeysMax) writer.WriteLine($"{result.Contradictions.Count - KeysMax:N0} more keys have no legal order.");
-        foreach (var (key, limit) in result.OutOf.Take(KeysMax))
-            writer.WriteLine(hasKeys ? $"Key \"{PlainText.Line(key)}\": out of {limit}." : $"The check ran out of {limit}.");
-        if (result.OutOf.Count > KeysMax) writer.WriteLine($"{result.OutOf.Count - KeysMax:N0} more keys are undecided.");
+        if (result.Contradictions.Count > KeysShownMax)
+            writer.WriteLine($"{result.Contradictions.Count - KeysShownMax:N0} more keys have no legal order.");
+        // OutOf lists the undecided keys, each with the limit that ended its search, such as "time".
+        foreach (var (key, limit) in result.OutOf.Take(KeysShownMax))
+            writer.WriteLine(mentionsKeys ? $"Key \"{PlainText.Line(key)}\": out of {limit}." : $"The check ran out of {limit}.");
+        if (result.OutOf.Count > KeysShownMax) writer.WriteLine($"{result.OutOf.Count - KeysShownMax:N0} more keys are undecided.");
     }
 }

@@ -5,7 +5,10 @@ using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Transactions that append to lists and read them, which must be strictly serializable.</summary>
+/// <summary>Checks that a recorded history of transactions is strictly serializable, and prints the verdict with a
+/// counterexample.</summary>
+/// <remarks>Each key holds a list. Transactions append unique numbers and read whole lists, so every read reveals the order of the earlier
+/// appends. The check therefore needs no search and no time limit.</remarks>
 internal sealed class ListAppendHistory() : HistoryModel(ModelName)
 {
     public const string ModelName = "list-append";
@@ -18,7 +21,7 @@ internal sealed class ListAppendHistory() : HistoryModel(ModelName)
             lines.Add(transaction, number);
         Transaction[] transactions = [.. lines.Keys];
         long start = Stopwatch.GetTimestamp();
-        var anomaly = Find(text.Path, transactions, lines);
+        var anomaly = FindAnomaly(text.Path, transactions, lines);
         string count = Quantity.Count(transactions.Length, "transaction");
         string time = $"{Stopwatch.GetElapsedTime(start).TotalSeconds:N3} s";
         context.Print(anomaly is null
@@ -28,7 +31,7 @@ internal sealed class ListAppendHistory() : HistoryModel(ModelName)
         return anomaly is null ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
-    private static TransactionAnomaly? Find(string path, Transaction[] transactions, Dictionary<Transaction, int> lines)
+    private static TransactionAnomaly? FindAnomaly(string path, Transaction[] transactions, Dictionary<Transaction, int> lines)
     {
         try
         {
@@ -36,6 +39,7 @@ internal sealed class ListAppendHistory() : HistoryModel(ModelName)
         }
         catch (HistoryException error)
         {
+            // Other is set if a number is appended to the same key twice. It is the index of the transaction that appended it first.
             string other = error.Other is { } index
                 ? $" (line {lines[transactions[index]]}); give each value of a key its own number"
                 : "";

@@ -3,21 +3,26 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Parses the operation in a line of a history.</summary>
+/// <summary>Turns a line of a history file into an <see cref="Operation"/> of a built-in model, and rejects missing or contradictory
+/// fields.</summary>
 /// <remarks>
-/// <para>Every line needs <c>client</c>, <c>op</c> and <c>call</c>. Without <c>return</c>, the operation never returned. Every write needs
-/// a <c>value</c>, and so does a read that returned, unless its result is <c>no-key</c>. The models differ as follows.</para>
+/// <para>An example line is <c>{"client":0,"key":"x","op":"put","value":"a","call":10,"return":25}</c>. Every line needs <c>client</c>,
+/// <c>op</c> and <c>call</c>. Without <c>return</c>, the operation never returned. Every write needs a <c>value</c>, and so does a read
+/// that returned, unless its result is <c>no-key</c>. The models differ as follows.</para>
 /// <list type="bullet">
-/// <item>A register needs no <c>key</c>, and its value may be null. A cas needs <c>expected</c>, and <c>ok</c> is false if it
-/// failed.</item>
-/// <item>Plain keys: a get of null means the empty text.</item>
-/// <item>Versioned keys: each put and each successful get needs a <c>version</c>. Only this model has a <c>result</c> other than ok.</item>
-/// <item>Sessions: each operation that returned needs its stamp, which is written as <c>version</c>. A value may be null.</item>
+/// <item><c>register</c>: the <c>key</c> is optional, and a value may be null. A compare-and-set (cas) needs <c>expected</c>, and its
+/// <c>ok</c> is false if the comparison failed.</item>
+/// <item><c>kv</c>: a get with the value null has read the empty string.</item>
+/// <item><c>versioned-kv</c>: each put and each successful get needs a <c>version</c>. Only this model allows a <c>result</c> other than
+/// ok.</item>
+/// <item><c>sessions</c>: each operation that returned needs a <i>stamp</i>, the number that orders the puts to a key. The stamp is written
+/// as <c>version</c>. A value may be null.</item>
 /// </list>
+/// <para>Keep these rules in step with <c>framework/Labs.Checking/HISTORIES.md</c>.</para>
 /// </remarks>
 internal sealed class OperationReader(ServiceModel model, HistoryLine line)
 {
-    private static readonly Dictionary<string, OperationResult> Results =
+    private static readonly Dictionary<string, OperationResult> ResultsByName =
         new[] { OperationResult.Ok, OperationResult.Version, OperationResult.NoKey, OperationResult.Maybe }
             .ToDictionary(OperationText.Name);
 
@@ -33,7 +38,7 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
     {
         var kind = Kind();
 
-        // The result's fields must be valid even if the operation never returned, and so has no result.
+        // An operation that never returned has no result, so it gets Ok as a placeholder. Its result fields are validated anyway.
         var writtenResult = Result(kind);
         var result = HasReturned ? writtenResult : OperationResult.Ok;
         return new Operation(line.Required("client"), kind, Key(), line.Required("call"), line.Number("return"))
@@ -67,7 +72,7 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
         if (!line.Has("value")) throw new FormatException(isRead ? "value is missing, although the operation returned" : "value is missing");
         if (line.Text("value") is { } value) return value;
         if (model == SequentialModel.Register || HasStamps) return null;
-        // Without versions, reading a missing key returns an empty text.
+        // In the kv model, a missing key reads as the empty string. In versioned-kv, it has the result no-key instead.
         return kind == OperationKind.Get && !HasVersions ? "" : throw new FormatException("value is null");
     }
 
@@ -77,19 +82,22 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
 
     private long Version(OperationKind kind, OperationResult result)
     {
+        // A versioned put names the version to replace, so its version is known even without a reply. Any other version is part of a
+        // successful reply.
         bool isSentByClient = HasVersions && kind == OperationKind.Put;
         bool isInAnswer = (HasVersions || HasStamps) && HasReturned && result == OperationResult.Ok;
         return isSentByClient || isInAnswer ? line.Required("version") : 0;
     }
 
-    // Combines the fields "result" and "ok", either of which may be missing.
+    // Combines the optional fields "result" and "ok". For a cas, "ok":false means that the comparison failed. For any other operation that
+    // returned, it is ambiguous unless "result" says how the operation failed.
     private OperationResult Result(OperationKind kind)
     {
-        var named = ResultField();
-        if (line.Text("ok") is not "false") return named ?? OperationResult.Ok;
-        if (named == OperationResult.Ok) throw new FormatException("ok is false, but the result is 'ok'; remove the wrong one");
+        var namedResult = ResultField();
+        if (line.Text("ok") is not "false") return namedResult ?? OperationResult.Ok;
+        if (namedResult == OperationResult.Ok) throw new FormatException("ok is false, but the result is 'ok'; remove the wrong one");
         if (kind == OperationKind.Cas) return OperationResult.Refused;
-        if (named is { } result) return result;
+        if (namedResult is { } result) return result;
         if (!HasReturned) return OperationResult.Ok;
         throw new FormatException(HasVersions
             ? $"ok is false; add the result of the {OperationText.Name(kind)}: no-key, version or maybe"
@@ -100,8 +108,8 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
     {
         if (line.Text("result") is not { } name) return null;
         string shown = PlainText.Line(name, HistoryLine.ShownMax);
-        if (!Results.TryGetValue(name, out var result))
-            throw new FormatException($"unknown result '{shown}'; {Nearest.Hint(shown, Results.Keys)}");
+        if (!ResultsByName.TryGetValue(name, out var result))
+            throw new FormatException($"unknown result '{shown}'; {Nearest.Hint(shown, ResultsByName.Keys)}");
         return HasVersions || result == OperationResult.Ok
             ? result
             : throw new FormatException($"{model.Name} has no result '{shown}', only 'ok'");

@@ -5,17 +5,19 @@ using Labs.Checking.Transactions;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Parses the transaction in a line of a history.</summary>
+/// <summary>Parses the transactions of a list-append history, in which each key holds a list of numbers.</summary>
+/// <remarks>A transaction is a list of steps, such as <c>[["read","x",[1,2]],["append","y",3]]</c>. The grader's own format and Jepsen's
+/// both write steps this way, so they share a parser. Jepsen abbreviates <c>read</c> to <c>r</c>.</remarks>
 internal static class TransactionReader
 {
-    /// <summary>Parses the transaction.</summary>
+    /// <summary>Parses a line in the grader's own format.</summary>
     /// <exception cref="FormatException">A field is missing, or has an invalid value.</exception>
     public static Transaction Read(HistoryLine line)
     {
         long? returned = line.Number("return");
-        string steps = line.Text("txn") ?? throw new FormatException("txn is missing");
-        ListStep[] read = Steps(steps, returned is not null);
-        return new Transaction(line.Required("client"), read, line.Required("call"), returned)
+        string json = line.Text("txn") ?? throw new FormatException("txn is missing");
+        ListStep[] steps = Steps(json, returned is not null);
+        return new Transaction(line.Required("client"), steps, line.Required("call"), returned)
         {
             IsAborted = line.Text("ok") is "false",
         };
@@ -25,17 +27,18 @@ internal static class TransactionReader
     /// <exception cref="FormatException">The call is not a transaction on lists.</exception>
     public static Transaction Read(JepsenCall call)
     {
+        // Prefer the steps of a successful completion, because only they contain the lists that were read.
         if (call.Function is not (null or "txn") || (call.Result ?? call.Argument) is not { ValueKind: JsonValueKind.Array } steps)
             throw new FormatException("this is not a transaction: f must be txn, and value a list of steps");
         string json = Encoding.UTF8.GetString(JsonMarshal.GetRawUtf8Value(steps));
         return new Transaction(call.Process, Steps(json, call.Result is not null), call.Call, call.Return) { IsAborted = call.HasFailed };
     }
 
-    private static ListStep[] Steps(string steps, bool hasReturned)
+    private static ListStep[] Steps(string stepsJson, bool hasReturned)
     {
         try
         {
-            using var json = JsonDocument.Parse(steps);
+            using var json = JsonDocument.Parse(stepsJson);
             return [.. json.RootElement.EnumerateArray().Select((step, i) => Step(step, i, hasReturned))];
         }
         catch (JsonException error)
@@ -48,7 +51,7 @@ internal static class TransactionReader
         }
     }
 
-    private static ListStep Step(JsonElement step, int i, bool hasReturned)
+    private static ListStep Step(JsonElement step, int index, bool hasReturned)
     {
         if (step.ValueKind == JsonValueKind.Array && step.GetArrayLength() is 2 or 3 && Key(step[1]) is { } key)
         {
@@ -57,14 +60,16 @@ internal static class TransactionReader
             if (name == "append" && Number(value) is { } number) return ListStep.Append(key, number);
             if (name is "read" or "r")
             {
+                // A read without a list has seen an empty list if the transaction returned. Otherwise its result is unknown (null).
                 if (value.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null) return ListStep.Read(key, hasReturned ? [] : null);
                 if (List(value) is { } list) return ListStep.Read(key, list);
             }
         }
 
-        throw new FormatException($"""step {i + 1} of txn must be ["append", KEY, NUMBER] or ["read", KEY, [NUMBER, ...]], not {step.GetRawText()}""");
+        throw new FormatException($"""step {index + 1} of txn must be ["append", KEY, NUMBER] or ["read", KEY, [NUMBER, ...]], not {step.GetRawText()}""");
     }
 
+    // Key, Number and List return null if the element has the wrong type.
     private static string? Key(JsonElement key) => key.ValueKind switch
     {
         JsonValueKind.String => key.GetString(),

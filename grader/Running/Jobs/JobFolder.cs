@@ -3,29 +3,32 @@ using Labs.Wire;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The shared folder of a job's workers, with copies of the input files and all files that the workers write.</summary>
-/// <param name="Inputs">The text of the input files, by name.</param>
-/// <param name="Skipped">The names of the user's files, except hidden ones, that a shared folder can't have.</param>
+/// <summary>The temporary folder that the workers of a batch job, such as MapReduce, share when they run as real processes.</summary>
+/// <remarks>It starts with copies of the user's input files, so that the student's code never touches the originals. Disposing deletes the
+/// folder, with everything that the workers wrote.</remarks>
+/// <param name="Inputs">The text of each input file, by file name.</param>
+/// <param name="Skipped">The user's files that were not copied because a shared folder doesn't allow their names. Hidden files are left out
+/// too, but are not listed.</param>
 internal sealed record JobFolder(string Path, IReadOnlyDictionary<string, string> Inputs, IReadOnlyList<string> Skipped) : IDisposable
 {
-    /// <summary>Creates a folder with copies of the user's files, without subfolders.</summary>
+    /// <summary>Creates the folder, and copies the files of the user's folder into it. Subfolders are ignored.</summary>
     /// <exception cref="InputException">The folder can't be read, or has no file that can be an input.</exception>
     public static JobFolder Create(UserPath given)
     {
         if (!Directory.Exists(given)) throw new InputException($"{given} can't be read: the folder does not exist");
         return InputException.OnFileError($"{given} can't be copied", () =>
         {
-            var names = Directory.EnumerateFiles(given)
+            var namesByValidity = Directory.EnumerateFiles(given)
                 .Select(file => System.IO.Path.GetFileName(file))
                 .Where(name => name[0] != '.')
                 .Order(StringComparer.Ordinal)
                 .ToLookup(SharedFileName.IsValid);
-            var inputs = names[true].ToDictionary(name => name, name => InputFile.ReadText(given.Combine(name)));
+            var inputs = namesByValidity[true].ToDictionary(name => name, name => InputFile.ReadText(given.Combine(name)));
             if (inputs.Count == 0) throw new InputException($"{given} has no files; name a folder with text files");
             string path = Folders.CreateTemporary("labs-job-").FullName;
             var files = new SharedFiles(path);
             foreach (var (name, text) in inputs) files.Write(name, text);
-            return new JobFolder(path, inputs, [.. names[false]]);
+            return new JobFolder(path, inputs, [.. namesByValidity[false]]);
         });
     }
 

@@ -7,30 +7,46 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The processes of a job.</summary>
-/// <remarks>Workers are killed and restarted at random moments.</remarks>
+/// <summary>Runs a batch job, such as MapReduce, as real processes, and kills workers at random to test that the submission
+/// recovers.</summary>
+/// <remarks>
+/// <para>The coordinator and each worker get a process. <see cref="Run"/> polls their state until all have finished. It does not check the
+/// job's output.</para>
+/// <para>Each process delivers its reports on a thread of its own, so <c>_gate</c> guards the processes and the failure. Times such as
+/// <c>_nextKill</c> are values of <see cref="Elapsed"/>.</para>
+/// </remarks>
 internal sealed class JobRun : IDisposable
 {
     // Without this limit, a job would never end if its tasks took longer than the workers live.
     private const int KillsPerWorkerMax = 3;
 
-    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PollPeriod = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan KillPeriodMin = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan KillPeriodMax = TimeSpan.FromMilliseconds(1500);
+
+    // How long the job may go on after the last kill before the user is told that it may be stuck.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly Lock _gate = new();
     private readonly Random _random = new();
     private readonly Action<string> _print;
     private readonly NodeConfig _config;
+
+    // Both arrays are indexed by node: first the workers, and the coordinator last.
     private readonly string[] _addresses;
     private readonly NodeProcess[] _processes;
+
+    // One entry for each kill. The dead processes are kept until Dispose.
     private readonly List<(int Worker, NodeProcess Process)> _killed = [];
+
     private readonly long _start;
+
+    // Why the first process died without being killed by this class; null if none has.
     private NodeEnd? _failure;
+
     private TimeSpan _nextKill;
     private TimeSpan _nextHint = TimeSpan.MaxValue;
-    private TimeSpan _lastWork;
+    private TimeSpan _workerLastRunningAt;
 
     /// <summary>Starts the coordinator and the workers.</summary>
     /// <param name="print">Receives messages about the run, one line at a time.</param>
@@ -60,10 +76,10 @@ internal sealed class JobRun : IDisposable
 
     /// <summary>Runs until the job is finished and all workers have ended.</summary>
     /// <returns>The reason for the failure; null on success.</returns>
-    /// <exception cref="GraderException">The machine has ended a process.</exception>
+    /// <exception cref="GraderException">A process died through no fault of the submission, so there is no verdict.</exception>
     public string? Run(CancellationToken cancel)
     {
-        TimeSpan? end = null;
+        TimeSpan? workersDeadline = null;
         while (true)
         {
             cancel.ThrowIfCancellationRequested();
@@ -73,18 +89,19 @@ internal sealed class JobRun : IDisposable
                 if (_processes.All(process => process.HasEndedJob)) return null;
                 if (Coordinator.HasEndedJob)
                 {
-                    end ??= Elapsed + TimeLimits.LastAnswers;
-                    if (Elapsed > end) return $"the job is done, but not all workers ended within {TimeLimits.LastAnswers.TotalSeconds} s";
+                    workersDeadline ??= Elapsed + TimeLimits.LastAnswers;
+                    if (Elapsed > workersDeadline)
+                        return $"the job is done, but not all workers ended within {TimeLimits.LastAnswers.TotalSeconds} s";
                 }
                 else
                 {
-                    KillNowAndThen();
+                    KillWorkerIfDue();
                     HintAtLostTask();
                     if (HaveWorkersGivenUp()) return "all workers have ended, but the coordinator says that the job is not done; a worker must not end before the last task is done";
                 }
             }
 
-            Thread.Sleep(Step);
+            Thread.Sleep(PollPeriod);
         }
     }
 
@@ -94,6 +111,7 @@ internal sealed class JobRun : IDisposable
         lock (_gate)
         {
             all = [.. _killed.Select(killed => killed.Process), .. _processes];
+            // This makes OnReport ignore the deaths that follow.
             Array.Clear(_processes);
         }
 
@@ -101,15 +119,15 @@ internal sealed class JobRun : IDisposable
         foreach (var process in all) process.Dispose();
     }
 
-    // A killed worker restarts at once, with an empty memory.
-    private void KillNowAndThen()
+    // Kills a random worker and restarts it at once, with empty memory. Waits while any process is still starting.
+    private void KillWorkerIfDue()
     {
         if (_nextKill > Elapsed || !_processes.All(process => process.IsReady)) return;
-        bool isFirst = _nextKill == TimeSpan.Zero;
-        // The first kill comes early, because a short job would otherwise have none.
-        var (least, most) = isFirst ? (TimeSpan.Zero, KillPeriodMin) : (KillPeriodMin, KillPeriodMax);
+        bool isUnscheduled = _nextKill == TimeSpan.Zero;
+        // The first time, only schedule a kill, and schedule it early, because a short job would otherwise have none.
+        var (least, most) = isUnscheduled ? (TimeSpan.Zero, KillPeriodMin) : (KillPeriodMin, KillPeriodMax);
         _nextKill = Elapsed + least + (_random.NextDouble() * (most - least));
-        if (isFirst) return;
+        if (isUnscheduled) return;
         int victim = _random.Next(_processes.Length - 1);
         if (_killed.Count(killed => killed.Worker == victim) == KillsPerWorkerMax) return;
         _processes[victim].Kill();
@@ -119,14 +137,15 @@ internal sealed class JobRun : IDisposable
         Start(victim);
     }
 
-    // The coordinator may notice the end of the job a little later than the workers. A kill restarts a worker that has ended.
+    // Whether all workers ended a while ago, although the job is not done. The grace period is needed because the coordinator may notice
+    // the end of the job a little later than the workers. A kill restarts even a worker that has ended, which resets this clock.
     private bool HaveWorkersGivenUp()
     {
-        if (!_processes.SkipLast(1).All(worker => worker.HasEndedJob)) _lastWork = Elapsed;
-        return Elapsed - _lastWork > TimeLimits.LastAnswers;
+        if (!_processes.SkipLast(1).All(worker => worker.HasEndedJob)) _workerLastRunningAt = Elapsed;
+        return Elapsed - _workerLastRunningAt > TimeLimits.LastAnswers;
     }
 
-    // The run has no time limit, because the folder may have any number of files.
+    // The run has no time limit, because the input may be of any size. So a job that seems stuck only gets a hint.
     private void HintAtLostTask()
     {
         if (Elapsed < _nextHint) return;
@@ -137,14 +156,15 @@ internal sealed class JobRun : IDisposable
     private void Start(int node)
     {
         var config = _config with { Address = _addresses[node] };
-        _processes[node] = new NodeProcess(config, (process, report) => Received(node, process, report));
+        _processes[node] = new NodeProcess(config, (process, report) => OnReport(node, process, report));
     }
 
-    private void Received(int node, NodeProcess process, NodeReport? report)
+    // A null report means that the process has exited.
+    private void OnReport(int node, NodeProcess process, NodeReport? report)
     {
         lock (_gate)
         {
-            // The process was killed, or the job is over.
+            // Ignore a process that was killed and replaced, and all processes after Dispose.
             if (_processes[node] != process) return;
             string name = _addresses[node].Replace('/', ' ');
             if (report is null) _failure ??= process.Explain(name);

@@ -2,18 +2,24 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Injects faults at random moments, and ends each after a while.</summary>
-/// <remarks>The next fault waits until the service has answered, to measure how long each fault stopped it, and then for a random rest.
-/// Servers may still be down or catching up at that time, but a fault leaves at least <see cref="WorkingMin"/> members working, unless it
-/// kills all at once. A service with a <see cref="Deployment.Recovery"/> is spared more: it has one fault at a time, it gets that time
-/// after each, and its servers are not killed together.</remarks>
-/// <param name="deployment">The faults that the service promises to survive.</param>
-/// <param name="kinds">The kinds of faults to inject, without <see cref="FaultKind.Members"/>.</param>
+/// <summary>Kills, pauses and isolates real server processes at random during a load test, and undoes each fault after a while.</summary>
+/// <remarks>
+/// <para>To measure how long each fault stopped the service, the next fault waits until an operation that began after the previous fault
+/// has returned, and then for a random rest. Servers may still be down or catching up by then, so faults can overlap. But a fault leaves at
+/// least <see cref="WorkingMin"/> members working, unless it kills all servers at once.</para>
+/// <para>A service with a <see cref="Deployment.Recovery"/> time, such as a primary and backups without disks, needs time to recover
+/// between faults. It gets one fault at a time, with at least that time in between, and its servers are never killed together.</para>
+/// </remarks>
+/// <param name="deployment">Describes what the lab's service promises to survive.</param>
+/// <param name="kinds">The kinds of faults to inject, without <see cref="FaultKind.Members"/>, which <see cref="MemberChanger"/>
+/// handles.</param>
+/// <param name="record">Receives the faults, and provides the clock for all times in this class.</param>
 internal sealed class FaultInjector(RunningService service, Deployment deployment, IReadOnlyList<FaultKind> kinds, LoadRecord record)
 {
+    // On average, one kill in this many hits all servers.
     private const int KillsPerKillOfAll = 6;
 
-    private static readonly TimeSpan RestMax = TimeSpan.FromMilliseconds(1000);
+    private static readonly TimeSpan RandomRestMax = TimeSpan.FromMilliseconds(1000);
     private static readonly TimeSpan FaultDurationMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan FaultDurationMax = TimeSpan.FromMilliseconds(1500);
     private static readonly TimeSpan CrashCheckPeriod = TimeSpan.FromSeconds(1);
@@ -26,24 +32,24 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
     private TimeSpan _nextCrashCheck;
 
     // The time at which the next fault is due; null until the service has answered after the last one.
-    private TimeSpan? _restEnd;
+    private TimeSpan? _nextFaultAt;
 
     /// <summary>The servers that have a fault now.</summary>
     public IReadOnlySet<int> Hit => _hit;
 
-    /// <summary>Ends faults that are over, and sometimes injects a new one.</summary>
+    /// <summary>Ends a fault that has expired, and injects a new fault if one is due. Call it every few milliseconds.</summary>
     public void Step()
     {
         var now = record.Elapsed;
         if (_active.TryPeek(out _, out var end) && end <= now) End(_active.Dequeue());
-        RestartFailed(now);
+        RestartCrashedServers(now);
         if (kinds.Count == 0 || !record.IsAnswered) return;
 
-        // The time to recover begins only when no fault is left, so until then the rest starts again at each step.
+        // The recovery time counts only once no fault is left. Until then, keep postponing the next fault.
         bool mustStillRecover = NeedsRecovery && _hit.Count > 0;
-        if (_restEnd is null || mustStillRecover)
-            _restEnd = now + (deployment.Recovery ?? TimeSpan.Zero) + (_random.NextDouble() * RestMax);
-        else if (_restEnd <= now && Draw() is { } drawn)
+        if (_nextFaultAt is null || mustStillRecover)
+            _nextFaultAt = now + (deployment.Recovery ?? TimeSpan.Zero) + (_random.NextDouble() * RandomRestMax);
+        else if (_nextFaultAt <= now && Draw() is { } drawn)
             Begin(drawn);
     }
 
@@ -54,27 +60,29 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
     {
         get
         {
-            // A group of one or two has no majority to keep.
+            // A group of one or two loses its majority with any fault, so a minimum would rule out all faults.
             int members = service.Members.Count;
             if (members < 3) return 0;
             return NeedsRecovery ? 1 : (members / 2) + 1;
         }
     }
 
-    // Draws a fault; null if that fault is not allowed now. If a leader is working, the chance to hit one is at least a half.
+    // Picks a random fault, or returns null if that fault is not allowed now. If a leader is working, at least half of the faults hit a
+    // leader, on average.
     private InjectedFault? Draw()
     {
         var kind = kinds[_random.Next(kinds.Count)];
         int[] working = [.. service.Working.Intersect(service.Members).Except(_hit)];
         int[] leaders = [.. service.Leaders.Intersect(working)];
         bool hasActiveCut = _active.UnorderedItems.Any(active => active.Element.Kind == FaultKind.Cut);
-        // This comes first, because a refused fault is drawn again at once. Otherwise each wait would end in a kill of all servers.
+        // This check must come before killsAll. A refused fault is drawn again at the next step, so if killing all servers were exempt,
+        // every wait would end that way. Cuts must not overlap, because ending one heals the whole network.
         if (working.Length <= WorkingMin || (kind == FaultKind.Cut && hasActiveCut)) return null;
         bool killsAll = kind == FaultKind.Kill && !NeedsRecovery && _random.Next(KillsPerKillOfAll) == 0;
         if (killsAll)
             return new InjectedFault(kind, [.. service.Servers.Except(service.Down)], leaders.Length > 0, record.Elapsed) { HitAll = true };
-        int[] from = leaders.Length > 0 && _random.Next(2) == 0 ? leaders : working;
-        int server = from[_random.Next(from.Length)];
+        int[] candidates = leaders.Length > 0 && _random.Next(2) == 0 ? leaders : working;
+        int server = candidates[_random.Next(candidates.Length)];
         return new InjectedFault(kind, [server], leaders.Contains(server), record.Elapsed) { HitAll = service.Servers.Count == 1 };
     }
 
@@ -86,12 +94,13 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
         }
         catch (InputException)
         {
-            // The server has ended by itself in the meantime.
+            // The server has crashed by itself since the fault was drawn.
             return;
         }
 
         _hit.UnionWith(fault.Servers);
-        _restEnd = null;
+        _nextFaultAt = null;
+        // Injecting takes time, so the outage is measured from now, not from the time of the draw.
         record.AddFault(fault with { At = record.Elapsed });
         _active.Enqueue(fault, record.Elapsed + FaultDurationMin + (_random.NextDouble() * (FaultDurationMax - FaultDurationMin)));
     }
@@ -110,8 +119,8 @@ internal sealed class FaultInjector(RunningService service, Deployment deploymen
         else service.Restore(fault.Servers);
     }
 
-    // A server that crashed by itself restarts like one that was killed.
-    private void RestartFailed(TimeSpan now)
+    // Restarts the servers that are down although no injected fault is active on them.
+    private void RestartCrashedServers(TimeSpan now)
     {
         if (now < _nextCrashCheck) return;
         _nextCrashCheck = now + CrashCheckPeriod;

@@ -2,15 +2,17 @@ using System.Text.Json;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Writes the figures of a load as JSON, schema <c>labs-run/1</c>.</summary>
+/// <summary>Writes the results of a load test (throughput, latencies and outages) as JSON, for <c>labs run --json</c>.</summary>
+/// <remarks>Users' scripts read this file, so the member names below, in camel case, are a public format. It is documented under "Figures
+/// of a load test" in <c>grader/reference/files.md</c>. In these names, "away" means an outage.</remarks>
 internal static class LoadFile
 {
     private const string Schema = "labs-run/1";
 
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web) { WriteIndented = true, NewLine = "\n" };
 
-    /// <summary>Writes the file.</summary>
-    /// <param name="verdict">The exit status for the verdict on the clients' history.</param>
+    /// <summary>Writes the results as one JSON object.</summary>
+    /// <param name="verdict">The <see cref="ExitStatus"/> of the consistency check of the clients' history.</param>
     public static void Write(Stream stream, RunRequest request, LoadPlan plan, LoadResult result, int verdict) =>
         JsonSerializer.Serialize(
             stream,
@@ -38,6 +40,7 @@ internal static class LoadFile
                     AtSeconds = fault.At.TotalSeconds,
                     AwaySeconds = fault.Outage?.TotalSeconds,
                 }),
+                // Leave out a membership change that was still running when the load ended.
                 Changes = result.Record.Changes.Where(change => change.Until is not null).Select(change => new
                 {
                     Kind = change.Name,

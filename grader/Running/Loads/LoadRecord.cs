@@ -4,10 +4,16 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Records the clients' operations during a load, and how long each fault stopped the service.</summary>
-/// <remarks>Recording starts with <see cref="Begin"/>. Operations arrive on another thread than faults and changes, so there is a lock.
-/// <see cref="Faults"/> and <see cref="Changes"/> are not copies, so they must not be read while others are being added.</remarks>
-/// <param name="recovered">Called for each fault as soon as its <see cref="InjectedFault.Outage"/> is known.</param>
+/// <summary>Records a load test of real servers: writes the clients' operations to a history file, which is checked afterwards, and
+/// measures latencies and the outages that faults and membership changes cause.</summary>
+/// <remarks>
+/// <para>Recording starts with <see cref="Begin"/>. Operations arrive with raw <see cref="Stopwatch"/> timestamps, and are written with
+/// nanoseconds since the start. A write error is not thrown, but stored in <see cref="Problem"/>, which the caller must check.</para>
+/// <para>Operations arrive on a different thread than faults and changes, hence the lock. <see cref="Faults"/> and <see cref="Changes"/>
+/// are live lists, so they must not be read while entries are being added.</para>
+/// </remarks>
+/// <param name="recovered">Called for each fault as soon as its <see cref="InjectedFault.Outage"/> is known. The lock is held during the
+/// call.</param>
 internal sealed class LoadRecord(Stream file, ServiceModel model, Action<InjectedFault> recovered) : IDisposable
 {
     // A tick of the stopwatch is 1 ns on Linux and macOS, and usually 100 ns on Windows.
@@ -18,13 +24,14 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     private readonly List<float> _latenciesInMs = [];
     private readonly OutageMeter _outages = new();
 
-    // The stopwatch's timestamp at Begin; 0 before. The times of the operations that arrive are such timestamps, too.
+    // The stopwatch timestamp at Begin, or 0 before Begin.
     private long _start;
     private bool _isClosed;
 
     /// <summary>The time since the load began; zero before.</summary>
     public TimeSpan Elapsed => _start == 0 ? TimeSpan.Zero : Stopwatch.GetElapsedTime(_start);
 
+    /// <summary>The number of operations that have returned since the load began.</summary>
     public int Returned
     {
         get
@@ -36,9 +43,10 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     /// <summary>The reason why the history can't be written, such as a full disk; null if there is no problem.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>The number of operations that were reported without a return time.</summary>
     public int Unanswered { get; private set; }
 
-    /// <summary>Whether the service has answered since the last fault.</summary>
+    /// <summary>Whether an operation that began after the last fault has returned. It is also true before the first fault.</summary>
     public bool IsAnswered
     {
         get
@@ -49,7 +57,7 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
 
     public IReadOnlyList<InjectedFault> Faults => _outages.Faults;
 
-    /// <summary>The changes of the members and of the leader, in order.</summary>
+    /// <summary>The membership changes and leadership transfers, in order.</summary>
     public IReadOnlyList<MemberChange> Changes => _outages.Changes;
 
     /// <summary>Called for each change as soon as its <see cref="MemberChange.Outage"/> is known.</summary>
@@ -60,9 +68,10 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
 
     public void Begin() => _start = Stopwatch.GetTimestamp();
 
-    /// <summary>Adds an operation to the history that has returned before the load, and doesn't count for its figures.</summary>
+    /// <summary>Writes an operation that returned before the load into the history, at time 0, without counting it in the
+    /// statistics.</summary>
     /// <remarks>It takes no lock, so it must be called before <see cref="Begin"/>.</remarks>
-    public void AddBeforeStart(Operation operation) => Try(() => _writer.Write(operation with { Call = 0, Return = 0 }));
+    public void AddBeforeStart(Operation operation) => TryWrite(() => _writer.Write(operation with { Call = 0, Return = 0 }));
 
     public void AddFault(InjectedFault fault)
     {
@@ -75,26 +84,29 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
         lock (_lock) _outages.AddChange(change);
     }
 
-    /// <summary>Records that the command of a change has ended.</summary>
+    /// <summary>Records that the command for a change has ended.</summary>
+    /// <param name="isDone">Whether the service confirmed the change.</param>
     public void End(MemberChange change, bool isDone)
     {
         lock (_lock) (change.Until, change.IsDone) = (Elapsed, isDone);
     }
 
-    /// <summary>Records operations in the order of their returns.</summary>
+    /// <summary>Records operations, which must arrive in the order of their returns. Ignores them before the start and after
+    /// disposal.</summary>
     public void AddOperations(IReadOnlyList<Operation> operations)
     {
         lock (_lock)
         {
-            // After a problem, the writer can't be used.
+            // After a write error, the writer can't be used again.
             if (_isClosed || _start == 0 || Problem is not null) return;
-            Try(() =>
+            TryWrite(() =>
             {
                 foreach (var operation in operations) WriteAndMeasure(operation);
             });
         }
     }
 
+    /// <summary>Returns a percentile of the latencies, or zero if no operation has returned.</summary>
     public TimeSpan Percentile(int percent)
     {
         lock (_lock)
@@ -111,11 +123,11 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
         lock (_lock)
         {
             _isClosed = true;
-            Try(_writer.Dispose);
+            TryWrite(_writer.Dispose);
         }
     }
 
-    private void Try(Action write)
+    private void TryWrite(Action write)
     {
         try
         {
@@ -148,13 +160,13 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
 }
 
 /// <summary>A fault that was injected during a load.</summary>
-/// <param name="HitLeader">Whether one of them was the leader.</param>
+/// <param name="HitLeader">Whether one of the affected servers was the leader.</param>
 /// <param name="At">The time since the start of the load.</param>
 internal sealed record InjectedFault(FaultKind Kind, IReadOnlyList<int> Servers, bool HitLeader, TimeSpan At)
 {
     /// <summary>Whether the fault was aimed at all servers. Those that were down already are not among <see cref="Servers"/>.</summary>
     public bool HitAll { get; init; }
 
-    /// <summary>The time until the first return of an operation that began after the fault; null if there is none.</summary>
+    /// <summary>The time from the fault to the first return of an operation that began after it; null until that happens.</summary>
     public TimeSpan? Outage { get; set; }
 }

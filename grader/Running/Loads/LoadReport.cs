@@ -6,20 +6,30 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Prints the progress and the results of a load.</summary>
+/// <summary>Prints the console output of a load test: its progress, a line for each fault and membership change, and a final
+/// summary.</summary>
+/// <remarks>The line for a fault or change includes the outage that it caused, so it is printed only once the service answers again, but
+/// with the time at which the fault or change began. Those lines come from another thread than the progress, so printing takes a
+/// lock.</remarks>
 internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadPlan plan)
 {
-    private static readonly TimeSpan LinePeriod = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ProgressLinePeriod = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
-    private ProgressTask? _progress;
-    private LoadRecord? _record;
-    private (TimeSpan At, int Operations) _lastLine;
 
+    // Null if the console is not interactive. Progress is then printed as a line now and then.
+    private ProgressTask? _progress;
+
+    // Set only while Watch runs. At other times, messages have no timestamp.
+    private LoadRecord? _record;
+
+    private (TimeSpan At, int Operations) _lastProgressLine;
+
+    /// <summary>Prints the test's settings, and calls <paramref name="run"/> while a progress bar is shown.</summary>
     public LoadResult Watch(LoadRecord record, Func<LoadResult> run)
     {
         PrintLine($"{request.Suite.Suite.Lab.Name}, {request.Submission.Name}: {Count(request.Servers, "server")}, "
-            + $"{Count(request.Clients, "client")}, {Seconds(plan.Duration)}; faults: {Kinds()}"
+            + $"{Count(request.Clients, "client")}, {Seconds(plan.Duration)}; faults: {FaultKindNames()}"
             + $"{(plan.Gets is { } gets ? $"; {gets} % gets" : "")}{(request.Reads is { } reads ? $"; reads: {reads}" : "")}.");
         LoadResult? result = null;
         _record = record;
@@ -32,7 +42,7 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         return result!;
     }
 
-    /// <summary>Prints a message with the time.</summary>
+    /// <summary>Prints a message, preceded by the elapsed time if the load is running.</summary>
     public void PrintLine(string text) => PrintLine(text, _record?.Elapsed ?? TimeSpan.Zero);
 
     private void PrintLine(string text, TimeSpan at)
@@ -44,6 +54,7 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         }
     }
 
+    /// <summary>Prints a fault, whose <see cref="InjectedFault.Outage"/> must be known.</summary>
     public void PrintLine(InjectedFault fault)
     {
         string servers = fault is { HitAll: true, Servers.Count: > 1 }
@@ -71,6 +82,7 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         PrintLine($"{text}{Circumstances(change)}: no answers for {Seconds(change.Outage)}", change.At);
     }
 
+    /// <summary>Refreshes the progress. It may be called only while <see cref="Watch"/> runs.</summary>
     public void Update()
     {
         var (elapsed, operations) = (_record!.Elapsed, _record.Returned);
@@ -79,14 +91,15 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
             _progress.Value = elapsed.TotalMilliseconds;
             _progress.Description = $"{operations:N0} operations";
         }
-        else if (elapsed - _lastLine.At >= LinePeriod)
+        else if (elapsed - _lastProgressLine.At >= ProgressLinePeriod)
         {
-            double rate = (operations - _lastLine.Operations) / (elapsed - _lastLine.At).TotalSeconds;
+            double rate = (operations - _lastProgressLine.Operations) / (elapsed - _lastProgressLine.At).TotalSeconds;
             PrintLine($"{operations:N0} operations, {rate:N0} a second");
-            _lastLine = (elapsed, operations);
+            _lastProgressLine = (elapsed, operations);
         }
     }
 
+    /// <summary>Prints the summary: throughput, latencies, and the outages for each kind of fault and change.</summary>
     public void Print(LoadResult result)
     {
         var record = result.Record;
@@ -95,19 +108,19 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         if (record.Unanswered > 0) PrintLine($"{Count(record.Unanswered, "operation")} never got an answer.");
         foreach (var faults in record.Faults.GroupBy(Group).OrderBy(group => group.Key, StringComparer.Ordinal))
             PrintOutages(faults.Key, [.. faults]);
-        // A change that the end of the load has overtaken has no result.
-        var ended = record.Changes.Where(change => change.Until is not null);
-        foreach (var changes in ended.GroupBy(Group).OrderBy(group => group.Key, StringComparer.Ordinal))
+        // Leave out a change that was still running when the load ended, because it has no result.
+        var endedChanges = record.Changes.Where(change => change.Until is not null);
+        foreach (var changes in endedChanges.GroupBy(Group).OrderBy(group => group.Key, StringComparer.Ordinal))
             PrintLine($"  {changes.Count():N0} x {changes.Key}: {Times([.. changes.Select(change => change.Outage).Order()])}");
         if (plan.Faults.Count > 0) PrintLine($"The longest gap between any two answers, including those to older operations, was {Seconds(record.LongestOutage)}.");
     }
 
-    /// <summary>Describes some outages, which are sorted by their length.</summary>
+    /// <summary>Describes outages by their median and maximum. The array must be sorted in ascending order.</summary>
     public static string Times(TimeSpan[] outages) => outages.Length == 0
         ? "no answers until the end"
         : $"outage of {Seconds(MedianOf(outages))} (median), at most {Seconds(outages[^1])}";
 
-    /// <summary>Names the line of the summary in which a fault is counted.</summary>
+    /// <summary>Returns the label under which the summary counts a fault, such as "kill the leader".</summary>
     public static string Group(InjectedFault fault)
     {
         string target = fault switch
@@ -130,11 +143,12 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
     private void PrintOutages(string name, IReadOnlyList<InjectedFault> faults)
     {
         TimeSpan[] outages = [.. faults.Select(fault => fault.Outage).OfType<TimeSpan>().Order()];
-        int endless = outages.Length == 0 ? 0 : faults.Count - outages.Length;
-        PrintLine($"  {faults.Count:N0} x {name}: {Times(outages)}{(endless == 0 ? "" : $"; {endless:N0} of them until the end")}");
+        // A fault has no outage value if the service never answered after it. If that holds for all of these faults, Times already says so.
+        int unrecovered = outages.Length == 0 ? 0 : faults.Count - outages.Length;
+        PrintLine($"  {faults.Count:N0} x {name}: {Times(outages)}{(unrecovered == 0 ? "" : $"; {unrecovered:N0} of them until the end")}");
     }
 
-    private string Kinds() => plan.Faults.Count == 0 ? "none" : string.Join(", ", plan.Faults.Select(SimulatedFaults.Name));
+    private string FaultKindNames() => plan.Faults.Count == 0 ? "none" : string.Join(", ", plan.Faults.Select(SimulatedFaults.Name));
 
     private static string Seconds(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalSeconds:0.00} s");
 

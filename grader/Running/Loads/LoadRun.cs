@@ -5,27 +5,37 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Runs a service under load, and injects faults.</summary>
+/// <summary>Conducts a load test: starts a submission's servers as real processes, lets clients send operations nonstop, and injects
+/// faults.</summary>
+/// <remarks>
+/// <para>The test waits for a first reply, so that startup is not measured. It then runs the load with faults for the planned time. Finally
+/// it ends all faults, and gives the clients time to finish. The operations go into <paramref name="record"/>, whose history the caller
+/// checks for consistency afterwards.</para>
+/// <para><see cref="RunningService.CheckMachine"/> throws if a process died through no fault of the submission. It must be called before a
+/// failure is blamed on the submission.</para>
+/// </remarks>
 /// <param name="update">Updates the displayed progress; called every few milliseconds.</param>
 internal sealed class LoadRun(
     RunRequest request, LoadPlan plan, DiskFolder disks, LoadRecord record, Action<string> print, Action update)
 {
-    private static readonly TimeSpan Step = 5.Milliseconds();
+    private static readonly TimeSpan PollPeriod = 5.Milliseconds();
 
-    private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    // Completes when the clients' process reports that the load is over, or when that process dies.
+    private readonly TaskCompletionSource _clientsEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Runs the load.</summary>
-    /// <param name="cancel">Ends the load early.</param>
+    /// <param name="cancel">Aborts the load with an <see cref="OperationCanceledException"/>.</param>
     public LoadResult Run(CancellationToken cancel)
     {
-        using var service = new RunningService(request, disks, print, _ => { }, Receive, cancel);
-        if (plan.Faults.Contains(FaultKind.Members)) CheckChanges(service);
+        using var service = new RunningService(request, disks, print, _ => { }, OnOperations, cancel);
+        if (plan.Faults.Contains(FaultKind.Members)) CheckMemberChangesSupported(service);
         bool isAnswered = AwaitFirstAnswer(service, cancel);
         service.CheckMachine();
         if (!isAnswered)
             return new LoadResult(TimeSpan.Zero, 0, record, service.Failure ?? $"no operation was answered within {TimeLimits.FirstAnswer.TotalSeconds} s");
 
         record.Begin();
+        // Keys are prefixed with the number of this run, so that they don't collide with keys that earlier runs left on the same disks.
         service.Clients.Send(new NodeOrder(Load: new LoadOrder($"{disks.Number}.", request.Clients, plan.Gets)));
         try
         {
@@ -33,14 +43,15 @@ internal sealed class LoadRun(
         }
         catch (OperationCanceledException)
         {
-            // The history also needs the unfinished operations.
-            End(service, TimeSpan.Zero, CancellationToken.None);
+            // Have the clients report their unfinished operations. These may have taken effect, so the history needs them.
+            StopClients(service, TimeSpan.Zero, CancellationToken.None);
             throw;
         }
     }
 
-    // The load goes on if the submission can make at least one kind of change.
-    private void CheckChanges(RunningService service)
+    // The fault 'members' transfers the leadership and changes the membership, but a submission may lack either command. Refuse the test if
+    // it lacks both, and only warn if it lacks one.
+    private void CheckMemberChangesSupported(RunningService service)
     {
         string[] reasons =
             [.. new[] { CommandCall.Transfer, CommandCall.Add }.Select(service.Clients.Missing.GetValueOrDefault).OfType<string>()];
@@ -52,7 +63,7 @@ internal sealed class LoadRun(
     {
         var faults = new FaultInjector(service, request.Deployment, [.. plan.Faults.Where(kind => kind != FaultKind.Members)], record);
         var members = plan.Faults.Contains(FaultKind.Members) ? new MemberChanger(service, request, record) : null;
-        while (record.Elapsed < plan.Duration && !_ended.Task.IsCompleted)
+        while (record.Elapsed < plan.Duration && !_clientsEnded.Task.IsCompleted)
         {
             cancel.ThrowIfCancellationRequested();
             if (record.Problem is { } problem) throw new InputException(problem);
@@ -60,14 +71,15 @@ internal sealed class LoadRun(
             faults.Step();
             members?.Step(faults.Hit);
             update();
-            Thread.Sleep(Step);
+            Thread.Sleep(PollPeriod);
         }
 
         var (time, operations) = (record.Elapsed, record.Returned);
         service.EndFaults();
-        // At the end, clients read each key once more. At the rate of the load, this takes a 200th of its duration.
+        // At the end, the clients read each key once more. Workload uses a new key every 200 operations, so this takes about 1/200 of the
+        // load's duration. Allow four times as much.
         var limit = TimeLimits.LastAnswers + (plan.Duration / 50);
-        bool hasEnded = End(service, limit, cancel);
+        bool hasEnded = StopClients(service, limit, cancel);
         service.CheckMachine();
         string? failure = service.Failure ?? (hasEnded && record.Unanswered == 0 ? null : DescribeUnanswered(record.Unanswered, limit));
         return new LoadResult(time, operations, record, failure);
@@ -76,6 +88,7 @@ internal sealed class LoadRun(
     private static string DescribeUnanswered(int unanswered, TimeSpan limit) =>
         $"{unanswered} operations were not answered within {limit.TotalSeconds:0} s after the end of all faults";
 
+    // Sends one operation to find out when the service is up. Returns false if no reply comes in time, or if the client crashes.
     private bool AwaitFirstAnswer(RunningService service, CancellationToken cancel)
     {
         var declared = request.Deployment as ServiceDeployment;
@@ -85,7 +98,8 @@ internal sealed class LoadRun(
         {
             var asked = service.AskAsync(first);
             if (!asked.Wait((int)TimeLimits.FirstAnswer.TotalMilliseconds, cancel)) return false;
-            // A declared service may have no operation that leaves its state alone.
+            // A lab that declares its own operations may have no read-only operation. This first operation may then have changed the state,
+            // so it belongs in the history.
             if (declared is not null) record.AddBeforeStart(asked.Result);
             return true;
         }
@@ -96,31 +110,35 @@ internal sealed class LoadRun(
         }
     }
 
-    private bool End(RunningService service, TimeSpan timeout, CancellationToken cancel)
+    // Asks the clients to finish within the timeout, after which they report their pending operations as unanswered. Returns false if their
+    // process doesn't confirm the end, even with some extra time.
+    private bool StopClients(RunningService service, TimeSpan timeout, CancellationToken cancel)
     {
-        // A client whose code has thrown has already ended the load.
-        if (_ended.Task.IsCompleted) return true;
+        // If a client's code threw an exception, the load has already ended.
+        if (_clientsEnded.Task.IsCompleted) return true;
         service.Clients.Send(new NodeOrder(EndLoad: timeout));
-        return _ended.Task.Wait(timeout + 5.Seconds(), cancel);
+        return _clientsEnded.Task.Wait(timeout + 5.Seconds(), cancel);
     }
 
-    private void Receive(IReadOnlyList<Operation> operations, bool hasEnded)
+    private void OnOperations(IReadOnlyList<Operation> operations, bool hasEnded)
     {
         record.AddOperations(operations);
-        if (hasEnded) _ended.TrySetResult();
+        if (hasEnded) _clientsEnded.TrySetResult();
     }
 }
 
 /// <summary>The load to put on a service.</summary>
 /// <param name="Faults">The kinds of faults to inject; empty for none.</param>
-/// <param name="History">The file for the history; null to keep it only if it shows an error.</param>
+/// <param name="History">The file for the clients' history; null for a file beside the servers' disks, kept if the test fails.</param>
 /// <param name="Gets">The percentage of gets; null for about half.</param>
 internal sealed record LoadPlan(TimeSpan Duration, IReadOnlyList<FaultKind> Faults, UserPath? History, int? Gets = null);
 
 /// <summary>The results of a load, except the verdict on its history.</summary>
+/// <param name="Time">How long the load ran, without the final reads; zero if the service never answered.</param>
 /// <param name="Operations">The number of operations that returned in that time.</param>
-/// <param name="Failure">The reason why the run failed apart from its history; null if it did not.</param>
+/// <param name="Failure">Why the run failed regardless of its history, such as a crashed server; null if it did not.</param>
 internal sealed record LoadResult(TimeSpan Time, int Operations, LoadRecord Record, string? Failure)
 {
+    /// <summary>The throughput, in operations per second.</summary>
     public double Rate => Time > TimeSpan.Zero ? Operations / Time.TotalSeconds : 0;
 }

@@ -6,8 +6,14 @@ using System.Text.Unicode;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Reads the events of a Jepsen history in EDN, the notation of Clojure, and translates them to JSON.</summary>
-/// <remarks>Tags are dropped, all collections inside an event become lists, and keywords and symbols become strings.</remarks>
+/// <summary>Reads the events of a Jepsen history in EDN, Clojure's data notation, and translates them to JSON, so that later stages need to
+/// know only one notation.</summary>
+/// <remarks>
+/// <para>For example, <c>{:f :cas, :value [1 nil]}</c> becomes <c>{"f":"cas","value":[1,null]}</c>. This is a recursive descent parser
+/// whose translation is lossy. Tags such as <c>#inst</c> are dropped. Every collection inside an event, even a map, becomes an array. Every
+/// token other than <c>nil</c> or a 64-bit integer becomes a string.</para>
+/// <para><c>Rest</c> is the unread input, and advancing <c>Position</c> consumes it.</para>
+/// </remarks>
 /// <param name="text">The history in UTF-8.</param>
 internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(text)
 {
@@ -24,7 +30,7 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
         using (var json = new Utf8JsonWriter(_buffer))
         {
             json.WriteStartObject();
-            while (!Closes('}'))
+            while (!TryReadClosing('}'))
             {
                 json.WritePropertyName(Rest[0] == '"' ? ReadString() : ReadToken().TrimStart(':'));
                 WriteValue(json, depth: 1);
@@ -39,31 +45,33 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
     protected override void SkipSpace()
     {
         base.SkipSpace();
-        // '#_' comments out the next value. Several in a row comment out as many.
-        for (int discards = 0; discards > 0 || Rest.StartsWith("#_"u8); base.SkipSpace())
+        // '#_' comments out the next value. The marks add up, so '#_ #_ a b' comments out both a and b.
+        for (int valuesToDiscard = 0; valuesToDiscard > 0 || Rest.StartsWith("#_"u8); base.SkipSpace())
         {
             if (Rest.StartsWith("#_"u8))
             {
                 Position += 2;
-                discards++;
+                valuesToDiscard++;
                 continue;
             }
 
             SkipValue();
-            discards--;
+            valuesToDiscard--;
         }
     }
 
-    private static FormatException CutOff() => new("the file ends inside this operation; a bracket or a quotation mark is missing");
+    private static FormatException TruncatedFileError() =>
+        new("the file ends inside this operation; a bracket or a quotation mark is missing");
 
     private static string Decode(ReadOnlySpan<byte> bytes) =>
         Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : throw new FormatException("this operation is not valid UTF-8; save the file as UTF-8");
 
+    // Skips one value with its tags, by counting brackets. A tag doesn't end the value, because the tagged value is still to come.
     private void SkipValue()
     {
         for (int depth = 0; ; base.SkipSpace())
         {
-            if (Rest.IsEmpty) throw CutOff();
+            if (Rest.IsEmpty) throw TruncatedFileError();
             bool isTag = Rest[0] == '#' && !Rest.StartsWith("##"u8);
             if (Rest[0] == '"') ReadString();
             else if ("([{"u8.Contains(Rest[0])) (depth, Position) = (depth + 1, Position + 1);
@@ -73,17 +81,18 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
         }
     }
 
-    // A tag is a word after '#'. In '#{' it is empty; '##Inf' and "#'name" are values.
+    // Skips space and tags, and makes sure that input is left. A tag is '#' and a word. The '#' of a set, '#{', is skipped as an empty tag.
+    // But '##Inf' and "#'name" are values, not tags.
     private void SkipTags()
     {
         for (SkipSpace(); Rest is [(byte)'#', not ((byte)'#' or (byte)'\''), ..]; SkipSpace()) ReadToken();
-        if (Rest.IsEmpty) throw CutOff();
+        if (Rest.IsEmpty) throw TruncatedFileError();
     }
 
-    private bool Closes(char bracket)
+    private bool TryReadClosing(char bracket)
     {
         SkipSpace();
-        if (Rest.IsEmpty) throw CutOff();
+        if (Rest.IsEmpty) throw TruncatedFileError();
         if (Rest[0] != bracket) return false;
         Position++;
         return true;
@@ -92,12 +101,12 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
     private void WriteValue(Utf8JsonWriter json, int depth)
     {
         SkipTags();
-        if ("([{"u8.IndexOf(Rest[0]) is >= 0 and var kind)
+        if ("([{"u8.IndexOf(Rest[0]) is >= 0 and var bracketIndex)
         {
             if (depth == DepthMax) throw new FormatException($"this operation has more than {DepthMax} levels of lists inside each other");
             Position++;
             json.WriteStartArray();
-            while (!Closes(")]}"[kind])) WriteValue(json, depth + 1);
+            while (!TryReadClosing(")]}"[bracketIndex])) WriteValue(json, depth + 1);
             json.WriteEndArray();
         }
         else if (Rest[0] == '"')
@@ -112,31 +121,34 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
 
     private static void WriteToken(Utf8JsonWriter json, string token)
     {
-        bool isWhole = long.TryParse(token.TrimEnd('N'), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number);
+        // The suffix N marks a big integer, as in 42N.
+        bool isInteger = long.TryParse(token.TrimEnd('N'), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long number);
         if (token == "nil") json.WriteNullValue();
-        else if (isWhole) json.WriteNumberValue(number);
+        else if (isInteger) json.WriteNumberValue(number);
         else json.WriteStringValue(token.TrimStart(':'));
     }
 
+    // Reads a keyword, symbol, number, character or tag, up to the next delimiter.
     private string ReadToken()
     {
-        // After a backslash, even a bracket is a character.
-        int first = Rest is [(byte)'\\', _, ..] ? 2 : 0;
-        int length = Rest[first..].IndexOfAny(TokenEnds) is >= 0 and var end ? first + end : Rest.Length;
+        // In a character literal such as \[, the byte after the backslash belongs to the token even if it is a delimiter.
+        int escapedLength = Rest is [(byte)'\\', _, ..] ? 2 : 0;
+        int length = Rest[escapedLength..].IndexOfAny(TokenEnds) is >= 0 and var end ? escapedLength + end : Rest.Length;
         if (length == 0) throw new FormatException($"unexpected '{(char)Rest[0]}'; check that the brackets match, and that each key has a value");
         string token = Decode(Rest[..length]);
         Position += length;
         return token;
     }
 
-    // The escapes of EDN are those of JSON, but a string may contain line ends, and a regular expression has other escapes.
+    // Expects the input at the opening quote. A JSON parser won't do here: EDN has the escapes of JSON, but its strings may contain line
+    // breaks, and its regular expressions have further escapes.
     private string ReadString()
     {
         var result = new StringBuilder();
         for (Position++; ;)
         {
             int end = Rest.IndexOfAny((byte)'"', (byte)'\\');
-            if (end < 0 || (Rest[end] == '\\' && end + 1 == Rest.Length)) throw CutOff();
+            if (end < 0 || (Rest[end] == '\\' && end + 1 == Rest.Length)) throw TruncatedFileError();
             result.Append(Decode(Rest[..end]));
             bool isEnd = Rest[end] == '"';
             Position += end + 1;
@@ -145,6 +157,8 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
         }
     }
 
+    // Expects the input just after the backslash. An unknown escape, such as \d in a regular expression, is kept as it is written: this
+    // method returns the backslash and consumes nothing.
     private char ReadEscape()
     {
         if (Rest is [(byte)'u', _, _, _, _, ..]
@@ -154,9 +168,9 @@ internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(te
             return (char)code;
         }
 
-        int known = "\"\\ntrbf"u8.IndexOf(Rest[0]);
-        if (known < 0) return '\\';
+        int escapeIndex = "\"\\ntrbf"u8.IndexOf(Rest[0]);
+        if (escapeIndex < 0) return '\\';
         Position++;
-        return "\"\\\n\t\r\b\f"[known];
+        return "\"\\\n\t\r\b\f"[escapeIndex];
     }
 }

@@ -2,50 +2,59 @@ using System.Text.Json;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Reads the events of a Jepsen history: maps that follow each other, alone or in one list.</summary>
+/// <summary>Splits a history from the testing tool Jepsen into its events, one at a time, and tracks line numbers for error
+/// messages.</summary>
+/// <remarks>Each event is a map. A file is either a bare sequence, <c>{...} {...}</c>, or a single list, <c>[{...} {...}]</c>. This class
+/// handles that outer structure, and a subclass parses the maps in its notation, JSON or EDN.</remarks>
 /// <param name="text">The history in UTF-8.</param>
 internal abstract class EventReader(ReadOnlyMemory<byte> text)
 {
-    /// <summary>The most levels of lists and maps inside each other.</summary>
+    /// <summary>The maximum nesting depth of lists and maps in an event.</summary>
     public const int DepthMax = 200;
 
-    private int _counted;
+    private int _linesCountedUpTo;
     private bool _hasBegun;
-    private char? _closing;
 
-    /// <summary>The line in which the last event began, or the one that could not be read.</summary>
+    // The bracket that will end the list around the events; null outside such a list.
+    private char? _closingBracket;
+
+    /// <summary>The line on which the latest event begins, even if that event could not be parsed.</summary>
     public int Line { get; private set; } = 1;
 
     /// <summary>The number of bytes that have been read.</summary>
     protected int Position { get; set; }
 
+    /// <summary>The input that has not been read yet.</summary>
     protected ReadOnlySpan<byte> Rest => text.Span[Position..];
 
     /// <summary>Reads the next event as a JSON object; returns null at the end.</summary>
     /// <exception cref="FormatException">The text is invalid.</exception>
     public JsonElement? Next()
     {
-        Advance();
+        SkipSpaceAndCountLines();
         if (!_hasBegun && Rest is [(byte)'[' or (byte)'(', ..])
         {
-            _closing = Rest[0] == '[' ? ']' : ')';
+            _closingBracket = Rest[0] == '[' ? ']' : ')';
             Position++;
-            Advance();
+            SkipSpaceAndCountLines();
         }
 
         _hasBegun = true;
-        if (Rest.IsEmpty) return _closing is null ? null : throw new FormatException($"the file ends before the list's '{_closing}'; it may be cut off");
-        if (Rest[0] != _closing) return ReadEvent();
+        if (Rest.IsEmpty)
+            return _closingBracket is null
+                ? null
+                : throw new FormatException($"the file ends before the list's '{_closingBracket}'; it may be cut off");
+        if (Rest[0] != _closingBracket) return ReadEvent();
         Position++;
-        _closing = null;
-        Advance();
+        _closingBracket = null;
+        SkipSpaceAndCountLines();
         return Rest.IsEmpty ? null : throw new FormatException("there is more text after the list of operations; keep one history in a file");
     }
 
-    /// <summary>Reads the map that begins here.</summary>
+    /// <summary>Parses the map at <see cref="Position"/>, and advances past it. <see cref="Rest"/> is not empty at the call.</summary>
     protected abstract JsonElement ReadEvent();
 
-    /// <summary>Skips spaces, commas and comments.</summary>
+    /// <summary>Skips whitespace, commas, and comments from a semicolon to the end of the line.</summary>
     protected virtual void SkipSpace()
     {
         while (!Rest.IsEmpty)
@@ -56,12 +65,13 @@ internal abstract class EventReader(ReadOnlyMemory<byte> text)
         }
     }
 
-    private void Advance()
+    private void SkipSpaceAndCountLines()
     {
         SkipSpace();
-        var passed = text.Span[_counted..Position];
+        var passed = text.Span[_linesCountedUpTo..Position];
+        // Taking the larger count works for all three kinds of line ending: LF, CR and CR LF.
         Line += Math.Max(passed.Count((byte)'\n'), passed.Count((byte)'\r'));
-        _counted = Position;
+        _linesCountedUpTo = Position;
     }
 }
 
@@ -81,6 +91,7 @@ internal sealed class JsonEventReader(ReadOnlyMemory<byte> text) : EventReader(t
         }
         catch (JsonException error)
         {
+            // The parser counts lines from the start of the event, so cut the misleading line number off its message.
             throw new FormatException($"this operation is not valid JSON ({error.Message.Split(" LineNumber:")[0].TrimEnd('.')})", error);
         }
     }

@@ -2,24 +2,29 @@ using System.Text.Json;
 
 namespace Labs.Grader.Running;
 
-/// <summary>An invocation in a Jepsen history, together with its completion.</summary>
-/// <param name="Line">The line of the invocation.</param>
-/// <param name="Process">The client.</param>
-/// <param name="Function">The field <c>f</c>; null if it is missing.</param>
+/// <summary>One client call in a history from the testing tool Jepsen, which combines the invocation event with its completion
+/// event.</summary>
+/// <remarks>A call that succeeded (<c>ok</c>) has a <see cref="Return"/> and a <see cref="Result"/>. A call that failed (<c>fail</c>) has
+/// only a <see cref="Return"/>. A call with an unknown outcome (<c>info</c>, or no completion) has neither.</remarks>
+/// <param name="Line">The line number of the invocation.</param>
+/// <param name="Process">The client's number.</param>
+/// <param name="Function">The field <c>f</c>, which names the operation, such as <c>read</c>; null if it is missing.</param>
 /// <param name="Key">The field <c>key</c>; null if it is missing.</param>
+/// <param name="Argument">The field <c>value</c> of the invocation; an undefined element if it is missing.</param>
 /// <param name="Call">The time of the invocation.</param>
 internal sealed record JepsenCall(int Line, long Process, string? Function, string? Key, JsonElement Argument, long Call)
 {
     /// <summary>The time of the completion; null if there was none, or if it doesn't tell whether the call took effect.</summary>
     public long? Return { get; init; }
 
-    /// <summary>The value of a successful completion; null for any other.</summary>
+    /// <summary>The field <c>value</c> of a successful completion; null if the call is not known to have succeeded.</summary>
     public JsonElement? Result { get; init; }
 
     /// <summary>Whether the call certainly had no effect.</summary>
     public bool HasFailed => Return is not null && Result is null;
 
-    /// <summary>Returns a string, a keyword, a number or a Boolean as text; null for nil.</summary>
+    /// <summary>Returns a string, a keyword, a number or a Boolean as text; null for nil or a missing field.</summary>
+    /// <param name="name">What error messages call the value.</param>
     /// <exception cref="FormatException">The value is a collection, or is not valid text.</exception>
     public static string? Text(JsonElement value, string name)
     {

@@ -5,14 +5,21 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Running;
 
-/// <summary>A history as Jepsen writes it, with one event for each invocation and another for its completion.</summary>
+/// <summary>Recognizes a history from the testing tool Jepsen, and pairs its events into the calls that our checkers work with.</summary>
+/// <remarks>
+/// <para>Jepsen writes two events for each call. The first has the type <c>invoke</c>. The next event of the same process (client)
+/// completes the call, with the type <c>ok</c> (it took effect), <c>fail</c> (it had no effect) or <c>info</c> (its outcome is unknown).
+/// Events of the process <c>nemesis</c>, Jepsen's fault injector, are ignored.</para>
+/// <para>An instance reads through the file only once. After <see cref="Model"/> or <see cref="Calls"/>, get a new one from
+/// <see cref="Of"/>.</para>
+/// </remarks>
 internal sealed partial class JepsenHistory
 {
-    private const int StartBytes = 4096;
+    private const int DetectionBytes = 4096;
 
     private readonly HistoryText _text;
     private readonly EventReader _reader;
-    private readonly Dictionary<long, JepsenCall> _open = [];
+    private readonly Dictionary<long, JepsenCall> _pendingByProcess = [];
     private long _now = -1;
 
     private JepsenHistory(HistoryText text, EventReader reader) => (_text, _reader) = (text, reader);
@@ -20,10 +27,11 @@ internal sealed partial class JepsenHistory
     /// <summary>Begins to read a history; returns null if it is not one of Jepsen's.</summary>
     public static JepsenHistory? Of(HistoryText text)
     {
-        string start = Encoding.UTF8.GetString(text.Content.Span[..Math.Min(text.Content.Length, StartBytes)]);
+        string start = Encoding.UTF8.GetString(text.Content.Span[..Math.Min(text.Content.Length, DetectionBytes)]);
         if (EdnStart().IsMatch(start)) return new JepsenHistory(text, new EdnEventReader(text.Content));
         try
         {
+            // Our own format is JSON too, but its lines have a field "call".
             bool isJepsen = new JsonEventReader(text.Content).Next() is { } first
                 && first.TryGetProperty("process", out _) && !first.TryGetProperty("call", out _);
             return isJepsen ? new JepsenHistory(text, new JsonEventReader(text.Content)) : null;
@@ -34,7 +42,7 @@ internal sealed partial class JepsenHistory
         }
     }
 
-    /// <summary>Finds the model that has the function of the first call; null if there is none.</summary>
+    /// <summary>Infers the model's name from the function of the first of the <see cref="Calls"/>; null if no model fits.</summary>
     /// <exception cref="InputException">The history is invalid.</exception>
     public string? Model() => Calls(CancellationToken.None).FirstOrDefault() switch
     {
@@ -43,14 +51,15 @@ internal sealed partial class JepsenHistory
         var call => JepsenOperations.Models.FirstOrDefault(model => JepsenOperations.KindOf(model, call.Function) is not null)?.Name,
     };
 
-    /// <summary>Reads the calls of all clients.</summary>
+    /// <summary>Lazily reads the calls in the order of their completion, followed by the calls that were never completed.</summary>
     /// <exception cref="InputException">The history is invalid.</exception>
     public IEnumerable<JepsenCall> Calls(CancellationToken cancel)
     {
         while (Next(cancel) is { } call) yield return call;
-        foreach (var call in _open.Values.OrderBy(call => call.Call)) yield return call;
+        foreach (var call in _pendingByProcess.Values.OrderBy(call => call.Call)) yield return call;
     }
 
+    // Returns an undefined element if the field is missing.
     private static JsonElement Field(JsonElement map, string name) =>
         map.EnumerateObject().Count(field => field.NameEquals(name)) > 1 ? throw new FormatException($"the field '{name}' occurs twice")
         : map.TryGetProperty(name, out var value) ? value : default;
@@ -60,6 +69,7 @@ internal sealed partial class JepsenHistory
     private static long? Number(JsonElement map, string name) =>
         Field(map, name) is { ValueKind: JsonValueKind.Number } value && value.TryGetInt64(out long number) ? number : null;
 
+    // Reads events until one completes a call, and returns that call; null at the end of the file.
     private JepsenCall? Next(CancellationToken cancel)
     {
         try
@@ -67,7 +77,7 @@ internal sealed partial class JepsenHistory
             while (_reader.Next() is { } map)
             {
                 cancel.ThrowIfCancellationRequested();
-                if (Take(map) is { } call) return call;
+                if (ApplyEvent(map) is { } call) return call;
             }
 
             return null;
@@ -82,10 +92,11 @@ internal sealed partial class JepsenHistory
         }
     }
 
-    // Returns the call that this event completes.
-    private JepsenCall? Take(JsonElement map)
+    // Returns the call that the event completes, or null if it completes none.
+    private JepsenCall? ApplyEvent(JsonElement map)
     {
-        // The order of the events counts. Their times may be missing or out of order, and are used only where they agree with it.
+        // The order of the events in the file is authoritative, and their times may be missing or out of order. So raise each time above
+        // the previous one. The cap leaves room to do that without overflow.
         _now = Math.Max(_now + 1, Math.Min(Number(map, "time") ?? 0, long.MaxValue / 2));
         if (Text(map, "process") == "nemesis") return null;
         long process = Number(map, "process") ?? throw new FormatException("process must be a whole number, or nemesis");
@@ -93,20 +104,21 @@ internal sealed partial class JepsenHistory
         if (type == "invoke")
         {
             var call = new JepsenCall(_reader.Line, process, Text(map, "f"), Text(map, "key"), Field(map, "value"), _now);
-            return _open.TryAdd(process, call) ? null : throw new FormatException(
-                $"process {process} invokes an operation before the one in line {_open[process].Line} has completed; add its ok, fail or info");
+            return _pendingByProcess.TryAdd(process, call) ? null : throw new FormatException(
+                $"process {process} invokes an operation before the one in line {_pendingByProcess[process].Line} has completed; add its ok, fail or info");
         }
 
         if (type is not ("ok" or "fail" or "info"))
             throw new FormatException($"unknown type '{PlainText.Line(type, HistoryLine.ShownMax)}'; choose from invoke, ok, fail, info");
-        if (!_open.Remove(process, out var open))
+        if (!_pendingByProcess.Remove(process, out var pending))
             return type == "info" ? null : throw new FormatException($"process {process} completes an operation that it has not invoked; add its invoke");
-        if (Text(map, "f") is { } function && function != open.Function)
-            throw new FormatException($"process {process} completes a different function from the one that it invoked in line {open.Line}");
-        return type == "info" ? open : open with { Return = _now, Result = type == "ok" ? Field(map, "value") : null };
+        if (Text(map, "f") is { } function && function != pending.Function)
+            throw new FormatException($"process {process} completes a different function from the one that it invoked in line {pending.Line}");
+        return type == "info" ? pending : pending with { Return = _now, Result = type == "ok" ? Field(map, "value") : null };
     }
 
-    // A comment, a list, a tagged map, or a map whose first key is a keyword.
+    // Matches a start that our own format can't have, and that is read as EDN (Clojure's notation): a list in parentheses, an empty vector,
+    // or, after an optional '[', a comment (';' or '#_'), a tagged map ('#name{'), or a map that begins with a keyword ('{:').
     [GeneratedRegex(@"\A\s*(?:\(|\[\s*\]|(?:\[\s*)?(?:;|#_|#[\w.:/-]+\s*\{|\{\s*:))", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex EdnStart();
 }

@@ -4,19 +4,21 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Turns the calls of one Jepsen history into operations on keys.</summary>
+/// <summary>Converts the calls in a history from the testing tool Jepsen into operations for the linearizability checker.</summary>
+/// <remarks>Use a new instance for each history, because an instance remembers how the history writes its keys.</remarks>
 internal sealed class JepsenOperations(ServiceModel model)
 {
-    private bool? _hasPairs;
+    // Whether this history writes its values as [KEY VALUE]; null until the first value has decided it.
+    private bool? _valuesIncludeKeys;
 
-    /// <summary>The models whose operations Jepsen records. It has no versions and no stamps.</summary>
+    /// <summary>The models that can check such a history. The others need version numbers, which Jepsen doesn't record.</summary>
     public static IReadOnlyList<ServiceModel> Models { get; } = [SequentialModel.Register, SequentialModel.Kv];
 
     /// <summary>Finds the kind of operation that a function stands for; null if the model has none.</summary>
     public static OperationKind? KindOf(ServiceModel model, string? function) =>
         model.Kinds.Cast<OperationKind?>().FirstOrDefault(kind => OperationText.Name(kind.GetValueOrDefault()) == function);
 
-    /// <summary>Returns the operation; null if it certainly had no effect.</summary>
+    /// <summary>Converts a call; returns null for a failed call or a read without a result, which can't affect the verdict.</summary>
     /// <exception cref="FormatException">The call doesn't fit the model.</exception>
     public Operation? Read(JepsenCall call)
     {
@@ -28,7 +30,7 @@ internal sealed class JepsenOperations(ServiceModel model)
         bool isRead = kind.IsRead();
         if (call.HasFailed || (isRead && call.Return is null)) return null;
 
-        var (key, value) = Split(call, kind, isRead ? call.Result.GetValueOrDefault() : call.Argument);
+        var (key, value) = SplitKeyAndValue(call, kind, isRead ? call.Result.GetValueOrDefault() : call.Argument);
         var operation = new Operation(call.Process, kind, key, call.Call, call.Return);
         if (kind == OperationKind.Cas)
         {
@@ -38,20 +40,26 @@ internal sealed class JepsenOperations(ServiceModel model)
         }
 
         string? text = JepsenCall.Text(value, "value");
+        // In the kv model, a missing key reads as the empty string, and nil can't be written.
         if (model == SequentialModel.Kv) text ??= isRead ? "" : throw new FormatException("value is nil");
         return operation with { Value = text };
     }
 
     private static bool IsPair(JsonElement value) => value.ValueKind == JsonValueKind.Array && value.GetArrayLength() == 2;
 
-    // A test with independent keys writes each value as [KEY VALUE].
-    private (string Key, JsonElement Value) Split(JepsenCall call, OperationKind kind, JsonElement value)
+    // A history names its keys in a field "key", or writes each value as [KEY VALUE], as Jepsen's tests with independent keys do. If it
+    // does neither, it has a single key, for which the empty string stands.
+    private (string Key, JsonElement Value) SplitKeyAndValue(JepsenCall call, OperationKind kind, JsonElement value)
     {
         if (call.Key is { } key) return (key, value);
-        bool isPair = IsPair(value) && (kind != OperationKind.Cas || IsPair(value[1]));
-        bool agrees = isPair == (_hasPairs ??= isPair)
-            && (!isPair || (IsPair(call.Argument) && JepsenCall.Text(call.Argument[0], "the key") == JepsenCall.Text(value[0], "the key")));
-        if (!agrees) throw new FormatException("either all values must be [KEY VALUE], with the same key in invocation and completion, or none");
-        return isPair ? (JepsenCall.Text(value[0], "the key") ?? "", value[1]) : ("", value);
+        // The value of a compare-and-set is a pair anyway, [EXPECTED NEW]. With a key, it is [KEY [EXPECTED NEW]].
+        bool includesKey = IsPair(value) && (kind != OperationKind.Cas || IsPair(value[1]));
+        // All values must have the same form. A read's value comes from its completion, whose key must match that of the invocation.
+        bool isConsistent = includesKey == (_valuesIncludeKeys ??= includesKey)
+            && (!includesKey
+                || (IsPair(call.Argument) && JepsenCall.Text(call.Argument[0], "the key") == JepsenCall.Text(value[0], "the key")));
+        if (!isConsistent)
+            throw new FormatException("either all values must be [KEY VALUE], with the same key in invocation and completion, or none");
+        return includesKey ? (JepsenCall.Text(value[0], "the key") ?? "", value[1]) : ("", value);
     }
 }
