@@ -2,7 +2,10 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Faults that a lab's service promises to survive, with the scenarios that simulate them.</summary>
+/// <summary>Checks that a user of <c>labs run</c> injects only faults that the lab's service must survive, and points the user to the
+/// scenarios that simulate those faults.</summary>
+/// <remarks>A failure on real processes can't be replayed, but a failure in a scenario can. The lab lists its faults, and the scenarios for
+/// each, in <see cref="Deployment.Faults"/>.</remarks>
 internal static class SimulatedFaults
 {
     /// <summary>Refuses a fault that the service does not promise to survive.</summary>
@@ -10,12 +13,14 @@ internal static class SimulatedFaults
     public static void Check(string lab, Deployment deployment, FaultKind kind)
     {
         if (deployment.Faults.ContainsKey(kind)) return;
-        string others = deployment.Faults.Count == 0 ? "" : $"; it survives {string.Join(", ", deployment.Faults.Keys.Select(Name))}";
-        if (kind == FaultKind.Members) throw new InputException($"{lab} can't change its members{others}");
-        throw new InputException($"'{Name(kind)}' is refused, because {lab} need not survive it: {deployment.Weakness}{others}");
+        string survivedHint =
+            deployment.Faults.Count == 0 ? "" : $"; it survives {string.Join(", ", deployment.Faults.Keys.Select(Name))}";
+        if (kind == FaultKind.Members) throw new InputException($"{lab} can't change its members{survivedHint}");
+        throw new InputException($"'{Name(kind)}' is refused, because {lab} need not survive it: {deployment.Weakness}{survivedHint}");
     }
 
-    /// <summary>Lists the commands that run scenarios with the same kinds of faults.</summary>
+    /// <summary>Returns lines to print: for each kind of fault, a heading and the shell commands that run its scenarios.</summary>
+    /// <param name="kinds">Each must be a key of <see cref="Deployment.Faults"/>.</param>
     public static IEnumerable<string> Lines(RunRequest request, IReadOnlyList<FaultKind> kinds)
     {
         foreach (var kind in kinds.Where(kind => request.Deployment.Faults[kind].Count > 0))

@@ -3,60 +3,72 @@ using Labs.Checking;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The clients' operations during a load, without pauses and on shared keys.</summary>
-/// <remarks>Each key is used often for a while and then rarely. This keeps its history short enough to check, however long the run is, and
-/// still detects lost values of old keys. All members run on the clients' thread.</remarks>
+/// <summary>Generates the operations of a load test of <c>labs run</c>, which clients send without pauses to a shared set of
+/// keys.</summary>
+/// <remarks>
+/// <para>The history of each key is checked afterwards, and must stay short enough for that however long the test runs. So keys are
+/// numbered, and most operations go to a sliding window of the newest keys. A few go to any key, so that the test also detects when an old
+/// value is lost.</para>
+/// <para>All clients share one instance. They run on a single thread, so there is no locking.</para>
+/// </remarks>
 internal sealed class Workload(ServiceModel model, LoadOrder load, Func<bool> isEnding)
 {
+    // The window holds KeysAtOnce keys, and moves on by one key after every OperationsPerKey operations.
     private const int KeysAtOnce = 5;
     private const int OperationsPerKey = 200;
 
     private readonly OperationKind _read = model.Kinds.First(kind => kind.IsRead());
     private readonly OperationKind[] _writes = [.. model.Kinds.Where(kind => !kind.IsRead())];
-    private int _begun;
-    private long _written;
-    private int _readAgain;
+    private int _operationsBegun;
+    private long _writesBegun;
+    private int _nextKeyToReadBack;
 
-    private int NewestKey => _begun / OperationsPerKey;
+    private int NewestKey => _operationsBegun / OperationsPerKey;
 
-    /// <summary>Sends operations from a client until the load ends. Then the clients read each key one last time.</summary>
+    /// <summary>Sends operations from one client until the test ends. Then the clients share the work of reading each key one last
+    /// time.</summary>
     public async Task RunAsync(Client client)
     {
-        // The last known state of each key.
-        var known = new Dictionary<string, Operation>();
+        // The value and version of each key as this client last saw them. Other clients may have changed them since.
+        var knownStates = new Dictionary<string, Operation>();
         while (!isEnding())
         {
-            var next = Next(client.Node.Random, known);
-            if (!next.Kind.IsRead()) _written++;
+            var next = Next(client.Node.Random, knownStates);
+            if (!next.Kind.IsRead()) _writesBegun++;
             var result = await client.DoAsync(next);
-            if (StateAfter(result) is { } state) known[result.Key] = state;
-            else known.Remove(result.Key);
+            if (StateAfter(result) is { } state) knownStates[result.Key] = state;
+            else knownStates.Remove(result.Key);
         }
 
-        while (_readAgain <= NewestKey)
-            await client.DoAsync(Ask(_read, _readAgain++));
+        while (_nextKeyToReadBack <= NewestKey)
+            await client.DoAsync(Ask(_read, _nextKeyToReadBack++));
     }
 
+    // Builds an operation without sending it. The client's number and the times are placeholders, which Client.DoAsync fills in.
     private static Operation Ask(OperationKind kind, string key) => new(0, kind, key, 0, null);
 
     private Operation Ask(OperationKind kind, int key) => Ask(kind, string.Create(CultureInfo.InvariantCulture, $"{load.Prefix}{key}"));
 
-    private Operation Next(Random random, Dictionary<string, Operation> known)
+    private Operation Next(Random random, Dictionary<string, Operation> knownStates)
     {
-        int number = ++_begun;
+        int number = ++_operationsBegun;
+        // One operation in ten goes to any key so far, and the others go to the window.
         int key = random.Next(10) == 0 ? random.Next(NewestKey + 1) : Math.Max(0, NewestKey - random.Next(KeysAtOnce));
-        // A write that has to be replaced by a read is made up for, so that the percentage holds.
-        bool isRead = load.Gets is { } gets ? _written * 100 >= (100L - gets) * number : random.Next(2) == 0;
+        // If the user asked for a percentage of gets, write whenever the writes are behind their share. Unlike a coin toss, this makes up
+        // for the conditional writes that are replaced by reads below.
+        bool isRead = load.Gets is { } getsPercent ? _writesBegun * 100 >= (100L - getsPercent) * number : random.Next(2) == 0;
         var kind = isRead ? _read : _writes[random.Next(_writes.Length)];
         var operation = Ask(kind, key) with { Value = kind.IsRead() ? null : $"{number}" };
         if (kind != OperationKind.Cas && (kind != OperationKind.Put || model != SequentialModel.VersionedKv)) return operation;
-        // A conditional write must name the value or version that it replaces.
-        return known.TryGetValue(operation.Key, out var state)
+        // What remains is a conditional write: a compare-and-swap, or a put with a version. It must name the value or version that it
+        // replaces, so read the key instead if the client knows neither.
+        return knownStates.TryGetValue(operation.Key, out var state)
             ? operation with { Version = state.Version, Expected = state.Value }
             : Ask(_read, key);
     }
 
-    /// <summary>Returns a key's value and version after an operation; null if the client can't know them.</summary>
+    /// <summary>Returns an operation whose <c>Value</c> and <c>Version</c> are the key's state after the given operation; null if the
+    /// client can't know that state, as after an append or a write that may have failed.</summary>
     private static Operation? StateAfter(Operation operation) => operation switch
     {
         _ when operation.Kind.IsRead() => operation,

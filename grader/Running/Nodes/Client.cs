@@ -4,12 +4,17 @@ using Labs.Framework;
 
 namespace Labs.Grader.Running;
 
-/// <summary>A client that performs one operation at a time with the student's code, and records the results.</summary>
+/// <summary>Wraps the student's client object (the <i>clerk</i>) in <c>labs run</c>, and timestamps each of its operations for the history
+/// that is checked later.</summary>
+/// <remarks>A client performs one operation at a time. The times are raw <see cref="Stopwatch"/> timestamps.</remarks>
+/// <param name="perform">Calls the clerk, and returns the operation with its result.</param>
+/// <param name="ended">Receives each operation that has returned.</param>
 internal sealed class Client(int id, INode node, ServiceModel model, Func<Operation, Task<Operation>> perform, Action<Operation> ended)
 {
     public INode Node => node;
 
-    /// <summary>The current operation; null between operations.</summary>
+    /// <summary>The operation in progress; null between operations. It stays set if the operation throws, so that the operation can be
+    /// reported as unfinished.</summary>
     public Operation? Current { get; private set; }
 
     /// <summary>Performs an operation.</summary>
@@ -19,6 +24,7 @@ internal sealed class Client(int id, INode node, ServiceModel model, Func<Operat
         Current = operation with { Client = id, Call = Stopwatch.GetTimestamp() };
         var done = await perform(Current);
         done = done with { Return = Stopwatch.GetTimestamp() };
+        // An objection means that the result is invalid in any history, whatever the other operations did.
         if (model.Objection(done) is { } objection)
             throw new InvalidOperationException($"the clerk's {done.Kind} of \"{done.Key}\" returned an impossible result: {objection}");
         Current = null;

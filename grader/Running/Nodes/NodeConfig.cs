@@ -4,16 +4,21 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>What a process of a run must do. It runs one server, all clients, or one node of a job.</summary>
-/// <param name="Suite">The lab's suite, which contains the deployment.</param>
-/// <param name="Ports">The port of each process, by the node's address.</param>
+/// <summary>The first message to a child process of <c>labs run</c>, which tells it what to run and how to reach the other
+/// processes.</summary>
+/// <remarks>A process has one of three roles. If <see cref="Inputs"/> is set, it runs one node of a batch job. Otherwise it runs the server
+/// at <see cref="Address"/>, or all clients if that is null.</remarks>
+/// <param name="Suite">The lab's test assembly, whose <see cref="Deployment"/> or <see cref="JobDeployment"/> starts the student's
+/// code.</param>
+/// <param name="Images">The compiled submission.</param>
+/// <param name="Ports">The port of every node of the run, by address, such as <c>server/0</c>. All clients share one port.</param>
 /// <param name="Key">The run's secret key, without which no process can connect.</param>
 internal sealed record NodeConfig(
     SuiteFiles Suite, IReadOnlyList<SubmissionAssembly> Images, IReadOnlyDictionary<string, int> Ports, byte[] Key)
 {
     private const int KeyLength = 32;
 
-    /// <summary>The server's address; null for the clients' process.</summary>
+    /// <summary>The address of the process's node; null for the clients' process.</summary>
     public string? Address { get; init; }
 
     /// <summary>The folder of the server's disk, or the shared folder of a job.</summary>
@@ -22,7 +27,7 @@ internal sealed record NodeConfig(
     /// <summary>The names of a job's input files in <see cref="Disk"/>; null for a service.</summary>
     public IReadOnlyList<string>? Inputs { get; init; }
 
-    /// <summary>The servers from which this one is cut off at the start.</summary>
+    /// <summary>The addresses of the servers that this one can't reach at its start, because a network partition is in effect.</summary>
     public IReadOnlyList<string> CutOff { get; init; } = [];
 
     /// <summary>The settings of a service; null for a job.</summary>
@@ -30,13 +35,15 @@ internal sealed record NodeConfig(
 
     public static byte[] NewKey() => RandomNumberGenerator.GetBytes(KeyLength);
 
+    /// <summary>Returns a copy without the ports of the <i>spares</i>, the extra servers that could join the group later.</summary>
     public NodeConfig WithoutSpares()
     {
         string[] spares = [.. Addresses(Deployment.ServerAddress).Skip(Options!.Servers)];
         return this with { Ports = Ports.Where(port => !spares.Contains(port.Key)).ToDictionary() };
     }
 
-    /// <summary>Lists the addresses of a group, by number.</summary>
+    /// <summary>Lists the addresses of all servers or all clients, in the order of their numbers.</summary>
+    /// <param name="address">Turns a number into an address, as <see cref="Deployment.ServerAddress"/> does.</param>
     public IEnumerable<string> Addresses(Func<int, string> address) =>
         Enumerable.Range(0, Ports.Count).Select(address).Where(Ports.ContainsKey);
 }

@@ -6,12 +6,18 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>One run of a server's or the clients' process, from its start to its end.</summary>
+/// <summary>The handle through which <c>labs run</c> controls one sandboxed child process, which runs a server, all clients, or a node of a
+/// batch job.</summary>
+/// <remarks>
+/// <para>The properties hold what is known about the process from its reports. A restarted server gets a new instance.</para>
+/// <para>Reports arrive on a background thread, and this class has no lock. So the owner's callback must take the owner's lock, and then
+/// pass the report to <see cref="Take"/>. Reports can still arrive after <see cref="Kill"/>.</para>
+/// </remarks>
 internal sealed class NodeProcess : IDisposable
 {
-    private const int FramesMax = 6;
+    private const int StackFramesMax = 6;
 
-    // A student's server keeps all its data in memory.
+    // The limit of the process's heap, in bytes. It is large because a student's server keeps all its data in memory.
     private const long Memory = 1024L * 1024 * 1024;
 
     // Idle threads normally spin for a while before they sleep. With several processes per core, that only takes time from the others.
@@ -25,6 +31,7 @@ internal sealed class NodeProcess : IDisposable
     public NodeProcess(NodeConfig config, Action<NodeProcess, NodeReport?> received)
     {
         CutOff = config.CutOff;
+        // The sandbox grants access to the suite's files, the node's folder, and the ports of this run.
         var access = SandboxAccess.Reading(config.Suite.All()) with { Folder = config.Disk, Ports = [.. config.Ports.Values.Distinct()] };
         var kind = Kind with { Access = access };
         _process = ProcessStarter.Run(() => new ChildProcess<NodeReport>(kind, Memory));
@@ -47,10 +54,10 @@ internal sealed class NodeProcess : IDisposable
 
     public bool IsPaused { get; private set; }
 
-    /// <summary>The servers from which it has cut itself off.</summary>
+    /// <summary>The addresses of the servers whose messages the process drops, as it has last confirmed.</summary>
     public IReadOnlyList<string> CutOff { get; private set; }
 
-    /// <summary>The server's last known state.</summary>
+    /// <summary>The server's last reported status; null before the first. The owner sets it, because <see cref="Take"/> does not.</summary>
     public ServerStatus? Status { get; set; }
 
     /// <summary>The error that the process reported before it ended itself; null if there is none.</summary>
@@ -58,7 +65,8 @@ internal sealed class NodeProcess : IDisposable
 
     public void Send(NodeOrder order) => _process.Send(order);
 
-    /// <summary>Applies the parts of a report that are about the process itself, and prints the output of the student's code.</summary>
+    /// <summary>Updates the properties from a report, and prints any output of the student's code in it.</summary>
+    /// <param name="name">The process's name in messages, such as <c>server 1</c>.</param>
     public void Take(NodeReport report, string name, Action<string> print)
     {
         if (report.Printed is { } text) print($"{name} prints: {PrintedLines.Safe(text)}");
@@ -68,7 +76,9 @@ internal sealed class NodeProcess : IDisposable
         HasEndedJob |= report.HasEndedJob;
     }
 
-    /// <summary>Explains why the process ended by itself, with the student's lines of the stack trace.</summary>
+    /// <summary>Explains why the process has ended unexpectedly, with the frames of the stack trace that are in the student's
+    /// code.</summary>
+    /// <remarks>Call it only after the last report, and before <see cref="Dispose"/>.</remarks>
     public NodeEnd Explain(string name)
     {
         var death = _process.Death();
@@ -79,12 +89,13 @@ internal sealed class NodeProcess : IDisposable
             (_, ChildExit.Memory) => ($"it used more than {Memory / (1024 * 1024)} MB of memory", ""),
             _ => ($"its process died (exit status {death.Status})", death.Output),
         };
-        // The runtime's message contains addresses instead of names.
+        // A reported message often starts with the node's address, such as "server/1", but the user knows the node as "server 1".
         string address = Failure?.Address ?? "";
         message = address.Length > 0 && message.StartsWith(address, StringComparison.Ordinal)
             ? address.Replace('/', ' ') + message[address.Length..]
             : $"{name} has ended: {message}";
-        var frames = stack.Split('\n').Where(StudentFrames.Has).Take(FramesMax).Select(frame => PlainText.Line(frame.Trim()));
+        var frames = stack.Split('\n').Where(StudentFrames.Has).Take(StackFramesMax)
+            .Select(frame => PlainText.Line(frame.Trim()));
         return new NodeEnd(string.Join("\n  ", [PlainText.Line(message), .. frames]), IsOfMachine: false);
     }
 
@@ -106,6 +117,6 @@ internal sealed class NodeProcess : IDisposable
     public void Dispose() => _process.Dispose();
 }
 
-/// <summary>The end of a process that was not killed by its run.</summary>
-/// <param name="IsOfMachine">Whether the machine is at fault, so that the run has no verdict.</param>
+/// <summary>Why a process has ended although <c>labs run</c> did not kill it.</summary>
+/// <param name="IsOfMachine">Whether the machine is at fault rather than the submission, so that the run has no verdict.</param>
 internal sealed record NodeEnd(string Reason, bool IsOfMachine);

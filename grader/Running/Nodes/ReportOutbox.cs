@@ -7,7 +7,9 @@ using Labs.Runtime;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Sends reports to the command from any thread, without blocking.</summary>
+/// <summary>Sends reports from a child process of <c>labs run</c> to its parent, from any thread and without blocking.</summary>
+/// <remarks>A write to the pipe can block, which would stall the student's code. So reports are queued, and a background thread writes them
+/// in order. That thread stops after a report of a failure.</remarks>
 internal sealed class ReportOutbox
 {
     private readonly BlockingCollection<NodeReport> _waiting = [];
@@ -21,7 +23,7 @@ internal sealed class ReportOutbox
 
     public void Send(NodeReport report) => _waiting.Add(report);
 
-    /// <summary>Reports an error, then ends the process.</summary>
+    /// <summary>Reports an error, waits until that and all earlier reports are written, and kills this process.</summary>
     public void End(NodeFailure failure)
     {
         Send(new NodeReport(Failure: failure));
@@ -40,25 +42,29 @@ internal sealed class ReportOutbox
     }
 }
 
-/// <summary>A writer that sends the output of the student's code to the command, line by line.</summary>
+/// <summary>Replaces the console of a child process, and sends what the student's code prints to the parent, one report per line.</summary>
+/// <remarks>A long line is split into <i>pieces</i> of about <see cref="PieceLengthMax"/> characters.</remarks>
 internal sealed class PrintedLines(Action<NodeReport> send) : TextWriter
 {
-    private const int LineMax = 1000;
+    private const int PieceLengthMax = 1000;
 
-    // An invisible character is printed as its number.
-    private const int EscapeMax = 10;
+    // Safe replaces an invisible character with its code, which takes at most this many characters.
+    private const int EscapeLengthMax = 10;
 
     private readonly StringBuilder _line = new();
 
-    /// <summary>Makes a piece safe to print, and keeps all of it.</summary>
-    public static string Safe(string piece) => PlainText.Line(piece, most: EscapeMax * LineMax);
+    /// <summary>Escapes a piece for the terminal, with a length limit that is high enough never to truncate it.</summary>
+    public static string Safe(string piece) => PlainText.Line(piece, most: EscapeLengthMax * PieceLengthMax);
 
     public override Encoding Encoding => Encoding.UTF8;
 
     public override void Write(char value)
     {
-        // A piece ends neither inside a character nor inside a line's end.
-        bool isFull = _line.Length >= LineMax && !char.IsSurrogatePair(_line[^1], value) && (value != '\r' || _line[^1] == '\r');
+        // Don't split a surrogate pair. Don't split before a '\r' either: it probably starts "\r\n", which would leave an empty piece. A
+        // second '\r' in a row does split, so that a run of them can't grow the piece forever.
+        bool isFull = _line.Length >= PieceLengthMax
+            && !char.IsSurrogatePair(_line[^1], value)
+            && (value != '\r' || _line[^1] == '\r');
         if (value == '\n' || isFull) Send();
         if (value != '\n') _line.Append(value);
     }

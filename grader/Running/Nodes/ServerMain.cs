@@ -5,7 +5,10 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The process that runs one of the student's servers.</summary>
+/// <summary>The body of a child process that runs one of the student's servers for <c>labs run</c>.</summary>
+/// <remarks>The server runs on the thread of the <see cref="NodeHost"/>, and its status is reported to the parent process whenever it
+/// changes. The main thread waits for orders from the parent. The only order for a server is a network partition: the complete list of the
+/// servers whose messages it must drop.</remarks>
 internal static class ServerMain
 {
     private static readonly TimeSpan StatusPeriod = 20.Milliseconds();
@@ -23,11 +26,13 @@ internal static class ServerMain
         _ = ReportFailureAsync(host, outbox);
         host.AddNode(address, config.Disk, node =>
         {
+            // An address is "server/N" for a server, or "NAME/0" for a coordinator: an extra process such as a view service.
             string group = address.Split('/')[0];
             if (deployment.Coordinators.Contains(group)) deployment.StartCoordinator(subject, node, group, config.Options!);
-            else ReportStatus(node, deployment.StartServer(subject, node, config.Options!), outbox);
+            else ReportStatusChanges(node, deployment.StartServer(subject, node, config.Options!), outbox);
             outbox.Send(new NodeReport(IsReady: true));
         });
+        // NodeMain has already applied the initial cuts to the host.
         var cutOff = config.CutOff;
         while (true)
         {
@@ -35,21 +40,23 @@ internal static class ServerMain
             foreach (string other in wanted.Except(cutOff)) host.Cut(other);
             foreach (string other in cutOff.Except(wanted)) host.Restore(other);
             cutOff = wanted;
+            // The parent waits for this confirmation before it goes on.
             outbox.Send(new NodeReport(CutOff: wanted));
         }
     }
 
-    /// <summary>Waits until the host fails, then reports the error and ends the process.</summary>
+    /// <summary>Waits until the host fails, as after an exception in the student's code, then reports the error and ends the
+    /// process.</summary>
     public static async Task ReportFailureAsync(NodeHost host, ReportOutbox outbox) => outbox.End(await host.Failure);
 
-    private static void ReportStatus(INode node, Func<ServerStatus> ask, ReportOutbox outbox)
+    private static void ReportStatusChanges(INode node, Func<ServerStatus> getStatus, ReportOutbox outbox)
     {
-        ServerStatus? last = null;
+        ServerStatus? lastStatus = null;
         node.Every(StatusPeriod, () =>
         {
-            var status = ask();
-            if (status != last) outbox.Send(new NodeReport(Status: status));
-            last = status;
+            var status = getStatus();
+            if (status != lastStatus) outbox.Send(new NodeReport(Status: status));
+            lastStatus = status;
         });
     }
 }

@@ -4,26 +4,34 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <content>The commands that only some labs have.</content>
+/// <content>The commands of the <c>labs run</c> prompt that only some labs have: the lab's own commands, the choice of a client and a
+/// server for them, and membership changes. The lab's <see cref="Deployment"/> says which of these apply. The prompt only parses a command
+/// and prints the reply; a client in another process carries the command out.</content>
 internal sealed partial class Prompt
 {
-    private int? _server;
+    // The server that "at N" has chosen for the lab's commands; null lets the client choose.
+    private int? _targetServer;
+
+    // The number of the client that sends the lab's commands, chosen with "session N".
     private int _session;
 
-    private PromptCommand ForLab(ServiceCommand command) => new(command.Usage, command.Help, words =>
+    // The usage line defines the arguments: in "put KEY VALUE" both are required, and one in square brackets would be optional. With
+    // EndsWithText, the last argument takes the rest of the line.
+    private PromptCommand LabCommand(ServiceCommand command) => new(command.Usage, command.Help, words =>
     {
         string[] usage = command.Usage.Split(' ');
-        int most = usage.Length - 1;
-        string[] arguments = command.EndsWithText && words.Length > most
-            ? [.. words[..(most - 1)], string.Join(' ', words[(most - 1)..])]
+        int argumentsMax = usage.Length - 1;
+        string[] arguments = command.EndsWithText && words.Length > argumentsMax
+            ? [.. words[..(argumentsMax - 1)], string.Join(' ', words[(argumentsMax - 1)..])]
             : words;
-        if (arguments.Length > most || arguments.Length < usage.Skip(1).Count(parameter => parameter[0] != '['))
-            throw new InputException(most == 0 ? $"write {command.Usage}, without arguments" : $"write {command.Usage}");
+        if (arguments.Length > argumentsMax || arguments.Length < usage.Skip(1).Count(parameter => parameter[0] != '['))
+            throw new InputException(argumentsMax == 0 ? $"write {command.Usage}, without arguments" : $"write {command.Usage}");
+        // Refuse the command if it needs an optional part of the lab that the submission lacks.
         _service.Clients.Require(usage[0]);
-        Call(new CommandCall(usage[0], arguments, _server), _request.Deployment.HasSessions ? _session : null);
+        Call(new CommandCall(usage[0], arguments, _targetServer), _request.Deployment.HasSessions ? _session : null);
     });
 
-    private IEnumerable<PromptCommand> ForSessions() => !_request.Deployment.HasSessions ? [] :
+    private IEnumerable<PromptCommand> SessionCommands() => !_request.Deployment.HasSessions ? [] :
     [
         new("at N [COMMAND]", "sends one command to server N, or all later ones; 'at any' lets the client choose again", At),
         new("session N", $"continues as another client; sessions are 0 to {_request.Clients - 1}", words =>
@@ -35,11 +43,12 @@ internal sealed partial class Prompt
         }),
     ];
 
+    // "at 1" chooses the server for all later commands. "at 1 get x" chooses it for that command only.
     private void At(string[] words)
     {
         if (words.Length == 0) throw new InputException("write at N, or at N COMMAND, such as at 1 get x");
-        int? before = _server;
-        _server = words[0] == "any" ? null : _service.Find(words[0]);
+        int? previousTarget = _targetServer;
+        _targetServer = words[0] == "any" ? null : _service.Find(words[0]);
         if (words.Length == 1) return;
         try
         {
@@ -50,21 +59,22 @@ internal sealed partial class Prompt
         }
         finally
         {
-            _server = before;
+            _targetServer = previousTarget;
         }
     }
 
-    private IEnumerable<PromptCommand> ForMembers() => !_request.Deployment.Faults.ContainsKey(FaultKind.Members) ? [] :
+    private IEnumerable<PromptCommand> MembershipCommands() => !_request.Deployment.Faults.ContainsKey(FaultKind.Members) ? [] :
     [
-        Change(CommandCall.Transfer, "makes server N the leader"),
-        Change(CommandCall.Add, $"makes server N a member, and starts it if it is down; new servers are {Spares()}"),
-        Change(CommandCall.Remove, "removes server N from the members; its process keeps running"),
+        MembershipCommand(CommandCall.Transfer, "makes server N the leader"),
+        MembershipCommand(CommandCall.Add, $"makes server N a member, and starts it if it is down; new servers are {DescribeSpares()}"),
+        MembershipCommand(CommandCall.Remove, "removes server N from the members; its process keeps running"),
     ];
 
-    private string Spares() =>
+    // Spares are the servers that can join the group. Their numbers follow those of the initial members.
+    private string DescribeSpares() =>
         _request.Spares == 1 ? $"only {_request.Servers}" : $"{_request.Servers} to {_request.ServersAndSpares - 1}";
 
-    private PromptCommand Change(string name, string help) => new($"{name} N", help, words =>
+    private PromptCommand MembershipCommand(string name, string help) => new($"{name} N", help, words =>
     {
         _service.Clients.Require(name);
         int server = _service.Find(One(words, $"{name} N"));
@@ -72,12 +82,13 @@ internal sealed partial class Prompt
         Call(new CommandCall(name, [], server), client: null);
     });
 
-    private void Call(CommandCall call, int? client) => Await(PrintReplyAsync(_service.Clients.CallAsync(call, client)));
+    // Has a client carry out the command, and prints the reply. If "client" is null, any idle client does it.
+    private void Call(CommandCall call, int? client) => WaitForAnswer(PrintReplyAsync(_service.Clients.CallAsync(call, client)));
 
     private async Task PrintReplyAsync(Task<CommandReply> calling)
     {
         var reply = await calling;
-        _isValid &= reply.Outcome != CommandOutcome.Invalid;
+        _allCommandsValid &= reply.Outcome != CommandOutcome.Invalid;
         Print(reply.Lines.Select(line => PlainText.Line(line)));
     }
 }

@@ -7,35 +7,43 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The prompt of <c>labs run</c>, where a user sends requests to a running service and injects faults.</summary>
+/// <summary>The prompt of <c>labs run</c>, where a user tries out a submission that runs as real processes, by sending requests and
+/// injecting faults.</summary>
+/// <remarks>
+/// <para>The prompt is a table of <see cref="PromptCommand"/>s, which depends on the lab. A client's commands, such as <c>put x 1</c>, go
+/// to the student's code. An operator's commands, such as <c>kill 0</c>, act on the processes of the <see cref="RunningService"/>.</para>
+/// <para>A command rejects bad input by throwing <see cref="InputException"/>, whose message is printed before the prompt goes on. The
+/// commands may also come from a script instead of a terminal, and then any invalid command makes the exit status an error.</para>
+/// </remarks>
 internal sealed partial class Prompt : IDisposable
 {
-    private readonly PromptLine _line;
+    private readonly PromptLine _console;
     private readonly RunRequest _request;
     private readonly RunningService _service;
     private readonly PromptCommand[] _commands;
     private readonly CancellationToken _cancel;
-    private bool _isValid = true;
+    private bool _allCommandsValid = true;
 
     /// <summary>Starts the service.</summary>
     public Prompt(RunRequest request, DiskFolder disks, CommandContext context)
     {
         var cancel = context.Cancel;
-        _line = new PromptLine(context);
+        _console = new PromptLine(context);
         (_request, _cancel) = (request, cancel);
-        _line.Print($"Starting {request.Suite.Suite.Lab.Name} with the code in '{request.Submission.Name}' ...");
-        _service = new RunningService(request, disks, _line.Print, _line.Print, (_, _) => { }, cancel);
-        var clients = request.Deployment.Commands.Count > 0 || !request.Deployment.HasOperations
-            ? request.Deployment.Commands.Select(ForLab)
-            : request.Deployment.Model.Kinds.Where(kind => kind != OperationKind.Cas).Select(ForClient);
-        _commands = [.. clients, .. ForSessions(), .. ForMembers(), .. ForOperator()];
+        _console.Print($"Starting {request.Suite.Suite.Lab.Name} with the code in '{request.Submission.Name}' ...");
+        _service = new RunningService(request, disks, _console.Print, _console.Print, (_, _) => { }, cancel);
+        // Offer the lab's own commands if it has any, and otherwise the operations of its model, such as get and put.
+        var clientCommands = request.Deployment.Commands.Count > 0 || !request.Deployment.HasOperations
+            ? request.Deployment.Commands.Select(LabCommand)
+            : request.Deployment.Model.Kinds.Where(kind => kind != OperationKind.Cas).Select(OperationCommand);
+        _commands = [.. clientCommands, .. SessionCommands(), .. MembershipCommands(), .. OperatorCommands()];
     }
 
     /// <summary>Executes commands until the user quits or the input ends.</summary>
-    /// <returns>The exit status, which shows whether all commands of a script were valid.</returns>
+    /// <returns>The exit status, which is an error only if a script contained an invalid command.</returns>
     public int Run()
     {
-        _line.Print($"Type a command: {string.Join(", ", _commands.Select(command => command.Usage))}, quit.");
+        _console.Print($"Type a command: {string.Join(", ", _commands.Select(command => command.Usage))}, quit.");
         while (ReadLine() is { } text)
         {
             string[] words = text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
@@ -47,27 +55,28 @@ internal sealed partial class Prompt : IDisposable
             }
             catch (InputException error)
             {
-                _isValid = false;
-                _line.Print(error.Message);
+                _allCommandsValid = false;
+                _console.Print(error.Message);
             }
         }
 
-        if (!_line.IsTerminal) _service.CheckMachine();
-        return _isValid || _line.IsTerminal ? ExitStatus.Passed : ExitStatus.WrongInput;
+        // A script must not appear to succeed if the machine ended one of the processes, for example for lack of memory.
+        if (!_console.IsTerminal) _service.CheckMachine();
+        return _allCommandsValid || _console.IsTerminal ? ExitStatus.Passed : ExitStatus.WrongInput;
     }
 
     public void Dispose() => _service.Dispose();
 
-    // The console has no way to cancel a read.
+    // A read from the console can't be cancelled. So it runs on another thread, which is abandoned on Ctrl-C.
     private string? ReadLine()
     {
         try
         {
-            return Task.Run(_line.Read, _cancel).WaitAsync(_cancel).GetAwaiter().GetResult();
+            return Task.Run(_console.Read, _cancel).WaitAsync(_cancel).GetAwaiter().GetResult();
         }
         catch (OperationCanceledException)
         {
-            _line.Leave();
+            _console.Leave();
             throw;
         }
     }
@@ -78,7 +87,7 @@ internal sealed partial class Prompt : IDisposable
 
     // ---- Commands of a client ------------------------------------------------------------------------------------------------
 
-    private PromptCommand ForClient(OperationKind kind)
+    private PromptCommand OperationCommand(OperationKind kind)
     {
         string name = OperationText.Name(kind);
         return kind.IsRead()
@@ -90,36 +99,37 @@ internal sealed partial class Prompt : IDisposable
             });
     }
 
-    private void Ask(Operation operation) => Await(AnswerAsync(operation));
+    private void Ask(Operation operation) => WaitForAnswer(PerformAndPrintAsync(operation));
 
-    // An interactive user may want to restart servers in the meantime, but the next line of a script needs this result.
-    private void Await(Task answering)
+    // After a timeout, the request goes on in the background, and prints its answer if one comes. The timeout is short on a terminal, where
+    // the user may want to restart servers meanwhile. It is long for a script, whose next line needs the result.
+    private void WaitForAnswer(Task answering)
     {
-        int timeoutSeconds = _line.IsTerminal ? 5 : 60;
+        int timeoutSeconds = _console.IsTerminal ? 5 : 60;
         try
         {
             answering.WaitAsync(TimeSpan.FromSeconds(timeoutSeconds), _cancel).GetAwaiter().GetResult();
         }
         catch (TimeoutException)
         {
-            _line.Print($"no answer in {timeoutSeconds} s; the client keeps trying; 'status' shows the servers");
+            _console.Print($"no answer in {timeoutSeconds} s; the client keeps trying; 'status' shows the servers");
         }
         catch (OperationCanceledException) when (!_cancel.IsCancellationRequested)
         {
-            // The service has already reported why its client ended.
+            // The clients' process has died, and the service has already printed the reason.
         }
     }
 
-    private async Task AnswerAsync(Operation operation)
+    private async Task PerformAndPrintAsync(Operation operation)
     {
         if (_request.Deployment.Model == SequentialModel.VersionedKv && operation.Kind == OperationKind.Put)
         {
-            // A conditional write needs the current version.
+            // In this model, a put succeeds only if it names the key's current version. Fetch that for the user.
             var current = await _service.AskAsync(new Operation(0, OperationKind.Get, operation.Key, 0, null));
             operation = operation with { Version = current.Version };
         }
 
-        _line.Print(Describe(await _service.AskAsync(operation)));
+        _console.Print(Describe(await _service.AskAsync(operation)));
     }
 
     private static string Describe(Operation answer)
@@ -138,7 +148,7 @@ internal sealed partial class Prompt : IDisposable
 
     // ---- Commands of an operator ---------------------------------------------------------------------------------------------
 
-    private IEnumerable<PromptCommand> ForOperator() =>
+    private IEnumerable<PromptCommand> OperatorCommands() =>
     [
         new("kill N", "kills a server's process, as kill -9 does; 'kill all' kills every server", words =>
             _service.Kill(Servers(words, _service.Servers.Except(_service.Down), FaultKind.Kill))),
@@ -168,6 +178,7 @@ internal sealed partial class Prompt : IDisposable
         _service.Start(Servers(words, _service.Down));
     }
 
+    // Exactly two servers name one link. Otherwise each of the servers is cut off from all others.
     private void Cut(List<int> servers)
     {
         if (servers.Count == 2) _service.Cut(servers[0], servers[1]);
@@ -182,24 +193,28 @@ internal sealed partial class Prompt : IDisposable
         _cancel.WaitHandle.WaitOne(TimeSpan.FromSeconds((double)seconds));
     }
 
-    private List<int> Servers(string[] words, IEnumerable<int> all, FaultKind? fault = null)
+    // Parses server numbers and coordinator names, or "all", which stands for the eligible servers. If the command injects a fault, this
+    // first checks that the lab's service must survive that fault.
+    private List<int> Servers(string[] words, IEnumerable<int> eligible, FaultKind? fault = null)
     {
         if (fault is { } kind) SimulatedFaults.Check(_request.Suite.Suite.Lab.Name, _request.Deployment, kind);
-        List<int> servers = words is ["all"] ? [.. all] : [.. words.Select(_service.Find).Distinct()];
+        List<int> servers = words is ["all"] ? [.. eligible] : [.. words.Select(_service.Find).Distinct()];
         return servers.Count > 0 ? servers : throw new InputException(words.Length == 0 ? "name a server by its number" : "this is not possible for any server now; 'status' shows their states");
     }
 
     private void Print(IEnumerable<string> lines)
     {
-        foreach (string line in lines) _line.Print(line);
+        foreach (string line in lines) _console.Print(line);
     }
 
+    // Returns the argument of a command that takes exactly one.
     private static string One(string[] words, string usage) =>
         words is [var word] ? word : throw new InputException($"write {usage}, with exactly one argument");
 }
 
 /// <summary>A command of the prompt.</summary>
 /// <param name="Usage">The name and parameters, such as <c>kill N</c>.</param>
+/// <param name="Do">Executes the command, given the words after its name.</param>
 internal sealed record PromptCommand(string Usage, string Help, Action<string[]> Do)
 {
     public string Name => Usage.Split(' ')[0];

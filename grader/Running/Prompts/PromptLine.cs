@@ -3,33 +3,41 @@ using Labs.Grader.Terminal;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The input line of the prompt.</summary>
-/// <remarks>Messages that arrive while the user types are printed above it. Without a terminal, there is no input line: commands are read
-/// and messages are printed as they come.</remarks>
+/// <summary>A minimal line editor for the prompt of <c>labs run</c>, which keeps messages from garbling the command being typed.</summary>
+/// <remarks>
+/// <para>Servers can report something, such as a new leader, at any moment and from other threads. <see cref="Print"/> then erases the
+/// input line, prints the message, and redraws the input line below it. A lock keeps that apart from the handling of keys.</para>
+/// <para>If the commands come from a script, or the terminal may lack escape codes, there is no input line: whole lines are read, and
+/// messages are printed as they come.</para>
+/// </remarks>
 internal sealed class PromptLine(CommandContext context)
 {
-    private const string Mark = "> ";
-    private const string Erase = "\r\u001b[K";
+    private const string PromptMark = "> ";
+
+    // Returns to the start of the row, and clears the row with an ANSI escape code.
+    private const string EraseRow = "\r\u001b[K";
 
     private readonly Lock _lock = new();
     private readonly StringBuilder _text = new();
     private readonly List<string> _history = [];
+
+    // Whether the input line is on the screen, which it is while Read waits for keys.
     private bool _isShown;
 
-    /// <summary>Whether a user types the commands on a terminal.</summary>
-    /// <remarks>If not, they come from a script.</remarks>
+    /// <summary>Whether a user types the commands on a terminal. If not, they come from a script.</summary>
     public bool IsTerminal => context.IsInteractive;
 
     // Windows sets no TERM. There, the console itself lets the user edit a line.
     private bool HasInputLine => IsTerminal && context.Variable("TERM") is not (null or "" or "dumb");
 
-    // Only one row can be erased, so the beginning of a long text is left out. Some terminals don't know their width.
-    private string Shown
+    // EraseRow clears only one row, so the text must not wrap: show only as much of its end as fits, with a column left for the cursor. A
+    // terminal that doesn't know its width gets the whole text.
+    private string VisibleText
     {
         get
         {
-            int most = context.WindowWidth!() - Mark.Length - 1;
-            return most <= 0 || _text.Length <= most ? _text.ToString() : _text.ToString(_text.Length - most, most);
+            int columns = context.WindowWidth!() - PromptMark.Length - 1;
+            return columns <= 0 || _text.Length <= columns ? _text.ToString() : _text.ToString(_text.Length - columns, columns);
         }
     }
 
@@ -37,9 +45,9 @@ internal sealed class PromptLine(CommandContext context)
     {
         lock (_lock)
         {
-            if (_isShown) context.Output.Write(Erase);
+            if (_isShown) context.Output.Write(EraseRow);
             context.Print(line);
-            if (_isShown) context.Output.Write($"{Mark}{Shown}");
+            if (_isShown) context.Output.Write($"{PromptMark}{VisibleText}");
             context.Output.Flush();
         }
     }
@@ -52,7 +60,7 @@ internal sealed class PromptLine(CommandContext context)
         Show(true);
         try
         {
-            int at = _history.Count;
+            int historyIndex = _history.Count;
             while (true)
             {
                 var key = context.ReadKey!();
@@ -60,8 +68,8 @@ internal sealed class PromptLine(CommandContext context)
                 if (key is { Key: ConsoleKey.D, Modifiers: ConsoleModifiers.Control } && _text.Length == 0) return null;
                 lock (_lock)
                 {
-                    Edit(key, ref at);
-                    context.Output.Write($"{Erase}{Mark}{Shown}");
+                    Edit(key, ref historyIndex);
+                    context.Output.Write($"{EraseRow}{PromptMark}{VisibleText}");
                     context.Output.Flush();
                 }
             }
@@ -72,18 +80,19 @@ internal sealed class PromptLine(CommandContext context)
         }
     }
 
-    /// <summary>Moves to a new line, after something else has ended the wait for a command.</summary>
+    /// <summary>Moves the cursor off the input line, for a caller that has abandoned a <see cref="Read"/>, as on Ctrl-C.</summary>
     public void Leave()
     {
         if (_isShown) Show(false);
     }
 
-    private void Edit(ConsoleKeyInfo key, ref int at)
+    // Text is edited only at its end. historyIndex is the command that the arrow keys have recalled, or _history.Count for a new one.
+    private void Edit(ConsoleKeyInfo key, ref int historyIndex)
     {
         if (key.Key is ConsoleKey.UpArrow or ConsoleKey.DownArrow)
         {
-            at = Math.Clamp(at + (key.Key == ConsoleKey.UpArrow ? -1 : 1), 0, _history.Count);
-            _text.Clear().Append(at < _history.Count ? _history[at] : "");
+            historyIndex = Math.Clamp(historyIndex + (key.Key == ConsoleKey.UpArrow ? -1 : 1), 0, _history.Count);
+            _text.Clear().Append(historyIndex < _history.Count ? _history[historyIndex] : "");
         }
         else if (key.Key == ConsoleKey.Backspace)
         {
@@ -110,12 +119,13 @@ internal sealed class PromptLine(CommandContext context)
         }
     }
 
+    // Starts a new input line (true), or ends the current one and leaves its text on the screen (false).
     private void Show(bool isShown)
     {
         lock (_lock)
         {
             _isShown = isShown;
-            context.Output.Write(isShown ? Mark : "\n");
+            context.Output.Write(isShown ? PromptMark : "\n");
             context.Output.Flush();
         }
     }

@@ -4,7 +4,13 @@ using Labs.Runtime;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The folder with the servers' disks, which is either the user's or a temporary one.</summary>
+/// <summary>The folder in which <c>labs run</c> stores the servers' disks, with one subfolder for each server.</summary>
+/// <remarks>
+/// <para>By default the folder is temporary, and <see cref="Dispose"/> deletes it. With <c>--data</c>, the user names a folder that is
+/// kept, so that a later run can continue from the same disks.</para>
+/// <para>The file <c>run.json</c> in the folder records the lab and the number of servers, so that disks are not reused with another setup,
+/// and it counts the runs. It also serves as a lock against a second run, because it is held open exclusively.</para>
+/// </remarks>
 internal sealed class DiskFolder : IDisposable
 {
     private const string FileName = "run.json";
@@ -19,7 +25,8 @@ internal sealed class DiskFolder : IDisposable
 
     public string Path { get; }
 
-    /// <summary>The number of this run on these disks, from 1.</summary>
+    /// <summary>The number of this run on these disks, from 1. A load test prefixes its keys with it, to avoid those of earlier
+    /// runs.</summary>
     public int Number { get; }
 
     /// <summary>Opens a folder and locks it against other runs.</summary>
@@ -34,6 +41,7 @@ internal sealed class DiskFolder : IDisposable
         });
     }
 
+    /// <summary>Returns the folder of a server's disk, and creates the folder if it is missing.</summary>
     public string Of(string address)
     {
         Directory.CreateDirectory(PathOf(address));
@@ -43,8 +51,8 @@ internal sealed class DiskFolder : IDisposable
     /// <summary>Whether a server has a disk, from this run or an earlier one.</summary>
     public bool Has(string address) => Directory.Exists(PathOf(address));
 
-    /// <summary>Keeps a temporary folder because of a file in it.</summary>
-    /// <returns>The file's path.</returns>
+    /// <summary>Prevents a temporary folder from being deleted, because the user still needs a file in it.</summary>
+    /// <returns><paramref name="file"/>, unchanged.</returns>
     public string Keep(string file)
     {
         _isKept = true;
@@ -70,14 +78,14 @@ internal sealed class DiskFolder : IDisposable
     private static DiskFolder Open(string path, UserPath? given, string lab, int servers)
     {
         string file = System.IO.Path.Combine(path, FileName);
-        // The Finder of macOS adds a hidden file to each folder that it shows.
+        // Hidden files don't count, because the Finder of macOS adds one to each folder that it shows.
         bool isEmpty = Directory.EnumerateFileSystemEntries(path).All(entry => System.IO.Path.GetFileName(entry).StartsWith('.'));
         if (!File.Exists(file) && !isEmpty)
             throw new InputException($"{given} contains other files; name a new or empty folder");
         var stream = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         try
         {
-            var previous = stream.Length == 0 ? new Description(lab, servers, 0) : Read(stream, given);
+            var previous = stream.Length == 0 ? new RunFile(lab, servers, 0) : Read(stream, given);
             if (previous.Lab != lab || previous.Servers != servers)
             {
                 throw new InputException(string.Create(
@@ -86,7 +94,8 @@ internal sealed class DiskFolder : IDisposable
             }
 
             var current = previous with { Runs = previous.Runs + 1 };
-            // The file is never empty in between. If the number of runs were lost, the next load would find values of an earlier one.
+            // Overwrite first and truncate afterwards, so that a crash never leaves the file empty. That would reset the count of runs, and
+            // the next load test would find an earlier test's values under its keys.
             stream.Position = 0;
             JsonSerializer.Serialize(stream, current);
             stream.SetLength(stream.Position);
@@ -101,11 +110,11 @@ internal sealed class DiskFolder : IDisposable
         }
     }
 
-    private static Description Read(FileStream stream, UserPath? given)
+    private static RunFile Read(FileStream stream, UserPath? given)
     {
         try
         {
-            return JsonSerializer.Deserialize<Description>(stream) is { Lab: not null } read ? read : throw new JsonException("it is empty");
+            return JsonSerializer.Deserialize<RunFile>(stream) is { Lab: not null } read ? read : throw new JsonException("it is empty");
         }
         catch (JsonException error)
         {
@@ -113,5 +122,5 @@ internal sealed class DiskFolder : IDisposable
         }
     }
 
-    private sealed record Description(string Lab, int Servers, int Runs);
+    private sealed record RunFile(string Lab, int Servers, int Runs);
 }

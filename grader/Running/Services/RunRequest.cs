@@ -4,17 +4,20 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>A service to run, with its options.</summary>
+/// <summary>Describes a service that <c>labs run</c> should start as real processes.</summary>
+/// <param name="Deployment">The lab's description of how to start its servers and clients.</param>
+/// <param name="Servers">The number of servers that are members of the group from the start.</param>
 internal sealed record RunRequest(BuiltSuite Suite, Deployment Deployment, LoadedSubmission Submission, int Servers, int Clients)
 {
-    /// <summary>The number of servers that can become members later.</summary>
+    /// <summary>The number of extra servers that can be added to the group later.</summary>
     public int Spares { get; init; }
 
     public int ServersAndSpares => Servers + Spares;
 
-    /// <summary>The way in which servers answer gets; null for the lab's usual one.</summary>
+    /// <summary>How the servers answer gets, as one of <see cref="Deployment.ReadModes"/>; null for the lab's default.</summary>
     public string? Reads { get; init; }
 
-    /// <summary>The read modes without which the run should not begin.</summary>
+    /// <summary>The read modes that the submission must support, or the run is refused.</summary>
+    /// <remarks>A comparison of several modes lists them all here, so that a missing mode is noticed before the first load test.</remarks>
     public IReadOnlyList<string> Required { get; init; } = [];
 }

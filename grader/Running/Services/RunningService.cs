@@ -6,11 +6,13 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The processes of a running service, with the faults that an operator can inject.</summary>
+/// <summary>Starts the processes of a service for <c>labs run</c>, reports their state, and injects faults into them.</summary>
 /// <remarks>
 /// <para><c>labs run</c> runs a submission outside the simulator. Each server is a real process with a real disk and real connections, and
-/// all clients share one more process. This class starts those processes, and injects faults such as crashes, pauses and network cuts.
-/// <see cref="ServerNumbers"/> says how servers, spares and coordinators are numbered.</para>
+/// all clients share one more process. The faults are kills, pauses and network cuts.</para>
+/// <para>Servers are identified by number (<see cref="ServerNumbers"/>). Besides the group's initial members, there may be <i>spares</i>,
+/// which can join the group later and are started on demand, and <i>coordinators</i>, such as a view service, which are never
+/// killed.</para>
 /// <para>In <c>Running</c>, <c>Nodes</c> has the code inside those processes, and <c>Services</c> controls them. There are three ways to
 /// run: <c>Loads</c> generates operations and faults, <c>Prompts</c> lets a user type them, and <c>Jobs</c> runs a batch job to its end.
 /// <c>Histories</c> reads and checks recorded operations, also for <c>labs history</c>.</para>
@@ -27,8 +29,9 @@ internal sealed class RunningService : IRealServers, IDisposable
 
     /// <summary>Starts all processes and waits until they are ready.</summary>
     /// <param name="print">Receives messages about the run, one line at a time.</param>
-    /// <param name="printLeader">Called for each new leader.</param>
-    /// <param name="ended">Called for finished operations, one call at a time. The second argument is whether the load has ended.</param>
+    /// <param name="printLeader">Receives a line of text about each new leader.</param>
+    /// <param name="ended">Receives the operations of a load test in batches, one call at a time. The second argument is whether the
+    /// load test has ended.</param>
     /// <exception cref="InputException">The submission can't run.</exception>
     public RunningService(
         RunRequest request,
@@ -41,7 +44,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         _request = request;
         _numbers = new ServerNumbers(request);
         _monitor = new ServiceMonitor(print);
-        var config = SharedConfig(request, _numbers.Addresses);
+        var config = CreateSharedConfig(request, _numbers.Addresses);
         _servers = new ServiceServers(config, _numbers, disks, _monitor, printLeader);
         _network = new ServiceNetwork(_numbers.Addresses, _servers.Processes, _monitor);
         Clients = new ServiceClients(config, request.Clients, _monitor, ended);
@@ -57,12 +60,12 @@ internal sealed class RunningService : IRealServers, IDisposable
         }
     }
 
-    /// <summary>The reason why the first process ended by itself; null if none has.</summary>
+    /// <summary>Why a process has ended without being killed by this class; null if none has. Only the first reason is kept.</summary>
     public string? Failure => _monitor.Failure;
 
     public ServiceClients Clients { get; }
 
-    /// <summary>The group's members, as the latest leader knows them.</summary>
+    /// <summary>The group's members according to the latest leader, or the initial members if no leader has reported any.</summary>
     public IReadOnlyList<int> Members
     {
         get
@@ -72,10 +75,10 @@ internal sealed class RunningService : IRealServers, IDisposable
         }
     }
 
-    // The number of servers and usable spares. A submission that can't add members doesn't see the spares.
+    // The number of servers including the spares, unless the submission can't add members and therefore doesn't see the spares.
     private int UsableServerCount => Clients.Missing.ContainsKey(CommandCall.Add) ? _request.Servers : _request.ServersAndSpares;
 
-    /// <summary>The numbers of all servers, without the coordinator and the spares that have never run.</summary>
+    /// <summary>The numbers of all servers, up or down, without the coordinators and the spares that have never run.</summary>
     public IReadOnlyList<int> Servers => ServersWith(_ => true);
 
     /// <summary>The servers that are ready and not paused.</summary>
@@ -85,7 +88,7 @@ internal sealed class RunningService : IRealServers, IDisposable
 
     public IReadOnlyList<int> Down => ServersWith(process => process is null);
 
-    /// <summary>The working servers that clients depend on most, such as the leader.</summary>
+    /// <summary>The working servers that consider themselves the leader or primary. There can be several, as during a partition.</summary>
     public IReadOnlyList<int> Leaders =>
         ServersWith(process => process is { IsReady: true, IsPaused: false, Status.IsLeader: true });
 
@@ -95,13 +98,15 @@ internal sealed class RunningService : IRealServers, IDisposable
         lock (_monitor.Gate) return _servers.Processes[server]?.Status;
     }
 
-    /// <summary>Checks that the machine has ended no process, because the run would then have no verdict.</summary>
-    /// <exception cref="GraderException">It has ended one.</exception>
+    /// <summary>Throws if a process has ended through the machine's fault, such as a lack of memory, because the run then says nothing
+    /// about the submission.</summary>
+    /// <exception cref="GraderException">The machine has ended a process.</exception>
     public void CheckMachine()
     {
         if (_monitor.MachineFault is { } fault) throw new GraderException(fault);
     }
 
+    /// <summary>Returns the lines for the prompt's <c>status</c> command.</summary>
     public IReadOnlyList<string> Describe()
     {
         lock (_monitor.Gate)
@@ -127,11 +132,12 @@ internal sealed class RunningService : IRealServers, IDisposable
     /// <exception cref="InputException">A server is already down.</exception>
     public void Kill(params IReadOnlyList<int> servers)
     {
-        // Coordinators have the highest numbers, so Max finds one.
+        // Coordinators have the highest numbers, so if the list contains any, Max names one of them.
         if (servers.Any(_numbers.IsCoordinator))
             throw new InputException($"{_numbers.Name(servers.Max())} can't be killed, because the service depends on it; pause it or cut its connections");
         NodeProcess[] killed;
         lock (_monitor.Gate) killed = _servers.Kill(servers);
+        // Dispose waits for the process to exit, so it runs outside the lock.
         foreach (var process in killed) process.Dispose();
     }
 
@@ -184,6 +190,7 @@ internal sealed class RunningService : IRealServers, IDisposable
         }
     }
 
+    /// <summary>Drops all messages between two servers, in both directions. Earlier cuts stay in effect.</summary>
     public void Cut(int one, int other) => _network.Cut([(one, other)]);
 
     /// <inheritdoc/>
@@ -238,13 +245,13 @@ internal sealed class RunningService : IRealServers, IDisposable
     // ---- Starting ------------------------------------------------------------------------------------------------------------
 
     // Returns the settings that all processes have in common.
-    private static NodeConfig SharedConfig(RunRequest request, string[] servers)
+    private static NodeConfig CreateSharedConfig(RunRequest request, string[] servers)
     {
-        // During a load, one more client changes the members.
+        // If the members can change, add one client, which a load test uses for those changes alone.
         var clients = Enumerable.Range(0, request.Clients + (request.Spares > 0 ? 1 : 0)).Select(ClientMain.Address);
         // Each server gets a port, and all clients share the last one.
-        var free = LoopbackPorts.Find(servers.Length + 1);
-        var ports = servers.Zip(free).Concat(clients.Select(client => (client, free[^1]))).ToDictionary();
+        var freePorts = LoopbackPorts.Find(servers.Length + 1);
+        var ports = servers.Zip(freePorts).Concat(clients.Select(client => (client, freePorts[^1]))).ToDictionary();
         return new NodeConfig(request.Submission.Job.Suite, request.Submission.Job.Images, ports, NodeConfig.NewKey())
         {
             Options = new ServiceOptions(request.Servers, request.Reads),
@@ -269,31 +276,32 @@ internal sealed class RunningService : IRealServers, IDisposable
         }
     }
 
-    // The wait also ends when a process fails. A timeout is the submission's fault only if the machine has started all processes.
+    // The wait also ends when a process fails. After a timeout, the submission is blamed only if every process got as far as running in its
+    // sandbox (HasStarted), so that only the loading and the constructors of the student's code remained (IsReady).
     private void WaitUntilReady(CancellationToken cancel)
     {
         var limit = TimeLimits.ServerStart;
         bool isInTime = _monitor.WaitUntil(() => Failure is not null || AllProcesses(process => process.IsReady), limit, cancel);
         if (isInTime) return;
-        string late = $"the servers did not start within {limit.TotalSeconds} s";
+        string timeoutMessage = $"the servers did not start within {limit.TotalSeconds} s";
         throw AllProcesses(process => process.HasStarted)
-            ? new InputException(late)
-            : new GraderException($"{late}. This is not the submission's fault; the machine may be overloaded");
+            ? new InputException(timeoutMessage)
+            : new GraderException($"{timeoutMessage}. This is not the submission's fault; the machine may be overloaded");
     }
 
-    private bool AllProcesses(Func<NodeProcess, bool> state) => _servers.EverStarted
+    private bool AllProcesses(Func<NodeProcess, bool> predicate) => _servers.EverStarted
         .Select(server => _servers.Processes[server]).Append(Clients.Process)
-        .All(process => process is not null && state(process));
+        .All(process => process is not null && predicate(process));
 
     private void StartProcess(int server) => _servers.Start(server, _network.AddressesCutOff(server));
 
     // ---- States --------------------------------------------------------------------------------------------------------------
 
     // Leaves out the coordinators, and the spares that have never run.
-    private int[] ServersWith(Func<NodeProcess?, bool> state)
+    private int[] ServersWith(Func<NodeProcess?, bool> predicate)
     {
         lock (_monitor.Gate)
-            return [.. _servers.EverStarted.Where(server => !_numbers.IsCoordinator(server) && state(_servers.Processes[server]))];
+            return [.. _servers.EverStarted.Where(server => !_numbers.IsCoordinator(server) && predicate(_servers.Processes[server]))];
     }
 
     private string Describe(int server)

@@ -4,9 +4,10 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The numbers, names and addresses of a service's servers.</summary>
-/// <remarks>Servers are numbered from 0. Then come the <i>spares</i>, which can become members later, and then the <i>coordinators</i>,
-/// which some labs need beside their servers. For example, with 3 servers and 2 spares, the first coordinator has the number 5.</remarks>
+/// <summary>Gives each server process of <c>labs run</c> a number, and maps it to a network address and to a name for the user.</summary>
+/// <remarks>The group's initial members are numbered from 0. Then come the <i>spares</i>, which can become members later, and then the
+/// <i>coordinators</i>, which some labs need beside their servers, such as a view service. For example, with 3 servers and 2 spares, the
+/// first coordinator has the number 5.</remarks>
 internal sealed class ServerNumbers(RunRequest request)
 {
     private readonly List<string> _coordinators = [.. request.Deployment.Coordinators];
@@ -28,7 +29,7 @@ internal sealed class ServerNumbers(RunRequest request)
 
     public string Name(int server) => IsCoordinator(server) ? _coordinators[server - FirstCoordinator] : $"server {server}";
 
-    /// <summary>Finds a coordinator by its name, or one of the first <paramref name="usable"/> servers by its number.</summary>
+    /// <summary>Parses what the user has typed: a coordinator's name, or a server's number below <paramref name="usable"/>.</summary>
     /// <exception cref="InputException">There is no such server.</exception>
     public int Find(string name, int usable)
     {

@@ -3,21 +3,31 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The process with the clients of a running service, and the answers that callers wait for.</summary>
-/// <param name="ended">Called for finished operations, one call at a time. The second argument is whether the load has ended.</param>
+/// <summary>Sends requests to the child process that runs all clients for <c>labs run</c>, and matches its reports to the callers that wait
+/// for them.</summary>
+/// <remarks>
+/// <para>A client has at most one request in progress, so the client's number identifies the request. During a load test, the clients
+/// generate operations themselves. No caller waits for those, and they go to <paramref name="ended"/>.</para>
+/// <para>If the process dies, the tasks of all waiting callers are cancelled, and a new process is started. Reports arrive on a background
+/// thread, so the state is guarded by <see cref="ServiceMonitor.Gate"/>.</para>
+/// </remarks>
+/// <param name="count">The number of clients from which an idle one is chosen.</param>
+/// <param name="ended">Receives the operations of a load test in batches, which may be empty, one call at a time. The second argument is
+/// true if the load test has ended or the process has died.</param>
 internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonitor monitor, Action<IReadOnlyList<Operation>, bool> ended)
 {
-    private readonly Dictionary<long, TaskCompletionSource<Operation>> _pending = [];
-    private readonly Dictionary<long, TaskCompletionSource<CommandReply>> _calls = [];
+    private readonly Dictionary<long, TaskCompletionSource<Operation>> _pendingOperations = [];
+    private readonly Dictionary<long, TaskCompletionSource<CommandReply>> _pendingCommands = [];
 
-    /// <summary>The process; null if it failed at its start.</summary>
+    /// <summary>The current process; null if it died before it was ready.</summary>
     public NodeProcess? Process { get; private set; }
 
-    /// <summary>The commands and read modes that the submission lacks, each with a message.</summary>
+    /// <summary>The optional commands and read modes that the submission lacks, each with a message for the user. The process reports them
+    /// before it is ready.</summary>
     public IReadOnlyDictionary<string, string> Missing { get; private set; } = new Dictionary<string, string>();
 
     /// <summary>Starts the process. The caller holds the monitor's lock.</summary>
-    public void Start() => Process = new NodeProcess(config, Received);
+    public void Start() => Process = new NodeProcess(config, OnReport);
 
     /// <summary>Refuses a command or a read mode that the submission lacks.</summary>
     /// <exception cref="InputException">The submission lacks it.</exception>
@@ -33,13 +43,14 @@ internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonito
         lock (monitor.Gate)
         {
             int client = IdleClient();
-            var answer = _pending[client] = new TaskCompletionSource<Operation>(TaskCreationOptions.RunContinuationsAsynchronously);
+            var answer = _pendingOperations[client] =
+                new TaskCompletionSource<Operation>(TaskCreationOptions.RunContinuationsAsynchronously);
             Process?.Send(new NodeOrder(Operation: operation with { Client = client }));
             return answer.Task;
         }
     }
 
-    /// <summary>Starts or ends the load.</summary>
+    /// <summary>Sends an order that has no reply to wait for: the start or the end of a load test.</summary>
     public void Send(NodeOrder order)
     {
         lock (monitor.Gate) Process?.Send(order);
@@ -53,8 +64,9 @@ internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonito
         lock (monitor.Gate)
         {
             int id = client ?? IdleClient();
-            if (_calls.ContainsKey(id)) throw new InputException($"session {id} is still waiting for an answer; choose another one");
-            var reply = _calls[id] = new TaskCompletionSource<CommandReply>(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (_pendingCommands.ContainsKey(id))
+                throw new InputException($"session {id} is still waiting for an answer; choose another one");
+            var reply = _pendingCommands[id] = new TaskCompletionSource<CommandReply>(TaskCreationOptions.RunContinuationsAsynchronously);
             Process?.Send(new NodeOrder(Call: call, Client: id));
             return reply.Task;
         }
@@ -62,13 +74,15 @@ internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonito
 
     private int IdleClient()
     {
-        int client = Enumerable.Range(0, count).FirstOrDefault(id => !_pending.ContainsKey(id) && !_calls.ContainsKey(id), -1);
+        int client = Enumerable.Range(0, count)
+            .FirstOrDefault(id => !_pendingOperations.ContainsKey(id) && !_pendingCommands.ContainsKey(id), -1);
         return client >= 0
             ? client
             : throw new InputException($"{count} operations are still waiting for an answer; restart or reconnect the servers first");
     }
 
-    private void Received(NodeProcess process, NodeReport? report)
+    // Runs on the thread that reads the process's reports. A null report means that the process has ended.
+    private void OnReport(NodeProcess process, NodeReport? report)
     {
         List<Operation> loadOperations = [];
         lock (monitor.Gate)
@@ -77,11 +91,11 @@ internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonito
             if (report is null)
             {
                 monitor.NoteFailure("a client", process);
-                foreach (var answer in _pending.Values) answer.TrySetCanceled();
-                foreach (var call in _calls.Values) call.TrySetCanceled();
-                _pending.Clear();
-                _calls.Clear();
-                // Clients that failed at the start would fail again.
+                foreach (var answer in _pendingOperations.Values) answer.TrySetCanceled();
+                foreach (var call in _pendingCommands.Values) call.TrySetCanceled();
+                _pendingOperations.Clear();
+                _pendingCommands.Clear();
+                // Restart the process, unless it died before it was ready, because it would then only die again.
                 Process = null;
                 if (process.IsReady) Start();
             }
@@ -89,14 +103,15 @@ internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonito
             {
                 foreach (var operation in operations)
                 {
-                    // If the operation never returned, its process is about to end and will report the reason.
-                    if (!_pending.TryGetValue(operation.Client, out var answer)) loadOperations.Add(operation);
-                    else if (operation.Return is not null && _pending.Remove(operation.Client)) answer.SetResult(operation);
+                    // An awaited operation is reported without a return time only when the process is about to end. It stays pending, and
+                    // is cancelled above once the process has ended.
+                    if (!_pendingOperations.TryGetValue(operation.Client, out var answer)) loadOperations.Add(operation);
+                    else if (operation.Return is not null && _pendingOperations.Remove(operation.Client)) answer.SetResult(operation);
                 }
             }
             else if (report.Reply is { } reply)
             {
-                if (_calls.Remove(report.Client, out var call)) call.SetResult(reply);
+                if (_pendingCommands.Remove(report.Client, out var call)) call.SetResult(reply);
             }
             else
             {

@@ -2,35 +2,40 @@ using System.Diagnostics;
 
 namespace Labs.Grader.Running;
 
-/// <summary>Receives the reports that servers and clients have in common, and lets a thread wait for them.</summary>
-/// <remarks>Callers hold <see cref="Gate"/>.</remarks>
+/// <summary>Holds the lock and the failure state that all processes of a <see cref="RunningService"/> share, and lets a thread wait until
+/// their reports make a condition true.</summary>
+/// <remarks>This is a monitor in the sense of a lock with a condition variable. Each child process's reports arrive on a thread of their
+/// own, which applies them here and wakes <see cref="WaitUntil"/>. Callers of all methods must hold <see cref="Gate"/>.</remarks>
 /// <param name="print">Receives messages about the run, one line at a time.</param>
 internal sealed class ServiceMonitor(Action<string> print)
 {
-    private static readonly TimeSpan CancelPeriod = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan CancellationCheckPeriod = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The lock for the state of all processes of the service.</summary>
     public object Gate { get; } = new();
 
-    /// <summary>The reason why the first process ended by itself; null if none has.</summary>
+    /// <summary>Why a process has ended unexpectedly; null if none has. Only the first reason is kept.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>The same for the first process that the machine has ended.</summary>
+    /// <summary>Like <see cref="Failure"/>, but only for ends that are the machine's fault rather than the submission's.</summary>
     public string? MachineFault { get; private set; }
 
-    /// <summary>Whether all processes have started. Only later failures are printed.</summary>
+    /// <summary>Whether the service has finished starting. An earlier failure is not printed, because the start throws it
+    /// instead.</summary>
     public bool HasStarted { get; set; }
 
-    /// <summary>Whether the service was ended, so that reports are ignored.</summary>
+    /// <summary>Whether the service has been shut down, so that further reports must be ignored.</summary>
     public bool IsOver { get; set; }
 
+    /// <summary>Applies a report to its process, and wakes the waiting threads.</summary>
+    /// <param name="name">The process's name in messages, such as <c>server 1</c>.</param>
     public void Take(string name, NodeProcess process, NodeReport report)
     {
         process.Take(report, name, print);
         Monitor.PulseAll(Gate);
     }
 
-    /// <summary>Notes that a process has ended by itself.</summary>
+    /// <summary>Records that a process has ended unexpectedly, disposes of it, and wakes the waiting threads.</summary>
     public void NoteFailure(string name, NodeProcess process)
     {
         var (reason, isOfMachine) = process.Explain(name);
@@ -42,9 +47,10 @@ internal sealed class ServiceMonitor(Action<string> print)
     }
 
     /// <summary>Waits for a condition, and returns whether it came true in time.</summary>
+    /// <remarks>The lock is released while waiting, so any shared state may have changed afterwards.</remarks>
     public bool WaitUntil(Func<bool> condition, TimeSpan limit, CancellationToken cancel)
     {
-        for (long start = Stopwatch.GetTimestamp(); ; Monitor.Wait(Gate, CancelPeriod))
+        for (long start = Stopwatch.GetTimestamp(); ; Monitor.Wait(Gate, CancellationCheckPeriod))
         {
             cancel.ThrowIfCancellationRequested();
             if (condition()) return true;

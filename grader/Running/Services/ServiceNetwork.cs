@@ -2,12 +2,17 @@ using Labs.Simulation;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The cuts between the servers of a running service. All members are thread-safe.</summary>
-/// <param name="processes">The current process of each server; null while it is down.</param>
+/// <summary>Partitions the network between the real server processes of <c>labs run</c>.</summary>
+/// <remarks>No real link is touched. Instead, this class keeps the set of cut links, and sends each server the list of the peers whose
+/// messages it must drop. Clients still reach every server. All members are thread-safe.</remarks>
+/// <param name="addresses">The address of each server, by number.</param>
+/// <param name="processes">A live view of each server's current process, which is null while the server is down.</param>
 internal sealed class ServiceNetwork(IReadOnlyList<string> addresses, IReadOnlyList<NodeProcess?> processes, ServiceMonitor monitor)
 {
+    // Each cut is stored in both directions.
     private readonly HashSet<(int From, int To)> _cuts = [];
 
+    /// <summary>Lists the servers that the given server can't reach, in ascending order.</summary>
     public int[] CutOff(int server)
     {
         lock (monitor.Gate) return [.. _cuts.Where(cut => cut.From == server).Select(cut => cut.To).Order()];
@@ -16,7 +21,9 @@ internal sealed class ServiceNetwork(IReadOnlyList<string> addresses, IReadOnlyL
     public string[] AddressesCutOff(int server) => [.. CutOff(server).Select(other => addresses[other])];
 
     /// <summary>Drops all messages between the servers of each pair.</summary>
-    /// <remarks>It waits until all servers have confirmed the cuts, so that no later message passes.</remarks>
+    /// <remarks>The method waits, for at most <see cref="TimeLimits.Cut"/>, until the servers have confirmed the cuts, so that no later
+    /// message passes.</remarks>
+    /// <param name="endsOthers">Whether to restore all links that are not among the pairs.</param>
     public void Cut(IEnumerable<(int One, int Other)> pairs, bool endsOthers = false)
     {
         lock (monitor.Gate)
@@ -24,10 +31,12 @@ internal sealed class ServiceNetwork(IReadOnlyList<string> addresses, IReadOnlyL
             if (endsOthers) _cuts.Clear();
             foreach (var (one, other) in pairs) _cuts.UnionWith([(one, other), (other, one)]);
             for (int i = 0; i < processes.Count; i++) processes[i]?.Send(new NodeOrder(CutOff: AddressesCutOff(i)));
-            monitor.WaitUntil(() => !Enumerable.Range(0, processes.Count).Any(IsBehind), TimeLimits.Cut, CancellationToken.None);
+            monitor.WaitUntil(
+                () => !Enumerable.Range(0, processes.Count).Any(IsConfirmationPending), TimeLimits.Cut, CancellationToken.None);
         }
     }
 
-    private bool IsBehind(int server) =>
+    // A server that is down, starting or paused can't confirm now, so it is not waited for.
+    private bool IsConfirmationPending(int server) =>
         processes[server] is { IsReady: true, IsPaused: false } process && !process.CutOff.ToHashSet().SetEquals(AddressesCutOff(server));
 }

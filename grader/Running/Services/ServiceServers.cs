@@ -3,9 +3,13 @@ using Labs.Testing;
 
 namespace Labs.Grader.Running;
 
-/// <summary>The processes of a service's servers and coordinators, with what they have reported.</summary>
-/// <remarks>Callers hold <see cref="ServiceMonitor.Gate"/>.</remarks>
-/// <param name="printLeader">Called for each new leader.</param>
+/// <summary>Starts and kills the server processes of a <see cref="RunningService"/>, and keeps track of what they report, such as who
+/// leads.</summary>
+/// <remarks>A server, which here includes coordinators such as a view service, keeps its number and its disk across restarts, but gets a
+/// new <see cref="NodeProcess"/> each time. Callers must hold <see cref="ServiceMonitor.Gate"/>, because reports arrive on other
+/// threads.</remarks>
+/// <param name="config">The settings that all processes have in common.</param>
+/// <param name="printLeader">Receives a line of text about each new leader.</param>
 internal sealed class ServiceServers(
     NodeConfig config, ServerNumbers numbers, DiskFolder disks, ServiceMonitor monitor, Action<string> printLeader)
 {
@@ -26,12 +30,13 @@ internal sealed class ServiceServers(
     public NodeProcess ProcessOf(int server) => _processes[server] ?? throw new InputException($"{numbers.Name(server)} is down");
 
     /// <summary>Starts a server from its disk, and doesn't wait until it is ready.</summary>
+    /// <param name="cutOff">The addresses of the servers that it must not reach, because of a network partition.</param>
     public void Start(int server, string[] cutOff)
     {
         _everStarted.Add(server);
         string address = numbers.Addresses[server];
         var serverConfig = config with { Address = address, Disk = disks.Of(address), CutOff = cutOff };
-        _processes[server] = new NodeProcess(serverConfig, (process, report) => Received(server, process, report));
+        _processes[server] = new NodeProcess(serverConfig, (process, report) => OnReport(server, process, report));
     }
 
     /// <summary>Kills servers, and returns their processes, which the caller must dispose of.</summary>
@@ -45,11 +50,12 @@ internal sealed class ServiceServers(
     }
 
     // Runs on the thread that reads the process's reports. A null report means that the process has ended.
-    private void Received(int server, NodeProcess process, NodeReport? report)
+    private void OnReport(int server, NodeProcess process, NodeReport? report)
     {
         lock (monitor.Gate)
         {
-            // Reports of a killed process are ignored.
+            // A process that was killed on purpose is no longer in _processes. Ignore its late reports, and don't take its end for a
+            // failure.
             if (monitor.IsOver || _processes[server] != process) return;
             if (report is null)
             {
@@ -58,7 +64,7 @@ internal sealed class ServiceServers(
             }
             else if (report.Status is { } status)
             {
-                TakeStatus(server, process, status);
+                UpdateStatus(server, process, status);
             }
             else
             {
@@ -67,9 +73,9 @@ internal sealed class ServiceServers(
         }
     }
 
-    private void TakeStatus(int server, NodeProcess process, ServerStatus status)
+    private void UpdateStatus(int server, NodeProcess process, ServerStatus status)
     {
-        // A leader's status also changes with its members, which is not worth a line unless its text changes.
+        // Print a line when a server becomes the leader, or a leader's text changes. A change of only its member list is not worth one.
         bool isNewLeaderText = status.IsLeader && (status.Text != process.Status?.Text || !process.Status.IsLeader);
         if (isNewLeaderText) printLeader($"{numbers.Name(server)} {PlainText.Line(status.Text)}");
         // A deposed leader may not know it yet, so only the highest term counts.
