@@ -6,59 +6,66 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The compiler's answers to earlier commands of this user, with one file for each job.</summary>
-/// <remarks>A file's name is a hash of the job and of the grader's program, so a file is never out of date. A missing, damaged or
-/// unwritable file only costs the time to compile. But an answer is trusted: a student who could plant one would have forbidden code pass
-/// the check. So the folder must be private to the user, and callers must not use a cache that <see cref="CameWith"/> a
-/// submission.</remarks>
-/// <param name="bytesMax">The size above which the files that were used longest ago are deleted.</param>
+/// <summary>A per-user disk cache of compile results, so that a command need not compile and check unchanged sources again.</summary>
+/// <remarks>
+/// <para>Each <see cref="CompileJob"/> gets one file, named after a hash of the job and of the grader's own binaries, so an entry never
+/// goes stale. A missing, damaged or unwritable file only costs the time to compile again.</para>
+/// <para>A cached result is trusted, and its checksum detects only damage, not forgery. A student who could plant an entry would get
+/// forbidden code past the check. So the folder must be private to the user, and callers must not use a cache that <see cref="CameWith"/> a
+/// submission.</para>
+/// </remarks>
+/// <param name="bytesMax">The total size above which the least recently used entries are deleted.</param>
 internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024)
 {
-    /// <summary>The environment variable that names another folder for the cache, or turns it off.</summary>
+    /// <summary>The environment variable that moves the cache to an absolute path, or disables it with <c>off</c>.</summary>
     public const string Variable = "LABS_CACHE";
 
     private const string Extension = ".checked";
 
-    // Systems limit the path of a socket to a little more than this number of bytes.
+    // Operating systems limit the path of a Unix domain socket to a little more than this many bytes.
     private const int SocketPathMax = 100;
 
-    // No compiler runs for a kept answer, so it must not lower the features of the sandbox that the command's workers have.
+    // A grade reports only the sandbox features that both the compiler and the workers had. On a cache hit no compiler runs, so the result
+    // claims all features, and only the workers' sandbox counts.
     private const SandboxFeatures AllSandboxFeatures = ~SandboxFeatures.None;
     private const UnixFileMode OnlyOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    /// <summary>The grader whose answers these are.</summary>
+    /// <summary>The grader's own binaries, whose hash is part of every key.</summary>
     public ProgramFiles Program { get; init; } = ProgramFiles.Own;
 
-    /// <summary>The path at which the <see cref="CompilerServer"/> of this program listens; null if it can't have one.</summary>
-    /// <remarks>On Windows, a running program can't be replaced or deleted, so no process stays.</remarks>
+    /// <summary>The socket path for the <see cref="CompilerServer"/> of this build of the grader; null on Windows, or if the path would be
+    /// too long.</summary>
+    /// <remarks>Windows can't replace or delete a running program, so the grader leaves no background process there.</remarks>
     public string? ServerSocket
     {
         get
         {
             if (OperatingSystem.IsWindows()) return null;
-            // Several machines may share a home folder.
+            // The machine's name is included because several machines may share a home folder.
             byte[] hash = HMACSHA256.HashData(Program.Hash, Encoding.UTF8.GetBytes($"{Environment.MachineName} {Program.Times}"));
             string path = Path.Combine(folder, Convert.ToHexStringLower(hash.AsSpan(0, 8)));
             return Encoding.UTF8.GetByteCount(path) <= SocketPathMax ? path : null;
         }
     }
 
-    /// <summary>Finds the user's cache; returns null if there is no place for one, or if it is turned off.</summary>
+    /// <summary>Locates the current user's cache; returns null if it is disabled, or if there is no place for it.</summary>
+    /// <param name="variable">Looks up an environment variable.</param>
     public static CheckCache? OfUser(Func<string, string?> variable)
     {
         string? caches = variable(Variable) is { Length: > 0 } given ? given : StandardFolder(variable);
-        // This refuses 'off', and other relative paths, which could lead into a submission.
+        // Requiring an absolute path rejects 'off', and also any other relative path, which could lead into a submission.
         return caches is not null && Path.IsPathFullyQualified(caches) ? new CheckCache(Path.Combine(caches, "checked")) : null;
     }
 
-    /// <summary>Whether the cache lies in a submission, or in a repository that contains the submission.</summary>
-    /// <remarks>This happens, for example, in a container that has the student's repository as its home folder.</remarks>
+    /// <summary>Whether the cache lies inside a submission or a repository around it, so that the student may have supplied its
+    /// files.</summary>
+    /// <remarks>This happens, for example, in a container whose home folder is the student's repository.</remarks>
     /// <param name="submission">The submission's folder.</param>
     /// <param name="labs">The names of the course's labs.</param>
     public bool CameWith(string submission, IReadOnlyList<string> labs) =>
         EnclosingRepositories.Of(submission, labs).Prepend(submission).Any(uploaded => RealPath.IsIn(folder, uploaded));
 
-    /// <summary>Returns the answer to a job; null if it has not been kept.</summary>
+    /// <summary>Returns the cached result of a job; null if there is no usable entry.</summary>
     public CompileReport? Find(CompileJob job)
     {
         try
@@ -66,13 +73,14 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
             byte[] key = KeyOf(job);
             string path = PathOf(key);
             if (!File.Exists(path) || !IsPrivate()) return null;
-            // A file has a checksum, and then the answer as JSON.
+            // An entry consists of a checksum, followed by the report as JSON.
             byte[] file = File.ReadAllBytes(path);
             byte[] content = file[Math.Min(SHA256.HashSizeInBytes, file.Length)..];
             if (!file.AsSpan().StartsWith(HMACSHA256.HashData(key, content))) return null;
+            // Trim treats the write time as the time of last use.
             File.SetLastWriteTimeUtc(path, DateTime.UtcNow);
             var report = JsonSerializer.Deserialize(content, CompilerJson.Default.CompileReport);
-            return report?.Submission is { } kept ? new CompileReport(kept with { Sandbox = AllSandboxFeatures }) : report;
+            return report?.Submission is { } cached ? new CompileReport(cached with { Sandbox = AllSandboxFeatures }) : report;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -80,7 +88,8 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
         }
     }
 
-    /// <summary>Keeps the answer to a job, unless the machine or its limits have decided it.</summary>
+    /// <summary>Caches a job's result if it is a success or a compile error. Other failures, such as running out of time, may depend on the
+    /// machine, and are not cached.</summary>
     public void Keep(CompileJob job, CompileReport report)
     {
         bool dependsOnlyOnJob = report.Submission is not null || report.Refused is not null;
@@ -90,9 +99,9 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
         {
             byte[] key = KeyOf(job);
             byte[] content = JsonSerializer.SerializeToUtf8Bytes(report, CompilerJson.Default.CompileReport);
-            byte[] signed = [.. HMACSHA256.HashData(key, content), .. content];
-            // With this extension, what a killed command leaves is deleted like any old file.
-            OutputFile.Replace(PathOf(key), file => file.Write(signed), $".{Path.GetRandomFileName()}{Extension}");
+            byte[] entry = [.. HMACSHA256.HashData(key, content), .. content];
+            // The temporary file gets the same extension as an entry, so that Trim eventually deletes it if this command is killed.
+            OutputFile.Replace(PathOf(key), file => file.Write(entry), $".{Path.GetRandomFileName()}{Extension}");
             Trim();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -101,8 +110,9 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
         }
     }
 
-    /// <summary>Creates the folder if it is missing, and returns whether it can be used.</summary>
-    /// <remarks>It can't if the grader was rebuilt while this command ran: a new compiler's answers don't belong to the old hash.</remarks>
+    /// <summary>Creates the folder if it is missing, and returns whether results may be stored there.</summary>
+    /// <remarks>The folder must be private, and the grader must not have been rebuilt while this command ran. Otherwise the new compiler's
+    /// results would be stored under the old hash.</remarks>
     public bool TryPrepare()
     {
         try
@@ -129,8 +139,9 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
 
     private string PathOf(byte[] key) => Path.Combine(folder, Convert.ToHexStringLower(key) + Extension);
 
-    // Someone else may have made the folder, for example in /tmp. Git and archives create folders that others can read.
-    // Only root can open such a folder of another user.
+    // Accept only mode 700. Someone else may have created the folder, for example in /tmp, and folders that come from Git or from an
+    // archive are readable by others. The mode is enough for an ordinary user, who can't open another user's private folder. Root can, so
+    // root must also check the owner.
     private bool IsPrivate() => OperatingSystem.IsWindows()
         || ((File.GetUnixFileMode(folder) & ~UnixFileMode.SetGroup) == OnlyOwner
             && (!Environment.IsPrivilegedProcess || FileOwner.IsRoot(folder)));

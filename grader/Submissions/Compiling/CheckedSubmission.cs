@@ -3,28 +3,33 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>A submission that was read, compiled and checked against the rules.</summary>
-/// <param name="Files">The number of its files.</param>
-/// <param name="Images">The lab's assembly, then those of the labs that it builds on.</param>
+/// <summary>The result of compiling a submission and checking it for forbidden code: its assemblies, and what to tell the
+/// student.</summary>
+/// <remarks>It is sent from the compiler's process and cached as JSON, so it must hold only serializable data.</remarks>
+/// <param name="Files">The number of submitted source files.</param>
+/// <param name="SourceHash">The hash of those files; empty for a student's own tests.</param>
+/// <param name="Images">The lab's assembly, followed by those of the lower labs that it builds on. For a student's own tests, the tests'
+/// assembly comes first.</param>
 /// <param name="Violations">The broken rules. If there are any, the submission must not run.</param>
 internal sealed record CheckedSubmission(
     int Files, string SourceHash, IReadOnlyList<SubmissionAssembly> Images, IReadOnlyList<SourceProblem> Violations)
 {
-    /// <summary>The warnings of the compiler and the analyzers, which change no result.</summary>
+    /// <summary>The warnings of the compiler and the analyzers. They don't affect the grade.</summary>
     public IReadOnlyList<SourceProblem> Warnings { get; init; } = [];
 
-    /// <summary>The submitted files as they were compiled, in UTF-8: a list for the lab, then one for each lower lab.</summary>
+    /// <summary>The files as they were compiled, in UTF-8: one list for the lab, then one for each submitted lower lab.</summary>
     public IReadOnlyList<IReadOnlyList<SourceFile>> Sources { get; init; } = [];
 
-    /// <summary>The hashes that earlier releases may have stored for the same files.</summary>
+    /// <summary>The hashes that early releases of Labs, which treated line ends differently, may have stored for the same files.</summary>
     public IReadOnlyList<string> FormerHashes { get; init; } = [];
 
-    /// <summary>Explanations of how the submission was read, if it was ambiguous.</summary>
+    /// <summary>Remarks for the student on how the submission was read, for example that missing files came from the starter
+    /// code.</summary>
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>Whether the sources are a student's own tests, and have plain tests, which were left out.</summary>
+    /// <summary>For a student's own tests: whether they include plain unit tests, which the grader leaves out.</summary>
     public bool HasUnitTests { get; init; }
 
-    /// <summary>The sandbox of the compiler; none if it ran in the grader's process.</summary>
+    /// <summary>The protections that the compiler's process had; none if the compiler ran in the grader's own process.</summary>
     public SandboxFeatures Sandbox { get; init; }
 }

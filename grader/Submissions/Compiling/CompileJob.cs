@@ -1,42 +1,45 @@
 namespace Labs.Grader.Submissions;
 
-/// <summary>All that the compiler needs, so that it opens no file of the course or of a submission.</summary>
-/// <remarks>The same job always gets the same answer from the same grader.</remarks>
-/// <param name="Labs">The sources of the lab, then those of the labs that it builds on. For a student's tests, the list has only
-/// the lab's own sources, or is empty.</param>
-/// <param name="Contracts">The assemblies that the suite shares with submissions.</param>
+/// <summary>A self-contained request to the compiler's process, which is sandboxed and opens no file of the course or of a
+/// submission.</summary>
+/// <remarks>The serialized job also determines its key in <see cref="CheckCache"/>. So any input that can affect the result, apart from the
+/// grader itself, must be part of the job.</remarks>
+/// <param name="Labs">The sources of the lab, followed by those of the lower labs that it builds on. When a student's own tests are
+/// compiled, the list holds only the lab's sources, or is empty.</param>
+/// <param name="Contracts">The assemblies with the lab's interfaces, which the submission implements and the tests call.</param>
 internal sealed record CompileJob(CompileKind Kind, IReadOnlyList<LabSources> Labs, IReadOnlyList<byte[]> Contracts)
 {
     /// <summary>The student's tests; null unless the kind is <see cref="CompileKind.MyTests"/>.</summary>
     public TestSources? Tests { get; init; }
 }
 
-/// <summary>A student's tests, and the assembly of the suite that they use.</summary>
+/// <summary>A student's own tests, and the assembly of the lab's test suite, which they are compiled against.</summary>
 internal sealed record TestSources(LabSources Sources, byte[] Suite);
 
 /// <summary>The kind of the sources in a <see cref="CompileJob"/>.</summary>
 internal enum CompileKind
 {
-    /// <summary>A submission for the simulation, which needs the step budget.</summary>
+    /// <summary>A submission that will run in the simulator. It is instrumented so that endless loops can be stopped.</summary>
     Simulated,
 
-    /// <summary>A submission for real processes.</summary>
+    /// <summary>A submission that will run as real processes, without instrumentation.</summary>
     Real,
 
-    /// <summary>A copy of a checked submission, with a planted bug.</summary>
+    /// <summary>A copy of an already checked submission, into which Labs has planted a bug for an exercise.</summary>
     ChangedCopy,
 
     /// <summary>A student's own tests.</summary>
     MyTests,
 }
 
-/// <summary>The sources of one assembly.</summary>
+/// <summary>The sources of one assembly, with the information needed to explain or repair missing code.</summary>
 internal sealed record LabSources(string Lab, string Assembly, IReadOnlyList<SourceFile> Files)
 {
-    /// <summary>Whether they are the reference solution, and not the student's.</summary>
+    /// <summary>Whether these sources are the instructor's reference solution instead of the student's code.</summary>
     public bool IsReference { get; init; }
 
-    /// <summary>The files of the skeleton that the submission lacks. One is added if a compile error quotes its name.</summary>
+    /// <summary>The files of the lab's starter code that the submission lacks. Such a file is added if a compile error quotes its
+    /// name.</summary>
     public IReadOnlyList<SourceFile> FallbackFiles { get; init; } = [];
 
     /// <inheritdoc cref="SubmissionSources.Note"/>
@@ -45,7 +48,8 @@ internal sealed record LabSources(string Lab, string Assembly, IReadOnlyList<Sou
     /// <inheritdoc cref="SubmissionSources.Links"/>
     public IReadOnlyList<string> Links { get; init; } = [];
 
-    /// <summary>The error for a file that the project file takes from outside; null if there is none.</summary>
+    /// <summary>A prepared error, in case the student's project file links to a source file outside <c>src</c>; otherwise null.</summary>
+    /// <remarks>The grader doesn't compile linked files, so this error is shown in place of errors about unknown names.</remarks>
     public SourceProblem? LinkedFile { get; init; }
 
     public static SourceFile[] SubmittedFiles(IEnumerable<LabSources> labs) =>

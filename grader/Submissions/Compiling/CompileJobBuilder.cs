@@ -1,13 +1,14 @@
 namespace Labs.Grader.Submissions;
 
-/// <summary>Reads the files of one submission, and makes a <see cref="CompileJob"/> of them.</summary>
-/// <param name="Contracts">The assemblies that the lab's suite shares with submissions.</param>
+/// <summary>Reads a submission and the lab's interfaces into a <see cref="CompileJob"/>, because the sandboxed compiler can't open those
+/// files itself.</summary>
+/// <param name="Contracts">The paths of the assemblies with the lab's interfaces.</param>
 internal sealed record CompileJobBuilder(SubmissionChoice Choice, string Lab, IReadOnlyList<string> Contracts)
 {
-    /// <summary>Whether to add the step budget, which the simulation needs.</summary>
+    /// <summary>Whether to instrument the code for the simulator, so that endless loops can be stopped; false for real processes.</summary>
     public bool IsSimulated { get; init; } = true;
 
-    /// <summary>Returns the job, and the folder to which the paths of its files are relative, if there is one.</summary>
+    /// <summary>Returns the job, and the folder to which its source paths are relative, which is null for an archive.</summary>
     /// <exception cref="InputException">The submission is missing or invalid.</exception>
     public (CompileJob Job, string? Root) Build()
     {

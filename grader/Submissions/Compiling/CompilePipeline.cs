@@ -5,18 +5,21 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The work of the compiler's process: it compiles each lab, checks the student's code against the rules, and weaves the
-/// assemblies for the simulation.</summary>
+/// <summary>Turns the sources of a <see cref="CompileJob"/> into assemblies that are ready to run, and finds the rules they
+/// break.</summary>
+/// <remarks>Each lab is compiled into its own assembly, and the student's code is checked for forbidden APIs and constructs. For the
+/// simulator, the assemblies are then <i>woven</i>: instrumented so that endless loops can be stopped. This code runs in the compiler's
+/// sandboxed process, so all of the course's and the student's files must come with the job.</remarks>
 internal static class CompilePipeline
 {
-    private static string Api => typeof(INode).Assembly.Location;
+    private static string FrameworkPath => typeof(INode).Assembly.Location;
 
-    /// <summary>Checks the sources of a job.</summary>
-    /// <exception cref="InputException">They don't compile.</exception>
+    /// <summary>Compiles and checks the sources of a job. Broken rules are reported in the result, and not thrown.</summary>
+    /// <exception cref="InputException">The sources don't compile.</exception>
     public static CheckedSubmission Run(CompileJob job) => job.Kind switch
     {
         CompileKind.MyTests => MyTestsCheck.Run(job),
-        CompileKind.ChangedCopy => CheckChanged(job),
+        CompileKind.ChangedCopy => CheckChangedCopy(job),
         _ => CheckSubmission(job),
     };
 
@@ -32,7 +35,8 @@ internal static class CompilePipeline
         return new CheckedSubmission(
             files.Length,
             SourceHash.Of(files),
-            job.Kind == CompileKind.Simulated ? Subject.AddUnoptimized(Weave(job, images), [Api], job.Contracts) : images,
+            // Each woven assembly also gets an unoptimized copy, whose stack traces are exact.
+            job.Kind == CompileKind.Simulated ? Subject.AddUnoptimized(Weave(job, images), [FrameworkPath], job.Contracts) : images,
             [.. findings.SelectMany(lab => lab.Violations).OrderBy(found => found.Location)])
         {
             Warnings = [.. findings.SelectMany(lab => lab.Warnings), .. submitted.SelectMany(lab => lab.Warnings)],
@@ -42,31 +46,34 @@ internal static class CompilePipeline
         };
     }
 
-    // The analyzers have seen the original. The assembly is checked again, because a change can bring dead code to life.
-    private static CheckedSubmission CheckChanged(CompileJob job)
+    // Checks a copy of a submission with a planted bug. The source analyzers are skipped, because they have already seen the original. The
+    // assembly must be checked again, because the change can activate dead code that the compiler left out of the original.
+    private static CheckedSubmission CheckChangedCopy(CompileJob job)
     {
         var lab = job.Labs.Single();
-        var compiled = RoslynCompiler.Compile(lab.Assembly, lab.Files, [Api], job.Contracts);
+        var compiled = RoslynCompiler.Compile(lab.Assembly, lab.Files, [FrameworkPath], job.Contracts);
         var violations = AssemblyRules.Check(compiled, BanList.Read(), AllowList.Read());
         return new CheckedSubmission(
             lab.Files.Count, SourceHash.Of(lab.Files), Weave(job, [compiled.Image]), [.. violations.Select(found => found.Problem)]);
     }
 
+    // The extension filters out the implicit usings, which the grader adds as a source of its own.
     private static IReadOnlyList<SourceFile> SourcesOf(CompiledSubmission compiled) =>
     [
         .. compiled.Compilation.SyntaxTrees.Where(tree => tree.FilePath.EndsWith(".cs", StringComparison.OrdinalIgnoreCase))
             .Select(tree => new SourceFile(tree.FilePath, Encoding.UTF8.GetBytes(tree.ToString()))),
     ];
 
-    // A missing file of the skeleton is replaced by the original, so that only the parts that need it lose points.
-    // For example, an error about 'LogEntry' adds the skeleton's LogEntry.cs, whose own errors may add more files.
+    // A student may have left out a file of the starter code (the skeleton). Filling in the original lets the rest compile, so that only
+    // the parts of the lab that need the file lose points. For example, an error about 'LogEntry' adds the skeleton's LogEntry.cs, whose
+    // own errors may add more files.
     private static SubmittedLab CompileSubmitted(CompileJob job, LabSources lab)
     {
         List<SourceFile> files = [.. lab.Files];
         CompileErrors? errorsAsSubmitted = null;
         while (true)
         {
-            if (RoslynCompiler.TryCompile(lab.Assembly, files, [Api], job.Contracts, out var errors) is { } compiled)
+            if (RoslynCompiler.TryCompile(lab.Assembly, files, [FrameworkPath], job.Contracts, out var errors) is { } compiled)
                 return new SubmittedLab(compiled, [.. NotesOn(lab, files, compiled)]);
 
             // If the skeleton doesn't help, the student sees the errors of the files that were submitted.
@@ -74,7 +81,8 @@ internal static class CompilePipeline
             var unusedSkeleton = lab.FallbackFiles.Except(files);
             var needed = unusedSkeleton.Where(file => errors!.QuoteName(Path.GetFileNameWithoutExtension(file.Path))).ToList();
             if (needed.Count == 0)
-                throw new InputException(errorsAsSubmitted!.Describe("the submission", linkedFile: lab.LinkedFile) + LinksOf(lab));
+                throw new InputException(errorsAsSubmitted!.Describe("the submission", linkedFile: lab.LinkedFile)
+                    + DescribeSkippedLinks(lab));
             files.AddRange(needed);
         }
     }
@@ -87,17 +95,17 @@ internal static class CompilePipeline
         if (compiled.EncodingNote is { } advice) yield return advice;
     }
 
-    // The missing code may be in a linked file, which was not read.
-    private static string LinksOf(LabSources lab) =>
+    // The code that the compiler misses may be behind a symbolic link, so name the links that were skipped.
+    private static string DescribeSkippedLinks(LabSources lab) =>
         lab.Links.Count == 0 ? "" : $"\nnot read, because symbolic links are not followed: {string.Join(", ", lab.Links)}";
 
     // An error in the reference solution is not the student's fault, and its code is secret.
     private static CompiledSubmission CompileReference(CompileJob job, LabSources lab) =>
-        RoslynCompiler.TryCompile(lab.Assembly, lab.Files, [Api], job.Contracts, out var errors)
+        RoslynCompiler.TryCompile(lab.Assembly, lab.Files, [FrameworkPath], job.Contracts, out var errors)
         ?? throw new GraderException($"the reference solution of {lab.Lab} can't be used: {errors!.Describe("it", showsCode: false)}");
 
     private static IReadOnlyList<SubmissionAssembly> Weave(CompileJob job, IReadOnlyList<SubmissionAssembly> images) =>
-        Subject.Weave(images, [typeof(StepBudget).Assembly.Location, Api], job.Contracts);
+        Subject.Weave(images, [typeof(StepBudget).Assembly.Location, FrameworkPath], job.Contracts);
 
     private sealed record SubmittedLab(CompiledSubmission Compiled, IReadOnlyList<string> Notes);
 }

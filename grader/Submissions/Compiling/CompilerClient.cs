@@ -2,42 +2,46 @@ using Labs.Grader.Processes;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The grader's way to compile a submission and to check it for forbidden code, in a separate process.</summary>
+/// <summary>Compiles a submission and checks it for forbidden code, in a separate process that protects the grader.</summary>
 /// <remarks>
-/// <para>In <c>Submissions</c>, <see cref="LabCatalog"/> finds the lab, <see cref="SubmissionLocator"/> finds the student's files, and
-/// <see cref="CompileJobBuilder"/> reads them. This class sends their content to a process that runs <see cref="CompilePipeline"/>. That
-/// process has limits, because hostile sources can crash a compiler: sixty thousand nested parentheses overflow Roslyn's stack. It can't
-/// read any submission by itself, and never loads a student's code.</para>
-/// <para>A submission is checked twice (<see cref="Verifier"/>). Its sources get the same analyzers and the same list of banned APIs as in
-/// the student's own build, so the errors are the same. And its assembly may use only those parts of .NET that <c>AllowedTypes.txt</c>
-/// lists, because a list of bans covers only the APIs that its author thought of.</para>
-/// <para>For a student, the process stays alive between commands (<see cref="CompilerServer"/>). The SDK's precompiled Roslyn would save
-/// less time, and a grade would then depend on the SDK's version.</para>
-/// <para>A change must preserve this: the same sources compile to the same program, or old results could no longer be verified. So if the
-/// student's own build differs from the grader's, change the student's build.</para>
-/// <para>To explain a compile error, add its help to <see cref="CompileHints"/>, and a case to <c>CompileErrorTests</c>. If it causes other
-/// errors, let <see cref="CompileErrors"/> hide those.</para>
+/// <para>The input is a job with the content of the student's files, which <see cref="CompileJobBuilder"/> has read after
+/// <see cref="LabCatalog"/> found the lab and <see cref="SubmissionLocator"/> found the files. This class sends the job to a process that
+/// runs <see cref="CompilePipeline"/>. That process has time and memory limits, because hostile sources can crash a compiler: sixty
+/// thousand nested parentheses overflow Roslyn's stack. It can't read any submission by itself, and never loads a student's code.</para>
+/// <para>A submission is checked twice (<see cref="Verifier"/>). Its sources go through the same analyzers and list of banned APIs as in
+/// the student's own build, so the errors are the same. In addition, its assembly may use only the parts of .NET that
+/// <c>AllowedTypes.txt</c> lists, because a deny list covers only the APIs that its author thought of.</para>
+/// <para>To save time, this class tries the cache first, then a compiler that stays alive between a student's commands
+/// (<see cref="CompilerServer"/>), and only then starts its own process. Using the SDK's precompiled Roslyn instead would save less time,
+/// and would make a grade depend on the SDK's version.</para>
+/// <para>The same sources must always compile to the same program, or old results could no longer be verified. So if the student's own
+/// build differs from the grader's, change the student's build.</para>
+/// <para>To explain a compile error, add its help text to <see cref="CompileHints"/>, and a case to <c>CompileErrorTests</c>. If the error
+/// causes follow-up errors, let <see cref="CompileErrors"/> hide those.</para>
 /// </remarks>
-/// <param name="limits">The limits for one submission.</param>
-/// <param name="cache">The answers of earlier commands; null to compile each time.</param>
-/// <param name="server">The socket of the <see cref="CompilerServer"/> to use; null for a process that ends with this object.</param>
+/// <param name="limits">The time and memory limits for compiling one submission.</param>
+/// <param name="cache">The results of earlier commands; null to compile every time.</param>
+/// <param name="server">The socket path of the <see cref="CompilerServer"/>, which is used only together with a cache; null to use a
+/// process that ends with this object.</param>
 internal sealed class CompilerClient(ProcessLimits limits, CheckCache? cache = null, string? server = null) : IDisposable
 {
-    /// <summary>The hidden command that starts the process.</summary>
+    /// <summary>The grader's hidden subcommand that runs the compiler's process.</summary>
     public const string Verb = "compiler";
 
     private readonly CompilerProcess _compiler = new(limits);
 
-    /// <summary>Creates the compiler for a command on one submission, which reuses the work of the user's earlier commands.</summary>
+    /// <summary>Creates a client for a command on one submission. It uses the user's cache, unless the submission could have forged
+    /// it.</summary>
     public static CompilerClient For(SubmissionChoice choice)
     {
         var cache = choice.Catalog.Cache is { } found && !found.CameWith(choice.Folder, choice.Catalog.Labs()) ? found : null;
-        // Only students compile again and again. After the grade of someone else's work, no process stays.
+        // Only students compile again and again, and they don't name a submission's path. Grading someone else's work, whose path is given,
+        // leaves no server running.
         return new CompilerClient(ProcessLimits.Default, cache, choice.Given is null ? cache?.ServerSocket : null);
     }
 
-    /// <summary>Compiles and verifies the sources of a job.</summary>
-    /// <exception cref="InputException">They don't compile.</exception>
+    /// <summary>Compiles and verifies the sources of a job. The caller must still refuse a result that has violations.</summary>
+    /// <exception cref="InputException">The sources don't compile, or the compiler exceeded its limits.</exception>
     public CheckedSubmission Check(CompileJob job, CancellationToken cancel)
     {
         var report = cache?.Find(job) ?? Compile(job, cancel);
@@ -52,12 +56,12 @@ internal sealed class CompilerClient(ProcessLimits limits, CheckCache? cache = n
         var report = server is not null && cache?.TryPrepare() == true ? CompilerServer.TryAsk(server, job, cancel) : null;
         cancel.ThrowIfCancellationRequested();
         report ??= _compiler.Ask(job, cancel);
-        // A hunt compiles dozens of copies, and each only once.
+        // Planting a bug for an exercise compiles dozens of changed copies, each only once, so caching them would be wasted.
         if (job.Kind != CompileKind.ChangedCopy) cache?.Keep(job, report);
         return report;
     }
 
-    private static Exception ErrorOf(CompileReport report) => (report.Refused ?? report.Exhausted) is { } refused
-        ? new InputException(refused)
+    private static Exception ErrorOf(CompileReport report) => (report.Refused ?? report.Exhausted) is { } studentError
+        ? new InputException(studentError)
         : new GraderException($"the submission could not be compiled: {report.Broken}");
 }

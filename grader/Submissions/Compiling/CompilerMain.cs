@@ -5,12 +5,13 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>A <see cref="CompilerProcess"/> from the inside: it reads orders from a pipe and answers each with a report.</summary>
-/// <remarks>It never loads a submission's code.</remarks>
+/// <summary>The main loop of the child process that <see cref="CompilerProcess"/> starts: reads jobs from a pipe, and replies to each with
+/// a report.</summary>
+/// <remarks>The process serves many submissions, and never loads their code.</remarks>
 internal static class CompilerMain
 {
     /// <summary>Compiles submissions until the grader closes the pipe.</summary>
-    /// <returns>Never returns: the process ends with the pipe.</returns>
+    /// <returns>Never returns, because the inbox kills the process when the pipe closes.</returns>
     public static int Run(ChildSide side)
     {
         var inbox = new OrderInbox<CompileJob>(side.Incoming);
@@ -34,15 +35,17 @@ internal static class CompilerMain
         }
         catch (Exception error)
         {
+            // An unexpected exception, so include its stack trace.
             return new CompileReport(Broken: error.ToString());
         }
     }
 }
 
-/// <summary>The answer to a <see cref="CompileJob"/>, in which exactly one value is set.</summary>
-/// <param name="Refused">The student's mistake: the submission does not compile.</param>
-/// <param name="Exhausted">The limit that the process has reached, which counts as the student's mistake, too.</param>
-/// <param name="Broken">The error in the grader or the lab.</param>
+/// <summary>The outcome of a <see cref="CompileJob"/>: either the compiled submission, or exactly one of three error messages.</summary>
+/// <param name="Refused">The sources don't compile, which is the student's fault.</param>
+/// <param name="Exhausted">The sources crashed the compiler, or made it exceed a limit. This is the student's fault too, but it may depend
+/// on the machine, so it is not cached.</param>
+/// <param name="Broken">The grader or the lab is at fault.</param>
 internal sealed record CompileReport(
     CheckedSubmission? Submission = null, string? Refused = null, string? Exhausted = null, string? Broken = null);
 

@@ -2,21 +2,24 @@ using Labs.Grader.Processes;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>A process that compiles submissions within limits. It starts with the first request, and is reused.</summary>
-/// <remarks>If a submission crashes, blocks or floods it, only that submission fails.</remarks>
-/// <param name="limits">The limits for one request.</param>
+/// <summary>Manages the child process that compiles submissions, so that sources which crash the compiler, hang it or exhaust its memory
+/// fail only their own submission.</summary>
+/// <remarks>The process starts with the first job and is reused for later jobs, one at a time. If it gives no report, this class decides
+/// who is at fault. A failure caused by the submission is reported as "does not compile". A failure of the machine must not cost the
+/// student points, so the job is retried once in a new process.</remarks>
+/// <param name="limits">The time and memory limits for one job.</param>
 internal sealed class CompilerProcess(ProcessLimits limits) : IDisposable
 {
-    // By default, the runtime would optimize thousands of Roslyn's methods during the first compilations, which takes much longer than
-    // these do.
+    // Delay tiered compilation. By default, the JIT would optimize thousands of Roslyn's methods during the first jobs, which takes much
+    // longer than the jobs themselves.
     private static readonly ChildKind Kind =
         new(CompilerClient.Verb, CompilerJson.Default) { Settings = [("DOTNET_TC_CallCountThreshold", 10_000)] };
 
     private readonly Lock _lock = new();
     private ChildProcess<CompileReport>? _process;
 
-    /// <summary>Sends a job, and waits for the answer.</summary>
-    /// <exception cref="GraderException">The process has failed twice because of the machine.</exception>
+    /// <summary>Sends a job to the process, and waits for its report.</summary>
+    /// <exception cref="GraderException">Both attempts failed because of the machine.</exception>
     public CompileReport Ask(CompileJob job, CancellationToken cancel)
     {
         lock (_lock)
@@ -26,11 +29,12 @@ internal sealed class CompilerProcess(ProcessLimits limits) : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
+        // This normally ends the process. A program that runs many commands, such as the grader's tests, may pool it instead.
         if (_process is { } process) KeptProcesses.Release(process, limits);
         _process = null;
     }
 
-    // Returns null if the machine is the cause, and not the submission. Then 'fault' describes it.
+    // Returns null if the machine is at fault instead of the submission, and then describes the problem in 'fault'.
     private CompileReport? TryAsk(CompileJob job, out string? fault, CancellationToken cancel)
     {
         var process = _process ??= KeptProcesses.Take<CompileReport>(limits) ?? new ChildProcess<CompileReport>(Kind, limits.Memory);
@@ -48,16 +52,18 @@ internal sealed class CompilerProcess(ProcessLimits limits) : IDisposable
                     hasAnswered = true;
                     return report;
                 case WaitEnd.Death:
-                    return Blame(process.Death(), out fault);
+                    return ClassifyDeath(process.Death(), out fault);
                 case WaitEnd.ProcessorLimit:
                     return DoesNotCompile($"the compiler had not finished after {limits.Processor.TotalSeconds:0.###} s of CPU time");
                 default:
+                    // The wall-clock limit expired before the CPU limit did, so the process was starved.
                     fault = "the compiler got no processor time; use fewer --jobs, or a machine with more memory";
                     return null;
             }
         }
         finally
         {
+            // The process is dead, or may still be working on this job, so it can't be reused.
             if (!hasAnswered)
             {
                 process.Dispose();
@@ -66,7 +72,8 @@ internal sealed class CompilerProcess(ProcessLimits limits) : IDisposable
         }
     }
 
-    private CompileReport? Blame(ChildDeath death, out string? fault)
+    // Decides who caused the process to die, with the same results as TryAsk.
+    private CompileReport? ClassifyDeath(ChildDeath death, out string? fault)
     {
         fault = death.IsOfSubmission ? null : death.Explain("the compiler");
         return fault is null ? DoesNotCompile(DescribeExit(death.Status)) : null;

@@ -6,39 +6,44 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>A process that keeps a <see cref="CompilerProcess"/> alive between a student's commands, and passes their jobs to it.</summary>
-/// <remarks>A new compiler spends nearly all of its time on compiling its own code. The server listens in the cache's folder, which only
-/// the user can open. If anything goes wrong with it, a command starts its own compiler.</remarks>
+/// <summary>A background process that keeps a warm <see cref="CompilerProcess"/> alive between a student's commands.</summary>
+/// <remarks>
+/// <para>A freshly started compiler spends nearly all of its time JIT-compiling its own code, so reusing it is much faster. This class
+/// holds both ends: <see cref="Run"/> is the server, and <see cref="TryAsk"/> is the client. Each connection carries one job and its
+/// report.</para>
+/// <para>There is no authentication. The server listens on a Unix domain socket in the cache's folder, which only the user can open. The
+/// server is only an optimization: if anything goes wrong with it, the command starts its own compiler.</para>
+/// </remarks>
 internal static class CompilerServer
 {
-    /// <summary>The hidden command that starts the process.</summary>
+    /// <summary>The grader's hidden subcommand that runs the server.</summary>
     public const string Verb = "compiler-server";
 
-    private static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan CheckPeriod = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan ConnectPeriod = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan ExitCheckPeriod = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ConnectRetryPeriod = TimeSpan.FromMilliseconds(20);
 
-    // The time for the server to start, and for a command to send its job or to take the answer.
+    // How long a command waits for the server to start, and how long the server waits for a command to send its job or read the report.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    /// <summary>Answers jobs until none has come for a while, the socket's file is deleted, or the grader's files change.</summary>
-    /// <param name="path">The socket's file.</param>
+    /// <summary>Serves jobs until the server has been idle for a while, its socket file is deleted, or the grader's files change.</summary>
+    /// <param name="path">The path of the socket file.</param>
     public static int Run(string path)
     {
         DetachedProcess.Detach();
         var program = ProgramFiles.Own;
-        using var claim = TryClaim(path);
-        if (claim is null) return ChildExit.Done;
+        using var serverLock = TryLock(path);
+        if (serverLock is null) return ChildExit.Done;
         using var listener = NewSocket();
-        // A killed server has left its file. Disposing of the listener deletes this one.
+        // A killed server leaves its socket file behind, which would make Bind fail. On a normal exit, disposing the listener deletes it.
         File.Delete(path);
         listener.Bind(new UnixDomainSocketEndPoint(path));
         listener.Listen();
         using var compiler = new CompilerProcess(ProcessLimits.Default);
         var idle = Stopwatch.StartNew();
-        while (idle.Elapsed < IdleTime && File.Exists(path) && !program.HaveChanged)
+        while (idle.Elapsed < IdleTimeout && File.Exists(path) && !program.HaveChanged)
         {
-            if (!listener.Poll(CheckPeriod, SelectMode.SelectRead)) continue;
+            if (!listener.Poll(ExitCheckPeriod, SelectMode.SelectRead)) continue;
             Answer(listener.Accept(), compiler);
             idle.Restart();
         }
@@ -46,9 +51,9 @@ internal static class CompilerServer
         return ChildExit.Done;
     }
 
-    /// <summary>Sends a job to the server, which it starts if needed.</summary>
-    /// <param name="path">The socket's file.</param>
-    /// <returns>The answer; null if the server has given none or is broken, or if the wait was canceled.</returns>
+    /// <summary>Sends a job to the server, and starts the server first if necessary.</summary>
+    /// <param name="path">The path of the socket file.</param>
+    /// <returns>The report; null if the server didn't reply or is broken, or if the wait was canceled.</returns>
     public static CompileReport? TryAsk(string path, CompileJob job, CancellationToken cancel)
     {
         try
@@ -61,18 +66,19 @@ internal static class CompilerServer
             frames.Write(job);
             var report = frames.Read<CompileReport>();
             if (report?.Broken is null) return report;
-            // For example, the grader's folder was deleted and restored, and the old sandbox can't read the new one.
+            // The fault may lie with this server. For example, the grader's folder was deleted and restored, and the old sandbox can't read
+            // the new folder. Deleting the socket file makes the server exit.
             File.Delete(path);
             return null;
         }
-        catch (Exception error) when (IsOfConnection(error) || error is Win32Exception)
+        catch (Exception error) when (IsConnectionError(error) || error is Win32Exception)
         {
             return null;
         }
     }
 
-    // Of two servers that start at once, one gets the lock.
-    private static IDisposable? TryClaim(string path)
+    // If two servers start at once, only one gets the lock. The other gets null, and exits.
+    private static IDisposable? TryLock(string path)
     {
         try
         {
@@ -92,7 +98,7 @@ internal static class CompilerServer
             var frames = Frames(stream);
             if (frames.Read<CompileJob>() is { } job) frames.Write(compiler.Ask(job, CancellationToken.None));
         }
-        catch (Exception error) when (IsOfConnection(error) || error is GraderException)
+        catch (Exception error) when (IsConnectionError(error) || error is GraderException)
         {
             // The command has ended, or will now try its own compiler.
         }
@@ -102,7 +108,8 @@ internal static class CompilerServer
     {
         using var server = DetachedProcess.Start(Verb, path);
         var watch = Stopwatch.StartNew();
-        while (watch.Elapsed < Patience && !server.WaitForExit(ConnectPeriod) && !cancel.IsCancellationRequested)
+        // Keep trying until the new server listens. If it exits early, another server may have won the lock, so try once more at the end.
+        while (watch.Elapsed < Patience && !server.WaitForExit(ConnectRetryPeriod) && !cancel.IsCancellationRequested)
         {
             if (TryConnect(path) is { } socket) return socket;
         }
@@ -131,9 +138,9 @@ internal static class CompilerServer
     private static NetworkStream Open(Socket socket, TimeSpan limit) =>
         new(socket, ownsSocket: true) { ReadTimeout = (int)limit.TotalMilliseconds, WriteTimeout = (int)limit.TotalMilliseconds };
 
-    // No submission runs at either end, so the frames need no secret key.
+    // Elsewhere, a secret key keeps a submission from forging messages. No submission runs at either end here, so the key is all zeros.
     private static FrameStream Frames(Stream stream) => new(stream, new byte[FrameStream.KeyLength], CompilerJson.Default);
 
-    private static bool IsOfConnection(Exception error) =>
+    private static bool IsConnectionError(Exception error) =>
         error is IOException or SocketException or InvalidDataException or ObjectDisposedException;
 }

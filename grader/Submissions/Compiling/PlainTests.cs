@@ -5,19 +5,21 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Takes the plain tests out of <c>my-tests</c>. The grader doesn't run them, so nothing that they need can stop it.</summary>
+/// <summary>Removes ordinary NUnit tests from a student's <c>my-tests</c>, leaving only the scenarios and the code that they use.</summary>
+/// <remarks>The grader doesn't run these <i>plain</i> tests. They may need things that it lacks, such as a NuGet package, and must not keep
+/// the scenarios from compiling. Removed code is overwritten with spaces, so errors in the rest keep their lines and columns.</remarks>
 internal static class PlainTests
 {
-    /// <summary>Returns a compilation with only the simulated code, which stays in its lines and columns.</summary>
+    /// <summary>Returns the compilation without the plain tests; unchanged if it has none, or has syntax errors.</summary>
     public static Compilation RemoveFrom(MyTestsCode code)
     {
         var all = code.Compilation;
-        // After a missing brace, a scenario can look like a part of the test before it.
+        // With a syntax error such as a missing brace, a scenario can look like part of the test before it, and would vanish with it.
         if (!code.HasPlainTests || all.GetParseDiagnostics().Any(IsError)) return all;
         var declarations = all.SyntaxTrees.SelectMany(tree => tree.GetRoot().DescendantNodes()).Where(UsedCode.IsDeclaration);
         var simulated = Without(all, declarations.Where(node => node is not UsingDirectiveSyntax && !code.IsSimulated(node)));
 
-        // A using directive may name a removed class, or a package of the project file.
+        // Also remove the using directives that don't resolve. They may name a removed class, or a package from the project file.
         var unknownUsings = simulated.GetDeclarationDiagnostics().Where(IsError)
             .Select(error => CompileHints.NodeOf(error)?.FirstAncestorOrSelf<UsingDirectiveSyntax>());
         return Without(simulated, unknownUsings.OfType<SyntaxNode>());
@@ -25,7 +27,7 @@ internal static class PlainTests
 
     private static bool IsError(Diagnostic found) => found.Severity == DiagnosticSeverity.Error;
 
-    // Only tokens are removed, because an #if in a member may end outside it.
+    // Blank only the nodes' tokens, and keep their trivia, because an #if that begins in a member may end outside it.
     private static Compilation Without(Compilation compilation, IEnumerable<SyntaxNode> nodes)
     {
         foreach (var file in nodes.GroupBy(node => node.SyntaxTree))

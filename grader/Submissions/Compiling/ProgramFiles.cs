@@ -3,25 +3,30 @@ using System.Text;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The files of the grader that determine the compiler's answers. A build may replace them while a process runs.</summary>
+/// <summary>Identifies one build of the grader by the files that affect compile results, so that another build's results are not
+/// reused.</summary>
+/// <remarks>A rebuild may replace the files while a process runs. <see cref="HaveChanged"/> detects that cheaply, from
+/// timestamps.</remarks>
 internal sealed class ProgramFiles(string folder)
 {
+    /// <summary>The files of the running grader.</summary>
     public static ProgramFiles Own { get; } = new(AppContext.BaseDirectory);
 
-    /// <summary>The paths and times that the files had when this object was created.</summary>
+    /// <summary>The files' paths and modification times when this object was created, as text for comparing.</summary>
     public string Times { get; } = TimesIn(folder);
 
-    /// <summary>Whether a file has been written or deleted since then.</summary>
+    /// <summary>Whether a file has been added, rewritten or deleted since this object was created.</summary>
     public bool HaveChanged => TimesIn(folder) != Times;
 
-    /// <summary>A hash of the files' content and of the runtime's version.</summary>
+    /// <summary>A hash of the files' content and of the .NET runtime's version, computed on first use.</summary>
     public byte[] Hash => field ??= SHA256.HashData(
     [
         .. PathsIn(folder).SelectMany(path => SHA256.HashData(File.ReadAllBytes(path))),
         .. Encoding.UTF8.GetBytes($"{Environment.Version}"),
     ]);
 
-    // The code and the lists of rules. The list of dependencies stands for the other libraries.
+    // The grader's assemblies, and the text files that list banned and allowed APIs. Third-party libraries are covered by labs.deps.json,
+    // which names their versions.
     private static IEnumerable<string> PathsIn(string folder) => ((string[])["labs.dll", "Labs.*.dll", "labs.deps.json", "*.txt"])
         .SelectMany(pattern => Folders.FilesIn(folder, pattern))
         .Order(StringComparer.Ordinal);

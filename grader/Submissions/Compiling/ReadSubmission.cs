@@ -2,28 +2,32 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The sources of a submission for one lab.</summary>
-/// <param name="Labs">Those of the lab, then those of the labs that it builds on.</param>
-/// <param name="Root">The folder to which their paths are relative; null if they are in an archive.</param>
+/// <summary>A submission that has been read into memory: all the sources that must be compiled to grade one lab.</summary>
+/// <remarks>A lab may build on lower labs, as a key/value service builds on Raft. The sources of a lower lab are the student's own, unless
+/// the user has chosen the reference solution. A lower lab that the tests replace with a fake (its <i>model</i>) is left out.</remarks>
+/// <param name="Labs">The sources of the graded lab, followed by those of its lower labs.</param>
+/// <param name="Root">The folder to which the source paths are relative; null if the files are in an archive.</param>
 internal sealed record ReadSubmission(IReadOnlyList<LabSources> Labs, string? Root)
 {
-    /// <summary>Reads the sources.</summary>
+    /// <summary>Reads the sources for the lab with the given name.</summary>
     /// <exception cref="InputException">The submission is missing or invalid.</exception>
     public static ReadSubmission Of(SubmissionChoice choice, string name)
     {
         var lab = choice.Catalog.LabOf(name);
         var sources = choice.Read(lab);
         List<LabSources> labs = [Submitted(lab, sources, SkeletonOf(choice.Catalog, lab))];
-        foreach (var below in choice.LabsBelow(lab))
+        foreach (var lower in choice.LabsBelow(lab))
         {
-            var (other, isSubmitted) = choice.ReadBelow(below, lab);
-            labs.Add(isSubmitted ? Submitted(below, other, SkeletonOf(choice.Catalog, below)) : Reference(below, other));
+            var (lowerSources, isSubmitted) = choice.ReadBelow(lower, lab);
+            labs.Add(isSubmitted
+                ? Submitted(lower, lowerSources, SkeletonOf(choice.Catalog, lower))
+                : Reference(lower, lowerSources));
         }
 
         return new ReadSubmission(labs, sources.Root);
     }
 
-    /// <summary>Hashes all files of a submission as in its result; empty if they can't be read.</summary>
+    /// <summary>Computes the hash that a grade records for a submission, without compiling it; empty if the files can't be read.</summary>
     public static string HashOf(SubmissionChoice choice, Lab lab)
     {
         try
@@ -36,7 +40,7 @@ internal sealed record ReadSubmission(IReadOnlyList<LabSources> Labs, string? Ro
         }
     }
 
-    /// <summary>Hashes the reference solutions of some labs; returns an empty text if there are none.</summary>
+    /// <summary>Hashes the reference solutions of the given labs; returns an empty string if no lab is given.</summary>
     public static string HashOfReferences(LabCatalog catalog, IReadOnlyList<string> labs) => labs.Count == 0
         ? ""
         : SourceHash.Of(labs.SelectMany(lab => SubmissionLocator.ReadSolution(catalog, catalog.LabOf(lab)).Files));
@@ -46,6 +50,7 @@ internal sealed record ReadSubmission(IReadOnlyList<LabSources> Labs, string? Ro
         new(lab.Name, lab.Assembly, sources.Files) { IsReference = true };
 
     /// <summary>Prepares a student's files of one lab for the compiler.</summary>
+    /// <param name="skeleton">The lab's starter code, from which the compiler may fill in files that the student has left out.</param>
     public static LabSources Submitted(Lab lab, SubmissionSources sources, IReadOnlyList<SourceFile> skeleton)
     {
         var present = sources.Files.Select(file => file.Path).ToHashSet(StringComparer.OrdinalIgnoreCase);
@@ -58,7 +63,8 @@ internal sealed record ReadSubmission(IReadOnlyList<LabSources> Labs, string? Ro
         };
     }
 
-    // In a student's repository, the skeleton's folder has the student's own work. An error there must not stop another submission.
+    // In a student's repository, the starter code's folder holds that student's own work, which may be invalid. That must not prevent
+    // another submission from being graded there, so continue without fallback files.
     private static IReadOnlyList<SourceFile> SkeletonOf(LabCatalog catalog, Lab lab)
     {
         try

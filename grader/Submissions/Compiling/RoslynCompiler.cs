@@ -9,11 +9,17 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Compiles a submission from its sources only, in the process that calls it.</summary>
-/// <remarks>A student's project files, targets, generators and analyzers are never run.</remarks>
+/// <summary>Compiles C# sources in memory with Roslyn and fixed settings, in place of a normal build.</summary>
+/// <remarks>
+/// <para>A normal build can run arbitrary code, so a student's project files, targets, generators and analyzers are never used. The
+/// settings here imitate the student's build. Changing them can change the compiled program, and so the grades of existing
+/// submissions.</para>
+/// <para>This class runs in the caller's process, and hostile sources can crash it. Use <see cref="CompilerClient"/> for untrusted
+/// code.</para>
+/// </remarks>
 internal static class RoslynCompiler
 {
-    /// <summary>The path of the source that is added to the submitted files.</summary>
+    /// <summary>The made-up file path of the implicit usings, which are added to every compilation.</summary>
     public const string UsingsPath = "implicit usings";
 
     // The SDK adds these to a project with implicit usings.
@@ -27,7 +33,8 @@ internal static class RoslynCompiler
         global using global::System.Threading.Tasks;
         """;
 
-    // Fixed to the language version and symbols of 'dotnet test', because a newer compiler must not change a grade.
+    // The language version and preprocessor symbols are those of 'dotnet test'. They are pinned, so that a newer compiler can't change a
+    // grade.
     private static readonly CSharpParseOptions ParseOptions = new(
         LanguageVersion.CSharp14,
         DocumentationMode.None,
@@ -38,16 +45,16 @@ internal static class RoslynCompiler
             .. ((string[])["1_0", "1_1", "2_0", "2_1", "2_2", "3_0", "3_1"]).Select(version => $"NETCOREAPP{version}_OR_GREATER"),
         ]);
 
-    /// <summary>Compiles one lab's files against the framework and the suite's contracts.</summary>
-    /// <param name="contracts">The paths of the contracts' assemblies.</param>
+    /// <summary>Compiles one lab's files against the framework and the lab's interfaces.</summary>
+    /// <param name="contracts">The paths of the assemblies with those interfaces.</param>
     /// <exception cref="InputException">The files don't compile.</exception>
     public static CompiledSubmission CompileLab(Lab lab, IReadOnlyList<SourceFile> files, IEnumerable<string> contracts) =>
         Compile(lab.Assembly, files, [typeof(INode).Assembly.Location, .. contracts]);
 
     /// <summary>Compiles the sources of one assembly.</summary>
     /// <param name="name">The assembly's name.</param>
-    /// <param name="references">The paths of assemblies that the sources may use.</param>
-    /// <param name="libraries">The bytes of more such assemblies.</param>
+    /// <param name="references">The paths of assemblies that the sources may use, in addition to .NET itself.</param>
+    /// <param name="libraries">Further references, given as bytes because a sandboxed process may be unable to open their files.</param>
     /// <exception cref="InputException">The sources don't compile; the message contains the compiler's errors.</exception>
     public static CompiledSubmission Compile(
         string name,
@@ -65,7 +72,8 @@ internal static class RoslynCompiler
         out CompileErrors? errors) =>
         TryEmit(Parse(name, files, references, libraries), out errors);
 
-    /// <summary>Parses the sources of one assembly.</summary>
+    /// <summary>Parses the sources of one assembly into a compilation, which can be inspected or changed before
+    /// <see cref="TryEmit"/>.</summary>
     public static CSharpCompilation Parse(
         string name,
         IReadOnlyList<SourceFile> files,
@@ -86,6 +94,7 @@ internal static class RoslynCompiler
                 .. files.Select(file => Parse(file.Path, TextOf(file))),
             ],
             [
+                // The reference assemblies of .NET 10 ship with the grader, so they don't depend on the installed SDK.
                 .. Net100.References.All,
                 .. references.Select(path => MetadataReference.CreateFromFile(path)),
                 .. (libraries ?? []).Select(bytes => MetadataReference.CreateFromImage(bytes)),
@@ -100,13 +109,13 @@ internal static class RoslynCompiler
         using var symbols = new MemoryStream();
         var portable = new EmitOptions(debugInformationFormat: DebugInformationFormat.PortablePdb);
         var emitted = compilation.Emit(assembly, symbols, options: portable);
-        string? advice = SourceDecoder.AdviceOn(compilation, emitted.Diagnostics);
-        errors = emitted.Success ? null : new CompileErrors(compilation, emitted.Diagnostics) { EncodingNote = advice };
+        string? encodingNote = SourceDecoder.AdviceOn(compilation, emitted.Diagnostics);
+        errors = emitted.Success ? null : new CompileErrors(compilation, emitted.Diagnostics) { EncodingNote = encodingNote };
         if (errors is not null) return null;
         return new CompiledSubmission(compilation, assembly.ToArray(), symbols.ToArray())
         {
             Warnings = [.. emitted.Diagnostics.Where(IsWarning).Select(CompileErrors.ProblemOf)],
-            EncodingNote = advice,
+            EncodingNote = encodingNote,
         };
     }
 
@@ -118,13 +127,13 @@ internal static class RoslynCompiler
         found is { Severity: DiagnosticSeverity.Warning, IsSuppressed: false, Location.IsInSource: true };
 }
 
-/// <summary>A compiled submission in memory.</summary>
-/// <param name="Symbols">The bytes of its portable debug symbols.</param>
+/// <summary>A successfully compiled assembly in memory, with its Roslyn compilation for further checks.</summary>
+/// <param name="Symbols">The bytes of its portable PDB.</param>
 internal sealed record CompiledSubmission(CSharpCompilation Compilation, byte[] Assembly, byte[] Symbols)
 {
     public IReadOnlyList<SourceProblem> Warnings { get; init; } = [];
 
-    /// <summary>The advice for files whose strings have lost characters, because they are not UTF-8; null if there are none.</summary>
+    /// <summary>A note for the student if code has lost characters because a file is not valid UTF-8; otherwise null.</summary>
     public string? EncodingNote { get; init; }
 
     /// <summary>The assembly and its symbols, without the compilation.</summary>

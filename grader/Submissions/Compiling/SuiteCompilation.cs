@@ -8,13 +8,14 @@ using NUnit.Framework.Legacy;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>What the compiler needs to read scenarios without their project: the libraries and usings that a build gives them.</summary>
+/// <summary>Supplies the references and global usings that a lab's test project gets from its build, so that the grader can compile or
+/// analyze scenarios without MSBuild.</summary>
 internal static class SuiteCompilation
 {
     private static readonly Type[] TypeOfEachReference =
         [typeof(INode), typeof(World), typeof(Operation), typeof(Scenario), typeof(NUnitAttribute), typeof(ClassicAssert)];
 
-    /// <summary>The using directives that <c>labs/Suites.props</c> adds to a suite.</summary>
+    /// <summary>The global usings that <c>labs/Suites.props</c> adds to a test project. Keep the two lists in sync.</summary>
     public static SourceFile Usings { get; } = SourceFile.OfText(
         "implicit usings of tests",
         "global using Labs.Checking; global using Labs.Framework; global using Labs.Simulation; global using Labs.Testing;");
@@ -22,7 +23,8 @@ internal static class SuiteCompilation
     /// <summary>The paths of the framework's assemblies, and of NUnit's.</summary>
     public static string[] Framework => [.. TypeOfEachReference.Select(type => type.Assembly.Location)];
 
-    /// <summary>Parses the C# files in a lab's folder <c>tests</c>. Files that its project takes from other labs are missing.</summary>
+    /// <summary>Parses the C# files in a lab's <c>tests</c> folder, for analysis.</summary>
+    /// <remarks>Files that the project links from other labs are not included, so the compilation may have errors.</remarks>
     public static Compilation Parse(BuiltSuite suite)
     {
         var files = suite.Sources.Where(file => file.Path.Split('/')[0] == "tests" && Path.GetExtension(file.Path) == ".cs");

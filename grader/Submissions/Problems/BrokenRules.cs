@@ -1,6 +1,6 @@
 namespace Labs.Grader.Submissions;
 
-/// <summary>Formats the violations of a submission.</summary>
+/// <summary>Tells a student where code that compiles breaks the rules for submissions, for example by using a banned API.</summary>
 internal static class BrokenRules
 {
     private const int ViolationsMax = 50;
@@ -13,7 +13,8 @@ internal static class BrokenRules
         return more > 0 ? shown.Append($"... and {more} more") : shown;
     }
 
-    /// <summary>Creates the error for a submission that must not run.</summary>
+    /// <summary>Creates the exception that refuses to run the code, with the violations in its message.</summary>
+    /// <param name="what">What the message calls the refused code.</param>
     public static InputException Refusal(IReadOnlyList<SourceProblem> violations, string what = "the submission") =>
         new(string.Join('\n', Lines(violations).Prepend($"{what} breaks the rules, so no trial is run:")));
 }

@@ -4,37 +4,39 @@ using static Labs.Grader.Terminal.Quantity;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The errors of sources that don't compile. One mistake can cause dozens, so causes are shown without their
-/// consequences.</summary>
+/// <summary>Turns the compiler's errors into a short message that points a student to the actual mistakes.</summary>
+/// <remarks>One mistake, such as a missing brace, can cause dozens of follow-up errors. So this class groups the errors by mistake, hides
+/// likely follow-up errors, and shows each mistake once, with advice from <see cref="CompileHints"/>.</remarks>
 internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnostic> diagnostics)
 {
     private const int ShownMax = 10;
     private const int SearchedMax = 20;
-    private const string ConflictMarker = "CS8300";
+    private const string ConflictMarkerId = "CS8300";
 
-    private readonly Diagnostic[] _all =
+    private readonly Diagnostic[] _errors =
     [
         .. diagnostics.Where(found => found.Severity == DiagnosticSeverity.Error)
             .OrderBy(found => found.Location.SourceTree?.FilePath, StringComparer.Ordinal)
             .ThenBy(found => found.Location.SourceSpan.Start),
     ];
 
-    /// <summary>A sentence on the encoding of the files, if that may be the cause.</summary>
+    /// <summary>A note for the student if a file that is not valid UTF-8 may have caused the errors; otherwise null.</summary>
     public string? EncodingNote { get; init; }
 
-    /// <summary>Converts an error or a warning of the compiler, in its own words.</summary>
+    /// <summary>Converts a compiler error or warning, keeping the compiler's wording.</summary>
     public static SourceProblem ProblemOf(Diagnostic found) =>
         new(SourceLocation.Of(found), found.Id, found.GetMessage()) { Excerpt = SourceExcerpt.Of(found.Location) };
 
-    /// <summary>Whether the text of one of the first errors has this name in quotation marks, as in <c>'LogEntry'</c>.</summary>
+    /// <summary>Whether one of the first few error messages mentions the name in quotes, as in <c>'LogEntry'</c>.</summary>
     public bool QuoteName(string name) =>
-        _all.Take(SearchedMax).Any(error => error.GetMessage().Contains($"'{name}'", StringComparison.Ordinal));
+        _errors.Take(SearchedMax).Any(error => error.GetMessage().Contains($"'{name}'", StringComparison.Ordinal));
 
-    /// <summary>Returns the message for the user.</summary>
-    /// <param name="what">The words for the sources in the heading, such as "the submission".</param>
-    /// <param name="showsCode">Whether the reader may see the sources.</param>
-    /// <param name="linkedFile">The error for a file that was not compiled, which replaces those about unknown names.</param>
-    /// <param name="isScenario">Whether to give the hints for a student's scenarios, and not those for a solution.</param>
+    /// <summary>Returns the complete message for the user.</summary>
+    /// <param name="what">What the heading calls the sources, such as "the submission".</param>
+    /// <param name="showsCode">False for secret sources, such as a reference solution, to leave out code excerpts and help.</param>
+    /// <param name="linkedFile">An error about a file that the student's project links from elsewhere, and that was not compiled. If any
+    /// name is unknown, this error is shown instead of the compiler's errors.</param>
+    /// <param name="isScenario">Whether the sources are a student's own scenarios, which get some additional hints.</param>
     public string Describe(string what, bool showsCode = true, SourceProblem? linkedFile = null, bool isScenario = false)
     {
         string heading = $"{what} does not compile:";
@@ -47,7 +49,8 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
         var problems = shown.Select(errors => Causes.Merge([hints.Explain(errors[0]), .. errors.Skip(1).Select(PlaceOf)]))
             .Select(problem => showsCode ? problem : problem with { Excerpt = null, Help = "" });
         List<string> lines = [heading, .. ProblemText.Lines(problems, ProblemText.Error)];
-        int more = _all.Length - shown.Sum(errors => errors.Length);
+        // If all mistakes were shown, the remaining errors are those that were hidden as likely follow-ups.
+        int more = _errors.Length - shown.Sum(errors => errors.Length);
         if (more > 0) lines.Add($"\n... and {Count(more, "more error")}{(mistakes.Count > ShownMax ? "" : ", which may have the same cause")}");
         if (EncodingNote is not null) lines.Add(EncodingNote);
         return string.Join('\n', lines);
@@ -55,14 +58,16 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
         static SourceProblem PlaceOf(Diagnostic error) => new(SourceLocation.Of(error), error.Id, "");
     }
 
-    // An editor has code that a grade lacks: generated code and linked files. The compiler's own errors don't lead there.
+    // The student's own build can include code that the grader's build lacks: linked files, and the output of source generators. The
+    // compiler's errors would not reveal that cause, so these problems replace them. The list is empty if neither cause applies.
     private IReadOnlyList<SourceProblem> MissingCode(SourceProblem? linkedFile)
     {
-        if (linkedFile is not null && Array.Exists(_all, UnknownName.Is)) return [linkedFile];
+        if (linkedFile is not null && Array.Exists(_errors, UnknownName.Is)) return [linkedFile];
         return Causes.Of(GeneratorUses.In(compilation).Select(SourceRules.ProblemOf));
     }
 
-    // Each element has the errors of one mistake. A kind of mistake that confuses the compiler hides all later kinds.
+    // Groups the errors, with one array per mistake. Merge conflicts, syntax errors and double definitions all confuse the compiler, so
+    // only the first kind that occurs is reported. For the latter two kinds, only one error per file is kept.
     private List<Diagnostic[]> Mistakes()
     {
         if (MergeConflicts() is [_, ..] conflicts) return conflicts;
@@ -72,23 +77,25 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
     }
 
     private List<Diagnostic[]> MergeConflicts() =>
-        Group(_all.Where(error => error.Id == ConflictMarker), error => error.Location.SourceTree);
+        Group(_errors.Where(error => error.Id == ConflictMarkerId), error => error.Location.SourceTree);
 
+    // A syntax error is one that the parser itself has reported.
     private IEnumerable<Diagnostic> SyntaxErrors()
     {
-        var ofParser = compilation.SyntaxTrees.SelectMany(tree => tree.GetDiagnostics())
+        var parserErrors = compilation.SyntaxTrees.SelectMany(tree => tree.GetDiagnostics())
             .Select(error => (error.Id, error.Location)).ToHashSet();
-        return _all.Where(error => ofParser.Contains((error.Id, error.Location)));
+        return _errors.Where(error => parserErrors.Contains((error.Id, error.Location)));
     }
 
-    // Types come before members.
-    private IEnumerable<Diagnostic> DoubleDefinitions() => _all.Where(DoubleDefinition.Is).OrderByDescending(DoubleDefinition.IsOfType);
+    // Duplicate types come first, because a duplicate type also makes its members look duplicated.
+    private IEnumerable<Diagnostic> DoubleDefinitions() => _errors.Where(DoubleDefinition.Is).OrderByDescending(DoubleDefinition.IsOfType);
 
-    // A 'using' of an unknown namespace hides all other unknown names. Errors with the same text about an unknown name are one mistake.
+    // If a 'using' names an unknown namespace, other unknown names probably come from that namespace, so hide them. Errors about the same
+    // unknown name have the same message, and count as one mistake. Any other error is a mistake of its own.
     private List<Diagnostic[]> OtherMistakes()
     {
-        bool lacksNamespace = Array.Exists(_all, UnknownName.IsInUsing);
-        var causes = _all.Where(error => !IsConsequence(error)).OrderByDescending(IsShownFirst);
+        bool lacksNamespace = Array.Exists(_errors, UnknownName.IsInUsing);
+        var causes = _errors.Where(error => !IsConsequence(error)).OrderByDescending(IsShownFirst);
         return Group(causes, error => UnknownName.Is(error) ? error.GetMessage() : error);
 
         bool IsConsequence(Diagnostic error) => lacksNamespace && UnknownName.Is(error) && !UnknownName.IsInUsing(error);

@@ -3,14 +3,16 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Adds to a compile error what to do about it.</summary>
-/// <param name="isScenario">Whether the sources are a student's own tests.</param>
+/// <summary>Adds advice to a compile error, for students who may be new to C#.</summary>
+/// <remarks>Advice is chosen by the error's ID and the code at its location. The most specific advice wins: hints about the course's API
+/// come before general hints about C#, and the fallback is a link to the C# reference. Some confusing messages are also reworded.</remarks>
+/// <param name="isScenario">Whether the sources are a student's own tests instead of a solution.</param>
 internal sealed class CompileHints(Compilation compilation, bool isScenario)
 {
     /// <summary>Whether an error is about statements outside any class, as in a <c>Program.cs</c>.</summary>
     public static bool IsOutsideClasses(Diagnostic error) => error.Id is "CS8802" or "CS8803" or "CS8805";
 
-    /// <summary>Returns the code that an error is about; null if it is about no file.</summary>
+    /// <summary>Returns the innermost syntax node at an error's location; null if the error is not in a source file.</summary>
     public static SyntaxNode? NodeOf(Diagnostic error) =>
         error.Location.SourceTree?.GetRoot().FindNode(error.Location.SourceSpan, getInnermostNodeForTie: true);
 
@@ -19,20 +21,23 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
         string link = error.Descriptor.HelpLinkUri;
         var problem = CompileErrors.ProblemOf(error) with { Help = link.Length == 0 ? "" : $"the C# reference explains it: {link}" };
         if (NodeOf(error) is not { } node) return problem;
-        if (IsOutsideClasses(error)) return OutsideClasses(problem, node);
+        if (IsOutsideClasses(error)) return ExplainOutsideClasses(problem, node);
         var model = compilation.GetSemanticModel(node.SyntaxTree);
         if (DoubleDefinition.Is(error)) return DoubleDefinition.Explain(problem, error, node, model);
         if (UnknownName.Is(error)) problem = UnknownName.Explain(problem, node, model);
-        string? help = ForCourse(error.Id, (node as IdentifierNameSyntax)?.Identifier.Text)
-            ?? ForCreation(error.Id, node, model)
-            ?? ForLanguage(error.Id);
+        string? help = CourseHint(error.Id, (node as IdentifierNameSyntax)?.Identifier.Text)
+            ?? CreationHint(error.Id, node, model)
+            ?? LanguageHint(error.Id);
         return help is null ? problem : problem with { Help = help };
     }
 
-    // The compiler blames the arguments of a constructor, but '[]' has none, and an immutable collection has no public constructor.
-    private static string? ForCreation(string id, SyntaxNode node, SemanticModel model)
+    // Explains a failed 'new T()' or '[...]'. The compiler complains about the constructor's arguments, which misleads in two cases:
+    // '[...]' takes no constructor arguments, and a type such as ImmutableList has no public constructor at all.
+    private static string? CreationHint(string id, SyntaxNode node, SemanticModel model)
     {
+        // In 'new T(...)', the error may point at just the type's name.
         var creation = node.Parent is ObjectCreationExpressionSyntax named && named.Type == node ? named : node;
+        // These errors all mean that no constructor fits the arguments.
         if (id is not ("CS1729" or "CS7036" or "CS9214")) return null;
         if (creation is not (CollectionExpressionSyntax or BaseObjectCreationExpressionSyntax)) return null;
         var types = model.GetTypeInfo(creation);
@@ -44,7 +49,9 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
         return creation is CollectionExpressionSyntax ? $"'[...]' can't create this type; write new {name}(...) with its arguments" : null;
     }
 
-    private static SourceProblem OutsideClasses(SourceProblem problem, SyntaxNode node) =>
+    // If the file begins with a statement, the student meant to write a main program. Otherwise, the code has probably slipped out of a
+    // class.
+    private static SourceProblem ExplainOutsideClasses(SourceProblem problem, SyntaxNode node) =>
         node.SyntaxTree.GetRoot().ChildNodes().FirstOrDefault(one => one is not UsingDirectiveSyntax) is GlobalStatementSyntax
             ? problem with
             {
@@ -58,7 +65,9 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
                 Help = "move it into a class, or look for a '}' above it that ends the class too early",
             };
 
-    private string? ForCourse(string id, string? name) => (id, name) switch
+    // Hints about the course's API, by the identifier at the error. CS0103 is an unknown name. CS0411 means that type arguments can't be
+    // inferred, and CS0311 and CS0452 mean that they violate a constraint.
+    private string? CourseHint(string id, string? name) => (id, name) switch
     {
         ("CS0103", "Assert") when isScenario => "a scenario checks with Expect.Safety(condition, \"what is wrong\"), not with Assert",
         ("CS0103", "node" or "_node") when isScenario => "a scenario has no node; to wait, use await cluster.PassAsync(time)",
@@ -69,8 +78,8 @@ internal sealed class CompileHints(Compilation compilation, bool isScenario)
         _ => null,
     };
 
-    // The errors that beginners meet most often.
-    private static string? ForLanguage(string id) => id switch
+    // Hints for the C# errors that beginners meet most often.
+    private static string? LanguageHint(string id) => id switch
     {
         "CS8300" => "keep the lines that you want, and delete those that begin with <<<<<<<, ======= or >>>>>>>",
         "CS1002" or "CS1003" or "CS1026" => "add the expected character here; if it doesn't belong here, look for a mistake just before this place",

@@ -2,22 +2,25 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Formats errors and warnings. The first line of each begins with its place, which editors and GitHub recognize.</summary>
+/// <summary>Formats errors and warnings about a student's code for the terminal, in a layout like that of the Rust compiler.</summary>
+/// <remarks>A problem begins with <c>path:line:column: error ID: message</c>, which editors and GitHub recognize. The underlined code and
+/// any notes follow. Empty lines separate problems, and <see cref="Split"/> relies on there being none within a problem. The text may come
+/// from a submission, so <see cref="PlainText"/> makes it safe to print.</remarks>
 internal static class ProblemText
 {
-    /// <summary>The word for a problem that stops a grade.</summary>
+    /// <summary>The severity of a problem that prevents grading.</summary>
     public const string Error = "error";
 
-    /// <summary>The word for a problem that doesn't.</summary>
+    /// <summary>The severity of a problem that doesn't affect the grade.</summary>
     public const string Warning = "warning";
 
     private const int LineMax = 1000;
 
-    /// <summary>Returns the lines of some problems: for each a headline, the marked code and the help. Empty lines separate them.</summary>
+    /// <summary>Formats problems in full, with an empty line between them.</summary>
     public static IEnumerable<string> Lines(IEnumerable<SourceProblem> problems, string severity) =>
         problems.SelectMany(problem => Lines(problem, severity).Prepend("")).Skip(1).Select(line => PlainText.Line(line, LineMax));
 
-    /// <summary>Splits a text at the empty lines that separate its problems. A heading stays with the first problem.</summary>
+    /// <summary>Splits formatted text back into its problems. A heading stays with the first problem.</summary>
     public static string[] Split(string text) => [.. text.TrimEnd('\n').Split("\n\n").Select(problem => PlainText.Lines(problem))];
 
     /// <summary>Formats a problem as one line, without its code.</summary>

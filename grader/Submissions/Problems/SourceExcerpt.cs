@@ -4,19 +4,20 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The line of code that has a problem, safe to print and short enough for a terminal.</summary>
-/// <param name="Before">The code before the marked part, without the indentation.</param>
-/// <param name="Marked">The marked part; empty if something is missing.</param>
+/// <summary>The line of code to show under an error message, split around the part that is underlined.</summary>
+/// <remarks>The text is safe to print, and a long line is shortened with "..." at either end to fit a terminal.</remarks>
+/// <param name="Before">The code before the underlined part, without the indentation.</param>
+/// <param name="Marked">The underlined part; empty if the error is about something missing, such as a semicolon.</param>
 internal sealed record SourceExcerpt(string Before, string Marked, string After)
 {
     private const int WidthMax = 68;
     private const int BeforeMax = 32;
-    private const string Cut = "...";
+    private const string Ellipsis = "...";
 
-    /// <summary>Returns the first line of a place; null if the place is not in a file.</summary>
+    /// <summary>Returns the excerpt for the first line of a location; null if the location is not in a source file.</summary>
     public static SourceExcerpt? Of(Location place) => place.SourceTree is { } tree ? Of(tree.GetText(), place.SourceSpan) : null;
 
-    /// <summary>Returns the line of a position, with the word there marked; null if there is no such line.</summary>
+    /// <summary>Returns the excerpt for a position, marked up to the end of the token there; null if there is no such line.</summary>
     public static SourceExcerpt? Of(Compilation compilation, SourceLocation place)
     {
         var tree = compilation.SyntaxTrees.FirstOrDefault(one => one.FilePath == place.Path);
@@ -29,14 +30,17 @@ internal sealed record SourceExcerpt(string Before, string Marked, string After)
     private static SourceExcerpt Of(SourceText text, TextSpan span)
     {
         var line = text.Lines.GetLineFromPosition(span.Start);
-        int start = Math.Min(span.Start, line.End), end = Math.Min(span.End, line.End), first = line.Start;
-        while (first < start && char.IsWhiteSpace(text[first])) first++;
-        int from = end - first > WidthMax - Cut.Length ? Math.Max(first, start - BeforeMax) : first;
-        string head = from > first ? Cut : "";
-        int room = from + WidthMax - head.Length;
-        int to = line.End <= room ? line.End : room - Cut.Length;
+        int start = Math.Min(span.Start, line.End), end = Math.Min(span.End, line.End), codeStart = line.Start;
+        while (codeStart < start && char.IsWhiteSpace(text[codeStart])) codeStart++;
+        // All numbers are offsets in the file. The excerpt shows [from, to), and marks [start, end). It begins with the line's code, unless
+        // the mark would then not fit. In that case, at most BeforeMax characters are kept before the mark.
+        int from = end - codeStart > WidthMax - Ellipsis.Length ? Math.Max(codeStart, start - BeforeMax) : codeStart;
+        string head = from > codeStart ? Ellipsis : "";
+        // The offset at which the width is used up. If the line goes on beyond it, leave room for a closing ellipsis.
+        int limit = from + WidthMax - head.Length;
+        int to = line.End <= limit ? line.End : limit - Ellipsis.Length;
         end = Math.Min(end, to);
-        return new SourceExcerpt(head + Part(from, start), Part(start, end), Part(end, to).TrimEnd() + (to < line.End ? Cut : ""));
+        return new SourceExcerpt(head + Part(from, start), Part(start, end), Part(end, to).TrimEnd() + (to < line.End ? Ellipsis : ""));
 
         string Part(int left, int right) => PlainText.Line(text.ToString(TextSpan.FromBounds(left, right)));
     }

@@ -3,27 +3,29 @@ using Microsoft.CodeAnalysis;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>A place in a submission that does not compile, breaks a rule, or gets a warning.</summary>
-/// <param name="Rule">The rule's id in a build.</param>
+/// <summary>An error or warning about a place in a student's code, in a common form for compiler diagnostics and broken rules.</summary>
+/// <remarks><see cref="ProblemText"/> formats it for the student.</remarks>
+/// <param name="Rule">The diagnostic ID, as the student's own build shows it, such as <c>CS0103</c>.</param>
 internal sealed record SourceProblem(SourceLocation Location, string Rule, string Message)
 {
-    /// <summary>The suggested fix, as a clause; empty if none is known.</summary>
+    /// <summary>What to do about the problem, as a clause without a final period; empty if no advice is known.</summary>
     public string Help { get; init; } = "";
 
-    /// <summary>The reason of the rule, as a sentence; empty if the message gives it.</summary>
+    /// <summary>Background such as the reason for the rule, as a full sentence; empty if the message needs none.</summary>
     public string Note { get; init; } = "";
 
     /// <summary>The other lines with the same cause, such as <c>lines 4, 5</c>; empty if there are none.</summary>
     public string Also { get; init; } = "";
 
-    /// <summary>The code; null if it is not shown.</summary>
+    /// <summary>The line of code to show; null to show none.</summary>
     public SourceExcerpt? Excerpt { get; init; }
 
-    /// <summary>The help with its reason. Problems at one place that have the same fix are one mistake.</summary>
+    /// <summary>The help and the note as one text.</summary>
+    /// <remarks>It also serves to detect duplicates: problems at the same place with the same fix count as one mistake.</remarks>
     public string Fix => Note.Length == 0 ? Help : $"{Help}. {Note}";
 
-    /// <summary>Creates a problem from the message of an analyzer, which is a single text in a build.</summary>
-    /// <param name="message">What is wrong, a colon, and what to do instead. A warning has a semicolon there.</param>
+    /// <summary>Creates a problem from an analyzer's diagnostic, by splitting its message into the complaint and the advice.</summary>
+    /// <param name="message">Has the form "what is wrong: what to do instead". A warning uses a semicolon in place of the colon.</param>
     public static SourceProblem OfRule(SourceLocation location, string rule, string message)
     {
         string[] parts = message.Split(Rules.IsWarning(rule) ? "; " : ": ", 2);
@@ -41,7 +43,7 @@ internal sealed record SourceProblem(SourceLocation Location, string Rule, strin
 /// <param name="Path">The file's path relative to the submission.</param>
 internal sealed record SourceLocation(string Path, int Line, int Column) : IComparable<SourceLocation>
 {
-    /// <summary>Returns the real position of a diagnostic, because a #line directive could point anywhere.</summary>
+    /// <summary>Returns a diagnostic's physical position. It ignores <c>#line</c> directives, which could point anywhere.</summary>
     public static SourceLocation Of(Diagnostic found)
     {
         var place = found.Location.GetLineSpan();

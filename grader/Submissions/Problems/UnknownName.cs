@@ -4,13 +4,16 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Explains a name that the compiler doesn't know: a typo, a missing <c>using</c>, or something of a NuGet package.</summary>
+/// <summary>Explains a compile error about an unknown name, by guessing what the student meant.</summary>
+/// <remarks>The guesses are tried in this order: a missing <c>using</c>, a well-known NuGet package (which labs can't use), and a typo. If
+/// none fits, the student gets general advice. A name's <i>owner</i> is the type or namespace in which the name was looked up, such as the
+/// type of <c>log</c> in <c>log.Apend()</c>.</remarks>
 internal static class UnknownName
 {
     private const int NameMax = 100;
     private const string NoPackages = "NuGet packages can't be used, because the grader ignores your project file.";
 
-    // The names that students bring along from other projects, and what a lab has instead.
+    // Names from popular packages that students know from other projects, and what to use in a lab instead.
     private static readonly (string[] Names, string Help)[] Replacements =
     [
         (["Logging", "ILogger", "ILoggerFactory", "LoggerFactory", "Serilog", "NLog", "log4net"], "write log lines with node.Log(text)"),
@@ -22,13 +25,16 @@ internal static class UnknownName
         (["Xunit", "NUnit", "TestTools", "Moq", "FluentAssertions"], "write your tests in the lab's folder my-tests, with NUnit"),
     ];
 
+    /// <summary>Whether an error reports an unknown identifier (CS0103), member (CS0117, CS1061), or type or namespace (the
+    /// rest).</summary>
     public static bool Is(Diagnostic error) => error.Id is "CS0103" or "CS0117" or "CS0234" or "CS0246" or "CS0400" or "CS1061";
 
     /// <summary>Whether an error says that a <c>using</c> directive names an unknown namespace.</summary>
     public static bool IsInUsing(Diagnostic error) =>
         Is(error) && CompileHints.NodeOf(error)?.FirstAncestorOrSelf<UsingDirectiveSyntax>() is not null;
 
-    /// <summary>Says in plain words what is unknown, and what may have been meant.</summary>
+    /// <summary>Rewords the problem's message in plain words, and adds the best guess as its help.</summary>
+    /// <param name="node">The syntax at the error's location.</param>
     public static SourceProblem Explain(SourceProblem problem, SyntaxNode node, SemanticModel model)
     {
         if (LastNameIn(node) is not { Identifier.ValueText: { Length: <= NameMax } name } written) return problem;
@@ -43,11 +49,13 @@ internal static class UnknownName
                 _ => $"the name '{name}' is unknown",
             },
         };
+        // A 'using' can supply a type whose name stands alone, or, if the owner is a type, an extension method.
         if (!isInUsing && owner is not INamespaceSymbol && NamespaceOf(name, owner is not null, model.Compilation) is { } space)
             return problem with { Help = $"add 'using {space};' at the top of the file" };
         string[] words = WholeName(written).ToString().Split(['.', ':', '<', ' ']);
         if (owner is not ITypeSymbol && Array.Find(Replacements, one => one.Names.Intersect(words).Any()).Help is { } instead)
             return problem with { Note = NoPackages, Help = instead };
+        // Look for a typo among the names in scope that have a similar length. The margin is just enough for a forgotten "Async" suffix.
         var known = model.LookupSymbols(written.SpanStart, owner, includeReducedExtensionMethods: owner is ITypeSymbol)
             .Where(symbol => !isInUsing || symbol is INamespaceOrTypeSymbol).Select(symbol => symbol.Name)
             .Where(other => other != name && Math.Abs(other.Length - name.Length) <= "Async".Length).Order(StringComparer.Ordinal);
@@ -73,10 +81,11 @@ internal static class UnknownName
         _ => node as SimpleNameSyntax,
     };
 
+    // Expands a name to the whole dotted chain that contains it, such as 'Newtonsoft.Json.Linq'.
     private static SyntaxNode WholeName(SyntaxNode name) =>
         name.AncestorsAndSelf().TakeWhile(node => node is NameSyntax or MemberAccessExpressionSyntax).Last();
 
-    // Returns the namespace or the type in which a name was looked for; null for a name that stands alone.
+    // Finds the owner of 'name' in 'x.name', 'x?.name' or 'new X { name = ... }'. Returns null for a name that stands alone.
     private static INamespaceOrTypeSymbol? OwnerOf(SimpleNameSyntax name, SemanticModel model)
     {
         var left = name.Parent switch
@@ -91,23 +100,26 @@ internal static class UnknownName
         return left is null ? null : model.GetSymbolInfo(left).Symbol as INamespaceOrTypeSymbol ?? model.GetTypeInfo(left).Type;
     }
 
-    // Finds the namespace of a type or an extension method that may be used: the student's own, the course's, or one of .NET.
+    // Finds a namespace to import for a type or extension method of this name; null if there is none. Banned namespaces are skipped. The
+    // student's and the course's namespaces are preferred to System.*, and then shorter names to longer ones.
     private static string? NamespaceOf(string name, bool isExtension, Compilation compilation)
     {
         var bans = BanList.Read();
-        return Within(compilation.GlobalNamespace)
+        return AllowedIn(compilation.GlobalNamespace)
             .Where(space => isExtension ? space.GetTypeMembers().Any(HasExtension) : space.GetTypeMembers(name).Any(IsUsable))
             .Select(space => space.ToDisplayString())
             .OrderBy(space => (space.StartsWith("System", StringComparison.Ordinal), space.Length))
             .ThenBy(space => space, StringComparer.Ordinal)
             .FirstOrDefault();
 
-        IEnumerable<INamespaceSymbol> Within(INamespaceSymbol space) => space.GetNamespaceMembers()
-            .Where(inner => !bans.Ids.Contains($"N:{inner.ToDisplayString()}")).SelectMany(inner => Within(inner).Prepend(inner));
+        // Lists the nested namespaces recursively. The ban list uses documentation IDs, in which "N:" marks a namespace.
+        IEnumerable<INamespaceSymbol> AllowedIn(INamespaceSymbol space) => space.GetNamespaceMembers()
+            .Where(inner => !bans.Ids.Contains($"N:{inner.ToDisplayString()}")).SelectMany(inner => AllowedIn(inner).Prepend(inner));
 
         bool IsUsable(INamedTypeSymbol type) => compilation.IsSymbolAccessibleWithin(type, compilation.Assembly);
 
-        // The extension methods of .NET have common names, and are mostly for other types.
+        // .NET's extension methods have common names and are mostly meant for other types, so a match would usually mislead. Only those of
+        // System.Collections.Immutable are suggested.
         bool HasExtension(INamedTypeSymbol type) => type.IsStatic && IsUsable(type)
             && (type.ContainingNamespace.Name == "Immutable" || !type.ToDisplayString().StartsWith("System.", StringComparison.Ordinal))
             && type.GetMembers(name).Any(member => member is IMethodSymbol { IsExtensionMethod: true });

@@ -3,19 +3,24 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Names the release of a course, for reports.</summary>
+/// <summary>Determines which release of a course's materials a repository holds, so that a grade can record what it was made
+/// with.</summary>
+/// <remarks>The repository that students get (the <i>handout</i>) names its release in a manifest. The instructor's repository has no
+/// manifest, so its release is the latest one in <see cref="ReleaseNotes"/>. These releases are unrelated to those of Labs
+/// itself.</remarks>
 internal static class CourseRelease
 {
     /// <summary>The name of a handout's manifest, in its root.</summary>
     public const string ManifestName = "handout.json";
 
-    /// <summary>Returns a release's name, such as <c>3 (5f0c2a9e)</c>.</summary>
-    /// <param name="number">The instructor's number.</param>
-    /// <param name="id">The id of the handout's files, which differs if the instructor changed them without a new number.</param>
+    /// <summary>Formats a release's name, such as <c>3 (5f0c2a9e)</c>.</summary>
+    /// <param name="number">The number that the instructor gave the release.</param>
+    /// <param name="id">Identifies the handout's files, and so reveals changes that the instructor made without a new number.</param>
     public static string Name(int number, string id) => $"{number} ({id})";
 
-    /// <summary>Finds the name of a repository's release: from the manifest of a handout, or else from the instructor's notes.</summary>
-    /// <returns>Null if neither can be read. That must not prevent a grade; <c>handout</c> and <c>update</c> report the error.</returns>
+    /// <summary>Returns the name of a repository's release. For the instructor's repository, that is just the number.</summary>
+    /// <returns>Null if the file is missing or invalid. That must not prevent grading; the <c>handout</c> and <c>update</c> commands report
+    /// such errors.</returns>
     public static string? Of(string root)
     {
         var (manifest, notes) = (Path.Combine(root, ManifestName), Path.Combine(root, ReleaseNotes.FilePath));

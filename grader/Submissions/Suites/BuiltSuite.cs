@@ -5,41 +5,48 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>A lab's suite, loaded from its build.</summary>
-/// <param name="Sources">The suite's sources, with its <c>lab.json</c>.</param>
+/// <summary>A lab's tests (its <i>suite</i>), loaded into this process, together with the files that they came from.</summary>
+/// <remarks>A grade records the hash of the suite's sources, to detect later whether the tests have changed. So changing which files
+/// <see cref="ReadSources"/> includes can make existing grades look as if they came from another suite.</remarks>
+/// <param name="Sources">The files that define the suite, with paths relative to the lab's folder.</param>
 internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<SourceFile> Sources)
 {
     private static readonly string[] SourceFolders = ["api", "tests"];
-    private static readonly Lock Loading = new();
+    private static readonly Lock LoadLock = new();
 
-    /// <summary>The name of the course's release; null if it has none.</summary>
+    /// <summary>The name of the course release that the suite belongs to; null if it is unknown.</summary>
     public string? CourseRelease { get; init; }
 
     public string SourceHash => field ??= Grader.SourceHash.Of(Sources);
 
-    /// <summary>The hashes that earlier releases may have stored for the same sources.</summary>
+    /// <summary>The hashes that early releases of Labs, which treated line ends differently, may have stored for the same
+    /// sources.</summary>
     public IReadOnlyList<string> FormerHashes => field ??= Grader.SourceHash.Former(Sources);
 
-    /// <summary>A hash of the sources without <c>lab.json</c>, which a change of points leaves the same.</summary>
+    /// <summary>A hash of the sources without <c>lab.json</c>, so that it stays the same when only the points in that file
+    /// change.</summary>
     public string CodeHash => field ??= Grader.SourceHash.Of(Sources.Where(source => source.Path != Lab.FileName));
 
-    /// <summary>The hidden plans.</summary>
+    /// <summary>The instructor's hidden plans: saved steps of randomly generated trials, which run as additional scenarios.</summary>
     public IReadOnlyList<MyPlan> Plans => [.. Suite.Scenarios.Select(scenario => scenario.Plan).OfType<MyPlan>()];
 
-    /// <summary>Returns what a grade of some scenarios covers; null if they have all points of the lab.</summary>
+    /// <summary>Describes how much of the lab a grade of the given scenarios covers.</summary>
+    /// <returns>Null if the grade counts as complete, because the scenarios that it leaves out, if any, are worth no points.</returns>
     public Coverage? CoverageOf(IReadOnlyList<Scenario> graded)
     {
-        string[] leftOut = [.. Suite.Scenarios.Except(graded).Select(scenario => scenario.Part)];
+        string[] incompleteParts = [.. Suite.Scenarios.Except(graded).Select(scenario => scenario.Part)];
+        // The students' copy of a suite lacks the instructor's hidden scenarios, but knows their points, and both totals include those.
         int pointsOfLab = Suite.Scenarios.Sum(scenario => scenario.Points) + Suite.Lab.Parts.Sum(part => part.HiddenPoints);
         int points = graded.Sum(scenario => scenario.Points) + Suite.HiddenPointsBeside(graded);
-        if (leftOut.Length == 0 || points == pointsOfLab) return null;
+        if (incompleteParts.Length == 0 || points == pointsOfLab) return null;
         string[] parts = [.. Suite.Lab.Parts.Select(part => part.Name).Intersect(graded.Select(scenario => scenario.Part))];
-        bool hasWholeParts = !parts.Intersect(leftOut).Any();
+        // Parts are named only if each of them was graded in full. An empty list stands for "some scenarios".
+        bool hasWholeParts = !parts.Intersect(incompleteParts).Any();
         return new Coverage { Parts = hasWholeParts ? parts : [], LabMaxScore = pointsOfLab };
     }
 
-    /// <summary>Loads a lab's suite from the build that belongs to its sources.</summary>
-    /// <exception cref="InputException">The suite can't be built, or its build doesn't fit this release.</exception>
+    /// <summary>Loads a lab's suite from a build that matches its current sources, building it first if necessary.</summary>
+    /// <exception cref="InputException">The suite can't be built, or its build is incompatible with this release of Labs.</exception>
     public static BuiltSuite Load(LabCatalog catalog, string lab)
     {
         var files = new SuiteBuild(catalog, lab).Find();
@@ -50,21 +57,21 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
         };
     }
 
-    /// <summary>Loads a suite and its shared contracts.</summary>
+    /// <summary>Loads an already built suite, and the assemblies with the lab's interfaces.</summary>
     public static Suite Load(SuiteFiles files) => Suite.Load(LoadAssembly(files), files.Lab);
 
-    /// <summary>Loads a suite's description of its service; returns null if the lab has none that can run.</summary>
+    /// <summary>Loads a suite's description of how to run its service as real processes; null if the lab has no such service.</summary>
     public static Deployment? LoadDeployment(SuiteFiles files) => Deployment.Find(LoadAssembly(files));
 
-    /// <summary>Loads a suite's description of its jobs; returns null if the lab has none.</summary>
+    /// <summary>Loads a suite's description of how to run a batch job on input files; null if the lab has no such jobs.</summary>
     public static JobDeployment? LoadJobDeployment(SuiteFiles files) => JobDeployment.Find(LoadAssembly(files));
 
     private static Assembly LoadAssembly(SuiteFiles files)
     {
         var context = AssemblyLoadContext.Default;
-        lock (Loading)
+        lock (LoadLock)
         {
-            // Two suites may have separate builds of one contract, and a process can load only one of them.
+            // Two suites may each bring their own build of the same contract assembly, but a process can load only one, so the first wins.
             var loaded = context.Assemblies.Select(assembly => assembly.GetName().Name).ToHashSet();
             foreach (string contract in files.Contracts.Where(path => !loaded.Contains(Path.GetFileNameWithoutExtension(path))))
                 context.LoadFromAssemblyPath(contract);
@@ -72,7 +79,8 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
         }
     }
 
-    /// <summary>Reads the sources of the suite in a lab's folder, without building it.</summary>
+    /// <summary>Reads a suite's C# files, hidden plans and <c>lab.json</c>, without building it.</summary>
+    /// <param name="lab">The path of the lab's folder.</param>
     public static SourceFile[] ReadSources(string lab)
     {
         string hidden = Path.Combine(lab, Lab.HiddenFolder);
@@ -81,16 +89,16 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
             .Concat(Directory.Exists(hidden) ? Directory.GetFiles(hidden, $"*{PlanFile.Extension}", SearchOption.AllDirectories) : [])
             .Append(Path.Combine(lab, Lab.FileName))
             .Select(path => (Path: Path.GetRelativePath(lab, path).Replace(Path.DirectorySeparatorChar, '/'), Full: path))
-            // Emacs marks an unsaved file with a link that leads nowhere, such as '.#RaftCluster.cs'.
+            // Skip build output and dot files. Emacs, for example, marks an unsaved file with a dangling link such as '.#RaftCluster.cs'.
             .Where(source => !source.Path.Split('/').Any(name => name is "bin" or "obj" || name.StartsWith('.')));
         return [.. sources.Select(source => new SourceFile(source.Path, File.ReadAllBytes(source.Full)))];
     }
 }
 
-/// <summary>The paths of a built suite.</summary>
+/// <summary>The paths of the files that make up a built suite.</summary>
 /// <param name="Lab">The path of <c>lab.json</c>.</param>
 /// <param name="Assembly">The path of the suite's assembly.</param>
-/// <param name="Contracts">The paths of the assemblies that it shares with submissions.</param>
+/// <param name="Contracts">The paths of the assemblies with the lab's interfaces, which the suite shares with submissions.</param>
 internal sealed record SuiteFiles(string Lab, string Assembly, IReadOnlyList<string> Contracts)
 {
     /// <summary>Lists the paths of the assemblies and their symbols.</summary>
