@@ -4,7 +4,11 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>The shape of an abstract record: the name of a kind, and then a record of that kind.</summary>
+/// <summary>Serializes and describes values that are declared as an abstract record, such as a <c>Command</c> that may be a <c>Put</c> or a
+/// <c>Get</c>.</summary>
+/// <remarks>The concrete records that derive from <typeparamref name="T"/> are called its <i>kinds</i>. The receiver must know which kind
+/// to create, so a value is written as a tagged union: an array of the kind's name and the record itself. Reading accepts only the names
+/// that were passed to <see cref="Add"/>, so the bytes can't ask for an arbitrary type.</remarks>
 internal sealed class AbstractShape<T> : Shape<T>
 {
     private readonly Dictionary<Type, Shape<T>> _byType = [];
@@ -12,14 +16,15 @@ internal sealed class AbstractShape<T> : Shape<T>
 
     public IEnumerable<Type> Kinds => _byType.Keys;
 
-    /// <summary>Adds a kind. The constructor can't do this, because a kind may contain the abstract record.</summary>
-    /// <param name="shape">Its <see cref="RecordShape{T}"/>.</param>
+    /// <summary>Registers a derived record. The constructor can't do this, because the derived record may contain a
+    /// <typeparamref name="T"/>, and then this shape must exist first.</summary>
+    /// <param name="shape">The derived record's <see cref="RecordShape{T}"/>.</param>
     public void Add(RecordKind kind, object shape)
     {
         var type = (Type)kind.Type.Source;
-        var made = (Shape<T>)Activator.CreateInstance(typeof(Kind<>).MakeGenericType(typeof(T), type), kind, shape)!;
-        _byType.Add(type, made);
-        _byName.Add(kind.Name, made);
+        var kindShape = (Shape<T>)Activator.CreateInstance(typeof(Kind<>).MakeGenericType(typeof(T), type), kind, shape)!;
+        _byType.Add(type, kindShape);
+        _byName.Add(kind.Name, kindShape);
     }
 
     internal override void Write(ref ContentWriter writer, T value)
@@ -35,7 +40,8 @@ internal sealed class AbstractShape<T> : Shape<T>
                 $"{TypeName.Of(value.GetType())} is not one of the kinds of {TypeName.Of(typeof(T))} that the receiver knows; declare both in one project.");
         long sizeBefore = writer.Size;
         kind.Write(ref writer, value);
-        // Otherwise a list of kinds without members could carry any amount of data past the limits.
+        // The kind's name doesn't count toward the size that the labs limit. Count a record without content as one byte, or else a list of
+        // such records could carry any amount of data for free, in its choice of kinds.
         if (writer.Size == sizeBefore)
             writer.Add(1);
     }
@@ -70,6 +76,7 @@ internal sealed class AbstractShape<T> : Shape<T>
         return text.ToString();
     }
 
+    // Handles one derived record. Write puts the name before the record, but Read expects that the outer class has consumed the name.
     private sealed class Kind<TKind>(RecordKind kind, RecordShape<TKind> shape) : Shape<T>
         where TKind : T
     {

@@ -1,9 +1,12 @@
 namespace Labs.Wire;
 
-/// <summary>Thrown if a value can't be encoded or decoded. While encoding, the record around it adds the member's name.</summary>
-/// <param name="problem">While encoding, the rest of the sentence after the member's name; while decoding, the reason.</param>
+/// <summary>Reports that a part of a value can't be encoded or decoded, from code that doesn't know which member it is working
+/// on.</summary>
+/// <remarks>The message is only a fragment. An outer caller catches the exception, and completes the sentence for the student.</remarks>
+/// <param name="problem">When encoding, the words that follow the member's name, such as "has an entry without a key". When decoding, the
+/// reason that follows an introduction like "These 9 bytes are not a Put:".</param>
 internal sealed class ContentException(string problem) : Exception(problem)
 {
-    /// <summary>What to do about input that can't be decoded; null if there is no special advice.</summary>
+    /// <summary>What the student should do about JSON that can't be decoded; null if the general advice applies.</summary>
     public string? Advice { get; init; }
 }

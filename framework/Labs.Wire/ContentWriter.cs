@@ -5,7 +5,10 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>Writes a value as MessagePack, and counts its size.</summary>
+/// <summary>Wraps a MessagePack writer, and adds up the size of the value that is being written.</summary>
+/// <remarks>The labs limit the sizes of messages and saved state, and those limits must not depend on the encoding. So each part declares a
+/// nominal size as it is written: <c>writer.Add(8).Write(3)</c> counts 8 bytes, although it writes only one. This is a mutable struct, so
+/// always pass it by <c>ref</c>.</remarks>
 internal ref struct ContentWriter(IBufferWriter<byte> buffer)
 {
     /// <summary>The largest depth of nested records. A deeper value is assumed to contain itself.</summary>
@@ -13,13 +16,13 @@ internal ref struct ContentWriter(IBufferWriter<byte> buffer)
 
     private MessagePackWriter _pack = new(buffer);
 
-    /// <summary>The size so far in bytes, which doesn't depend on the encoding (see <see cref="IPersister.Size"/>).</summary>
+    /// <summary>The nominal size so far, in bytes. <see cref="IPersister.Size"/> gives the rules for counting.</summary>
     public long Size { get; private set; }
 
-    /// <summary>The number of records around the next part.</summary>
+    /// <summary>The number of records that enclose the next part. Whoever writes a record must update it and check the limit.</summary>
     public int Depth { get; set; }
 
-    /// <summary>Adds to the size, and returns the writer for the part that has this size.</summary>
+    /// <summary>Adds a part's nominal size to the total, and returns the writer with which to write that part.</summary>
     [UnscopedRef]
     public ref MessagePackWriter Add(long size)
     {
@@ -27,6 +30,6 @@ internal ref struct ContentWriter(IBufferWriter<byte> buffer)
         return ref _pack;
     }
 
-    /// <summary>Passes everything that was written to the buffer.</summary>
+    /// <summary>Commits the written bytes to the buffer. Call it before reading the buffer.</summary>
     public void Flush() => _pack.Flush();
 }

@@ -5,10 +5,16 @@ using System.Reflection;
 
 namespace Labs.Wire;
 
-/// <summary>Refuses a set or a dictionary whose copy would behave differently. Its class and its comparer are not sent.</summary>
+/// <summary>Refuses to send a set or a dictionary if the receiver's copy would behave differently from the original.</summary>
+/// <remarks>Only a collection's items are sent, not its class or its comparer. So a case-insensitive <c>HashSet</c> would arrive
+/// case-sensitive, and a <c>SortedSet</c> in a member of type <c>ISet</c> would arrive as a <c>HashSet</c>. The declared type doesn't
+/// reveal this, so each collection is checked when it is encoded.</remarks>
+/// <param name="declared">The collection's declared type, which may be an interface.</param>
+/// <param name="copy">The class that the receiver creates for the declared type.</param>
 internal sealed class CopyCheck(Type declared, WireForm copy)
 {
-    // The classes whose order is the same in each process, each with the class of a copy that behaves like it.
+    // The accepted sets and dictionaries, which enumerate in the same order in every process, as a repeatable trial requires. Each maps to
+    // the class that a copy needs in order to behave the same.
     private static readonly Dictionary<Type, WireForm> Classes = new()
     {
         [typeof(HashSet<>)] = WireForm.HashSet,
@@ -23,49 +29,52 @@ internal sealed class CopyCheck(Type declared, WireForm copy)
         [typeof(ImmutableSortedDictionary<,>.Builder)] = WireForm.SortedDictionary,
     };
 
-    // Each with the protected property that returns the wrapped collection.
+    // A read-only wrapper is judged by the collection inside it. Each maps to the protected property that returns that collection.
     private static readonly Dictionary<Type, string> Wrappers = new()
     {
         [typeof(ReadOnlySet<>)] = "Set",
         [typeof(ReadOnlyDictionary<,>)] = "Dictionary",
     };
 
-    private static readonly Type[] WithKeys =
+    private static readonly Type[] SetAndDictionaryInterfaces =
         [typeof(ISet<>), typeof(IReadOnlySet<>), typeof(IDictionary<,>), typeof(IReadOnlyDictionary<,>)];
 
-    private static readonly Type[] WithAdd = [typeof(ICollection<>), typeof(ISet<>), typeof(IDictionary<,>)];
+    private static readonly Type[] InterfacesWithAdd = [typeof(ICollection<>), typeof(ISet<>), typeof(IDictionary<,>)];
 
-    private readonly ConcurrentDictionary<Type, Action<object>> _byClass = new();
+    // The check for each runtime class, cached so that the class is analyzed only once.
+    private readonly ConcurrentDictionary<Type, Action<object>> _checksByClass = new();
 
-    /// <summary>Checks a collection.</summary>
-    /// <exception cref="ContentException">Its copy would behave differently.</exception>
+    /// <summary>Checks a collection that is about to be sent.</summary>
+    /// <exception cref="ContentException">The copy would behave differently.</exception>
     public void Apply(object collection) =>
-        _byClass.GetOrAdd(collection.GetType(), static (type, self) => self.CheckOf(type), this)(collection);
+        _checksByClass.GetOrAdd(collection.GetType(), static (type, self) => self.BuildCheck(type), this)(collection);
 
-    private static Action<object> ComparerCheck(Type type, PropertyInfo property)
+    // Builds a check that the comparer in the given property is equivalent to the default comparer, which the copy will use.
+    private static Action<object> BuildComparerCheck(Type type, PropertyInfo property)
     {
         var key = property.PropertyType.GenericTypeArguments[0];
         bool sorts = ReflectedType.Definition(property.PropertyType) == typeof(IComparer<>);
         var comparers = (sorts ? typeof(Comparer<>) : typeof(EqualityComparer<>)).MakeGenericType(key);
-        object? standard = comparers.GetProperty(nameof(Comparer<>.Default))!.GetValue(null);
-        // The processes of a lab have no cultures, so they sort strings ordinally.
-        bool isStandardOrdinal = !sorts || (standard is IComparer<string> ofStrings && ofStrings.Compare("B", "a") < 0);
+        object? defaultComparer = comparers.GetProperty(nameof(Comparer<>.Default))!.GetValue(null);
+        // StringComparer.Ordinal is accepted if the default comparer does the same. For equality, it always does. For sorting, it does only
+        // with invariant globalization, which a lab's processes use. The probe tells: "B" precedes "a" only in ordinal order.
+        bool isDefaultOrdinal = !sorts || (defaultComparer is IComparer<string> ofStrings && ofStrings.Compare("B", "a") < 0);
         return collection =>
         {
             object? comparer = property.GetValue(collection);
-            if (comparer == standard || (isStandardOrdinal && comparer == StringComparer.Ordinal))
+            if (comparer == defaultComparer || (isDefaultOrdinal && comparer == StringComparer.Ordinal))
                 return;
             throw new ContentException(
                 $"holds {TypeName.WithArticle(type)} with its own comparer, which its copy would lose; create it without a comparer, or send its items in a List.");
         };
     }
 
-    private Action<object> CheckOf(Type actual)
+    private Action<object> BuildCheck(Type actual)
     {
         for (var type = actual; type is not null; type = type.BaseType)
         {
             if (Classes.TryGetValue(ReflectedType.Definition(type), out var form))
-                return CheckOfKnown(type, form);
+                return BuildCheckForKnownClass(type, form);
             if (Wrappers.TryGetValue(ReflectedType.Definition(type), out string? name))
             {
                 var wrapped = type.GetProperty(name, BindingFlags.Instance | BindingFlags.NonPublic)!;
@@ -73,21 +82,25 @@ internal sealed class CopyCheck(Type declared, WireForm copy)
             }
         }
 
-        if (actual.GetInterfaces().Select(ReflectedType.Definition).Intersect(WithKeys).Any())
+        // An unknown set or dictionary may use any comparer. Other collections, such as lists and queries, have no comparer to lose.
+        if (actual.GetInterfaces().Select(ReflectedType.Definition).Intersect(SetAndDictionaryInterfaces).Any())
             throw new ContentException(
                 $"holds {TypeName.WithArticle(actual)}, which may order or compare its items in its own way; use a {copy} instead.");
         return static _ => { };
     }
 
-    private Action<object> CheckOfKnown(Type type, WireForm form)
+    private Action<object> BuildCheckForKnownClass(Type type, WireForm form)
     {
+        // Arriving as another class matters only if the declared interface allows adding items. An immutable original is exempt, because
+        // nothing can be added to it.
         bool isImmutable = form is WireForm.ImmutableSortedSet or WireForm.ImmutableSortedDictionary;
-        if (form != copy && !isImmutable && WithAdd.Contains(ReflectedType.Definition(declared)))
+        if (form != copy && !isImmutable && InterfacesWithAdd.Contains(ReflectedType.Definition(declared)))
             throw new ContentException(
                 $"holds {TypeName.WithArticle(type)}, but {TypeName.WithArticle(declared)} arrives as a {copy}, whose Add behaves differently; declare it as a {form}.");
+        // A class may have a comparer for its keys and another for its values. Adding the delegates makes one that runs all checks.
         return type.GetProperties()
             .Where(property => property.Name is "Comparer" or "KeyComparer" or "ValueComparer")
-            .Select(property => ComparerCheck(type, property))
+            .Select(property => BuildComparerCheck(type, property))
             .Aggregate((first, second) => first + second);
     }
 }

@@ -3,20 +3,26 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Wire;
 
-/// <summary>A type as a member declares it, with the names of the items of its tuples. Only descriptions use these names.</summary>
-/// <param name="names">As the compiler lists them: first a tuple's own names, and then those in each type argument.</param>
+/// <summary>Pairs a type with the names that the source code gave to its tuples' items, so that a value can be shown as
+/// <c>(Term = 3, Index = 7)</c> instead of <c>(3, 7)</c>.</summary>
+/// <remarks>At run time, a tuple's type has no item names. The compiler stores them on the declaring member, in one flat list for the whole
+/// type, in pre-order: first a tuple's own names, and then those inside each type argument. For example,
+/// <c>(List&lt;(int A, int B)&gt; Log, int Term)</c> gives <c>Log, Term, A, B</c>. This class finds the part of the list that belongs to
+/// each nested type. The names never affect the encoded bytes.</remarks>
+/// <param name="names">The compiler's list, from this type's first name on, with null for an unnamed item. It may go on with the names of
+/// later types, and is empty if the names are unknown.</param>
 internal sealed class DeclaredType(Type type, IEnumerable<string?> names)
 {
     public Type Type => type;
 
-    /// <summary>The names in all of its tuples, as the compiler lists them.</summary>
+    /// <summary>The part of the compiler's list that belongs to this type, including its nested tuples.</summary>
     public string?[] Names => [.. names.Take(Count(type))];
 
-    /// <summary>The name of each item, if the type is a tuple or a pair; empty for an item without one.</summary>
+    /// <summary>The name of each of the <see cref="Items"/>; an empty string for an unnamed item.</summary>
     public string[] ItemNames =>
         [.. Enumerable.Range(0, Items.Length).Select(i => names.Take(OwnCount(type)).ElementAtOrDefault(i) ?? "")];
 
-    /// <summary>The type arguments, or the type of an array's elements.</summary>
+    /// <summary>The type arguments, or an array's element type, each with its own part of the names.</summary>
     public DeclaredType[] Arguments
     {
         get
@@ -26,24 +32,29 @@ internal sealed class DeclaredType(Type type, IEnumerable<string?> names)
         }
     }
 
-    /// <summary>The items, if the type is a tuple or a pair.</summary>
+    /// <summary>The types of the items, if the type is a tuple or a <c>KeyValuePair</c>.</summary>
+    /// <remarks>.NET keeps a tuple's items after the seventh in a nested tuple, its last type argument. This list is flattened.</remarks>
     public DeclaredType[] Items => Arguments is { Length: > WireForms.TupleRest } all ? [.. all[..^1], .. all[^1].Items] : Arguments;
 
     public static DeclaredType Of(PropertyInfo member)
     {
         var names = member.GetCustomAttribute<TupleElementNamesAttribute>()?.TransformNames;
-        // The list lacks a tuple that is a type argument of the record, and then its names can't be matched.
+        // If a generic record is instantiated with a tuple, the compiler's list for the member has no entries for that tuple. The names
+        // would then be misaligned, so they are all dropped.
         return new(member.PropertyType, names is not null && names.Count == Count(member.PropertyType) ? names : []);
     }
 
-    /// <summary>Finds the names of a type with which a declaration ends, such as the type of a dictionary's values.</summary>
+    /// <summary>Pairs a type with the last entries of a declaration's list of names. The type must come last in that declaration, as the
+    /// type of a dictionary's values does.</summary>
     public static DeclaredType AtEndOf(IList<string?> names, Type type) =>
         new(type, names.Count < Count(type) ? [] : names.TakeLast(Count(type)));
 
     private static Type[] ArgumentsOf(Type type) => type.IsArray ? [type.GetElementType()!] : type.GenericTypeArguments;
 
+    // The number of entries that the type takes up in the compiler's list, including those of nested tuples.
     private static int Count(Type type) => OwnCount(type) + ArgumentsOf(type).Sum(Count);
 
+    // The number of entries for the type's own items. Only a ValueTuple has any: one for each item, including those after the seventh.
     private static int OwnCount(Type type)
     {
         if (!ReflectedType.Of(type).IsTuple)

@@ -2,18 +2,26 @@ using System.Text;
 
 namespace Labs.Wire;
 
-/// <summary>A description of a value for human readers, with limited length.</summary>
+/// <summary>Builds the readable text of a message or a saved state for traces and reports, and keeps that text short.</summary>
+/// <remarks>
+/// <para>A value may be as large as a whole log. So strings and collections are abbreviated as they are appended, and <see cref="Finish"/>
+/// truncates the result if it is still too long.</para>
+/// <para>The code for reports in <c>Labs.Testing/Traces</c> parses this text, including markers such as <c>... 59 more</c>. Change the
+/// format only together with that code.</para>
+/// </remarks>
+/// <param name="text">The builder to append to. Text that it already holds doesn't count toward the limit.</param>
 internal sealed class Description(StringBuilder text)
 {
     private const int LengthMax = 400;
     private const int ItemsMax = 8;
     private const int LastItems = 3;
 
-    // The room for the end of a dictionary, such as ", ... 50 more }", and for the dots of a cut after it.
-    private const int CountLength = 28;
+    // The characters reserved for the end of a dictionary, such as ", ... 50 more }", and for the dots that Finish may add after it.
+    private const int DictionaryEndLength = 28;
 
-    private static readonly Notation Leaves = new(TextMax: 64, BytesMax: 32, StructureMax: 140);
+    private static readonly Notation LeafNotation = new(TextMax: 64, BytesMax: 32, StructureMax: 140);
 
+    // The position in the builder at which the description must end.
     private readonly int _end = text.Length + LengthMax;
     private int _openDictionaries;
 
@@ -22,15 +30,18 @@ internal sealed class Description(StringBuilder text)
 
     public void Append(string part) => text.Append(part);
 
-    public void AppendText(string value) => text.Append(Leaves.Short(value));
+    public void AppendText(string value) => text.Append(LeafNotation.Short(value));
 
     public void AppendCharacter(char value) => text.Append(Notation.Of(value));
 
-    public void AppendBytes(ReadOnlySpan<byte> bytes) => text.Append(Leaves.Short(bytes));
+    public void AppendBytes(ReadOnlySpan<byte> bytes) => text.Append(LeafNotation.Short(bytes));
 
+    /// <summary>Appends a list, and replaces the omitted items of a long list with their number, as in
+    /// <c>[a, ... 59 more, x, y, z]</c>.</summary>
     public void AppendItems<T>(ReadOnlySpan<T> items, Shape<T> shape)
     {
-        // A long list of records is usually a log, which changes at its end.
+        // A long list of primitives shows only its first items. Any other long list is usually a log, which changes at its end, so it shows
+        // its first item and its last few.
         var (first, last) = typeof(T).IsPrimitive || items.Length <= ItemsMax ? (ItemsMax, 0) : (1, LastItems);
         int skipped = items.Length - first - last;
         text.Append('[');
@@ -51,16 +62,19 @@ internal sealed class Description(StringBuilder text)
         text.Append(']');
     }
 
-    /// <summary>Appends the first entries that fit, and counts the others.</summary>
+    /// <summary>Appends as many of a dictionary's first entries as fit, and the number of the others, as in
+    /// <c>{ 1: 5, 2: 7, ... 50 more }</c>.</summary>
     public void AppendEntries<TKey, TValue>(IEnumerable<KeyValuePair<TKey, TValue>> entries, Shape<TKey> key, Shape<TValue> value)
     {
         text.Append('{');
         _openDictionaries++;
-        int end = _end - (_openDictionaries * CountLength);
+        // Leave room to close this dictionary and every dictionary around it.
+        int end = _end - (_openDictionaries * DictionaryEndLength);
         var (count, shown) = (0, 0);
         foreach (var entry in entries)
         {
             count++;
+            // Once an entry has been omitted, all later entries are only counted.
             if (count > shown + 1 || count > ItemsMax || IsFull)
                 continue;
             int start = text.Length;
@@ -68,9 +82,10 @@ internal sealed class Description(StringBuilder text)
             key.Describe(entry.Key, this);
             text.Append(": ");
             value.Describe(entry.Value, this);
-            // A part of the first entry stays, because it shows what the others are like.
+            // An entry that doesn't fit is removed again. The first entry is truncated instead, if possible, because it shows what the
+            // others look like.
             if (text.Length > end && count == 1)
-                Cut(start + 1, end);
+                Truncate(start + 1, end);
             if (text.Length <= end)
                 shown++;
             else
@@ -83,16 +98,18 @@ internal sealed class Description(StringBuilder text)
         text.Append(" }");
     }
 
+    /// <summary>Truncates the description if it is too long. Call it once, after the whole value has been appended.</summary>
     public void Finish()
     {
         if (IsFull)
-            Cut(_end - LengthMax, _end);
+            Truncate(_end - LengthMax, _end);
     }
 
-    private void Cut(int start, int end)
+    // Shortens the text from position "start" on, so that it ends by position "end", with its quotes and brackets closed.
+    private void Truncate(int start, int end)
     {
-        string cut = Ellipsis.AtEnd(text.ToString(start, text.Length - start), end - start);
+        string truncated = Ellipsis.AtEnd(text.ToString(start, text.Length - start), end - start);
         text.Length = start;
-        text.Append(cut);
+        text.Append(truncated);
     }
 }

@@ -3,9 +3,13 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>The shape of any dictionary: its entries, in the order in which it lists them.</summary>
-/// <param name="form">The class of a copy, which a <typeparamref name="TDictionary"/> can hold.</param>
-/// <param name="check">Refuses a dictionary whose copy would behave differently; null if all are sent.</param>
+/// <summary>Serializes and describes any supported dictionary type, as a MessagePack map with the entries in enumeration order.</summary>
+/// <remarks>The dictionary's class and comparer are not sent. Reading creates a standard dictionary with the default comparer.</remarks>
+/// <param name="form">The class that reading creates. It must be assignable to <typeparamref name="TDictionary"/>.</param>
+/// <param name="check">Refuses a dictionary whose copy would behave differently; null if the declared type is exempt from that
+/// check.</param>
+/// <param name="key">Serializes the keys.</param>
+/// <param name="item">Serializes the values.</param>
 internal sealed class DictionaryShape<TDictionary, TKey, TValue>(WireForm form, CopyCheck? check, Shape<TKey> key, Shape<TValue> item)
     : Shape<TDictionary?>
     where TDictionary : class, IEnumerable<KeyValuePair<TKey, TValue>>
@@ -19,19 +23,19 @@ internal sealed class DictionaryShape<TDictionary, TKey, TValue>(WireForm form, 
             return;
         }
 
-        // An IDictionary that passes the check has the read-only interfaces, too.
+        // The check must come first. An IDictionary need not implement IReadOnlyCollection, but every class that passes the check does.
         check?.Apply(value);
         int count = value is Dictionary<TKey, TValue> plain ? plain.Count : ((IReadOnlyCollection<KeyValuePair<TKey, TValue>>)value).Count;
         int written = 0;
         writer.Add(4).WriteMapHeader(count);
-        foreach (var (name, content) in value)
+        foreach (var (entryKey, entryValue) in value)
         {
-            key.Write(ref writer, name ?? throw new ContentException("has an entry without a key"));
-            item.Write(ref writer, content);
+            key.Write(ref writer, entryKey ?? throw new ContentException("has an entry without a key"));
+            item.Write(ref writer, entryValue);
             written++;
         }
 
-        // The Count of a student's own dictionary class may be wrong.
+        // A student's own dictionary class may report a wrong Count, and then the header that was written above would corrupt the bytes.
         if (written != count)
             throw new ContentException($"has a Count of {count}, but {written} entries; correct its Count.");
     }
@@ -41,18 +45,19 @@ internal sealed class DictionaryShape<TDictionary, TKey, TValue>(WireForm form, 
         if (reader.TryReadNil())
             return null;
         int count = reader.ReadMapHeader();
-        IDictionary<TKey, TValue> made =
+        IDictionary<TKey, TValue> dictionary =
             form == WireForm.Dictionary ? new Dictionary<TKey, TValue>(count) : new SortedDictionary<TKey, TValue>();
         for (int i = 0; i < count; i++)
         {
-            var name = key.Read(ref reader) ?? throw new ContentException("an entry has no key");
-            made[name] = item.Read(ref reader);
+            var entryKey = key.Read(ref reader) ?? throw new ContentException("an entry has no key");
+            dictionary[entryKey] = item.Read(ref reader);
         }
 
-        // Without the check, the sender's comparer may have told equal keys apart.
-        if (check is not null && made.Count != count)
+        // Duplicate keys normally mean that the bytes are invalid. But an unchecked dictionary may have had its own comparer, which told
+        // apart keys that are equal here. Then the last entry wins.
+        if (check is not null && dictionary.Count != count)
             throw new ContentException("a dictionary has two equal keys");
-        return (TDictionary)(form == WireForm.ImmutableSortedDictionary ? made.ToImmutableSortedDictionary() : made);
+        return (TDictionary)(form == WireForm.ImmutableSortedDictionary ? dictionary.ToImmutableSortedDictionary() : dictionary);
     }
 
     internal override void Describe(TDictionary? value, Description text)

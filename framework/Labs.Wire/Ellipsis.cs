@@ -2,21 +2,27 @@ using System.Text.RegularExpressions;
 
 namespace Labs.Wire;
 
-/// <summary>Leaves out a part of a value's text. A cut never splits a number, and leaves no quote or bracket open.</summary>
-/// <remarks><c>Labs.Checking</c> references no project, so it compiles this file, too.</remarks>
+/// <summary>Shortens the text of a value, such as a record or JSON, by replacing a part with "..." so that the rest stays well
+/// formed.</summary>
+/// <remarks>
+/// <para>Plain truncation could turn 1000 into 10, or leave a quote or a bracket open. So this class splits the text into tokens, lists the
+/// <i>places</i> where cutting is safe, and picks the places that keep the most text. Each place knows its <i>scope</i>, the innermost
+/// brackets or quotes around it, and hence what must be closed after a cut there. Malformed text must be accepted, too.</para>
+/// <para><c>Labs.Checking</c> references no project and compiles its own copy of this file, so use only the base library here.</para>
+/// </remarks>
 internal static partial class Ellipsis
 {
-    // A shorter text in quotes is usually a name or a key.
-    private const int CutTextMin = 20;
+    // A quoted string that is shorter than this, with its quotes, is never cut inside, because it is usually a name or a key.
+    private const int CuttableStringLengthMin = 20;
 
-    // The tokens of a text. The first pattern that matches wins, and only a quoted text is ever cut inside.
+    // Matches one token. The first alternative that matches wins. Only a quoted string is ever cut inside its token.
     private const string TokenPattern = $"{QuotedText}|{QuotedCharacter}|{Number}|{ClosingBracket}|{BraceOrComma}|{AnyCharacter}";
 
-    // The last quote may be missing, if only the beginning of a value is known.
+    // A string with backslash escapes. The closing quote is optional, because the caller may pass only the beginning of a value.
     private const string QuotedText = @"""(?>[^""\\]+|\\.)*""?";
     private const string QuotedCharacter = @"'\\?.'";
 
-    // More digits than any number has are just a text.
+    // A run of digits that is longer than any real number becomes several tokens, so that it can still be cut.
     private const string Number = "-?[0-9][0-9.]{0,59}";
 
     // The spaces in "{ A = 1, B = 2 }" belong to the braces and the comma beside them.
@@ -26,19 +32,23 @@ internal static partial class Ellipsis
     // A surrogate pair is one token.
     private const string AnyCharacter = @".[\uDC00-\uDFFF]?";
 
-    /// <summary>Cuts off the end, as in <c>Put { Keys = [1, 2, ...], ... }</c>. The result has at most the given length.</summary>
+    /// <summary>Shortens a text to at most the given length by cutting off its end, as in <c>Put { Keys = [1, 2, ...], ... }</c>.</summary>
+    /// <remarks>If no cut fits, the result is just "...", even if the length is less than three.</remarks>
     public static string AtEnd(string text, int length)
     {
         if (text.Length <= length)
             return text;
-        var last = PlacesIn(text).TakeWhile(place => place.Index < length)
+        var lastFitting = PlacesIn(text).TakeWhile(place => place.Index < length)
             .LastOrDefault(place => !place.IsAtCloser && place.Index + place.Scope.Ending.Length <= length);
-        return last is null ? "..." : text[..last.Index] + last.Scope.Ending;
+        return lastFitting is null ? "..." : text[..lastFitting.Index] + lastFitting.Scope.Ending;
     }
 
-    /// <summary>Cuts out the middle, as in <c>[1, 2, ..., 9]</c>. A text stays whole if no cut makes it shorter.</summary>
-    /// <param name="head">The most characters to keep of its beginning.</param>
-    /// <param name="tail">The most characters to keep of its end.</param>
+    /// <summary>Shortens a text by cutting out its middle, as in <c>[1, 2, ..., 9]</c>, or its end if the middle can't be cut
+    /// cleanly.</summary>
+    /// <remarks>The text is returned unchanged if the cut wouldn't make it shorter, or if it has no safe place, like a single
+    /// number.</remarks>
+    /// <param name="head">The most characters to keep before a cut in the middle.</param>
+    /// <param name="tail">The most characters to keep after it.</param>
     public static string InMiddle(string text, int head, int tail)
     {
         if (text.Length <= head + tail || !PlacesIn(text).Any())
@@ -47,7 +57,8 @@ internal static partial class Ellipsis
         var starts = places.Where(place => place.Index <= head && !place.IsAtCloser);
         var ends = places.Where(place => place.Index > head).DistinctBy(place => place.Scope);
 
-        // A cut begins and ends in the same scope, so that the brackets stay balanced. The last such start wins, with its earliest end.
+        // A cut must begin and end in the same scope, so that the brackets stay balanced. To keep the most text, "ends" holds only the
+        // earliest end in each scope, and the last start that has an end wins.
         var cuts =
             from start in starts
             join end in ends on start.Scope equals end.Scope
@@ -57,7 +68,8 @@ internal static partial class Ellipsis
         return cut.Length < text.Length ? cut : text;
     }
 
-    // Lists the places for a cut, in order. Inside brackets, they are only between items, and in long texts.
+    // Lists the safe places in text order. Outside all brackets, they are between any two tokens. Inside brackets, they are only after the
+    // opening bracket, after a comma, and before the closing bracket. A long quoted string also has places between its characters.
     private static IEnumerable<Place> PlacesIn(string text)
     {
         var scope = new Scope(outer: null, closer: "");
@@ -81,15 +93,15 @@ internal static partial class Ellipsis
 
     private static IEnumerable<Place> PlacesInQuotes(string text, Match token, Scope outer)
     {
-        if (text[token.Index] != '"' || token.Length < CutTextMin)
+        if (text[token.Index] != '"' || token.Length < CuttableStringLengthMin)
             yield break;
         var scope = new Scope(outer, "\"");
         for (int i = token.Index + 1; i < token.Index + token.Length; i++)
         {
             if (!char.IsLowSurrogate(text[i]))
                 yield return new Place(i, scope);
-            // Skips an escape: \u and four more characters, or else a backslash and one. That fits the \u001f of ContentText, but an escape
-            // of Notation, such as \u{1f}, only if it has two digits.
+            // Avoid cutting inside an escape, which is taken to be \u and four more characters, or else a backslash and one character. That
+            // fits the \u001f that ContentText writes. It fits Notation's form, such as \u{1f}, only if there are exactly two digits.
             if (text[i] == '\\')
                 i += text.AsSpan(i + 1).StartsWith('u') ? 5 : 1;
         }
@@ -112,7 +124,7 @@ internal static partial class Ellipsis
     /// <param name="IsAtCloser">Whether that character begins a closing bracket's token. A cut may end there, but not begin.</param>
     private sealed record Place(int Index, Scope Scope, bool IsAtCloser = false);
 
-    // The inside of a pair of brackets or quotes, or else the whole text.
+    // The inside of a pair of brackets or quotes. The root scope is the whole text: it has no outer scope, and its closer is empty.
     private sealed class Scope(Scope? outer, string closer)
     {
         public Scope? Outer => outer;
@@ -120,8 +132,9 @@ internal static partial class Ellipsis
         /// <summary>Whether a cut need not be between items: inside quotes, and outside all brackets.</summary>
         public bool IsCutAnywhere => closer is "" or "\"";
 
-        /// <summary>What follows a cut here. The outermost brackets always end in dots, so that no cut record looks complete.</summary>
-        /// <remarks>In <c>Put { Keys = [1, 2, ...], ... }</c>, it is all that follows <c>2, </c>.</remarks>
+        /// <summary>The text to append after cutting off the end in this scope: dots, and the closers of all open scopes.</summary>
+        /// <remarks>In <c>Put { Keys = [1, 2, ...], ... }</c>, it is <c>...], ... }</c>. The outermost brackets always get dots of their
+        /// own, so that a shortened record never looks complete.</remarks>
         public string Ending => field ??= $"...{closer}{outer?.AfterInnerCut}";
 
         private bool IsOutermostPair => outer is { Outer: null };

@@ -7,7 +7,13 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>The shapes of simple values, such as numbers and strings.</summary>
+/// <summary>The serializers (<see cref="Shape{T}"/>) for the simple values in a message, such as numbers, strings and bytes.</summary>
+/// <remarks>
+/// <para>The argument of <see cref="ContentWriter.Add"/> is not the number of bytes written. It is the nominal size that counts toward the
+/// labs' limits: 8 for a number of any width, 1 for null, and 4 plus the length for a string or bytes.</para>
+/// <para>A change must keep both the sizes and the bytes, which FORMAT.md specifies. The hash of a message's bytes decides whether the
+/// simulator loses or delays it, so different bytes would change the trial that a seed produces.</para>
+/// </remarks>
 internal static class LeafShapes
 {
     internal sealed class Integer<T> : Shape<T>
@@ -29,7 +35,7 @@ internal static class LeafShapes
         internal override void Describe(T value, Description text) => text.Append(value.ToString(null, CultureInfo.InvariantCulture));
     }
 
-    // MessagePack has no number that is as wide as Int128 or as exact as decimal, so the digits are sent.
+    // MessagePack has no number that is as wide as Int128 or as exact as decimal, so such numbers are sent as strings of digits.
     internal sealed class Digits<T> : Shape<T>
         where T : struct, INumber<T>
     {
@@ -52,7 +58,7 @@ internal static class LeafShapes
     {
         internal override void Write(ref ContentWriter writer, T value)
         {
-            // There are many NaNs, which all count as the same one.
+            // NaN has many bit patterns. Write the same pattern for all of them, so that equal values have equal bytes.
             double number = double.CreateTruncating(T.IsNaN(value) ? T.NaN : value);
             if (typeof(T) == typeof(float))
                 writer.Add(8).Write((float)number);
@@ -112,6 +118,7 @@ internal static class LeafShapes
                 text.AppendText(value);
         }
 
+        // Also refuses a lone surrogate. Encoding.UTF8 would silently replace it, and the receiver would get a different string.
         private static int SizeInUtf8(string text)
         {
             try
@@ -127,6 +134,7 @@ internal static class LeafShapes
         }
     }
 
+    // An enum is sent as its underlying integer, whose type is TNumber.
     internal sealed class Enumeration<T, TNumber>(Shape<TNumber> number) : Shape<T>
         where T : struct, Enum
         where TNumber : struct

@@ -5,26 +5,32 @@ using System.Text.Unicode;
 
 namespace Labs.Wire;
 
-/// <summary>Writes strings, bytes and times for a reader. So a value looks the same in a message, in a call and in a field.</summary>
-/// <remarks>These places differ only in how much they show of a long value.</remarks>
-/// <param name="TextMax">The characters to show of a long string.</param>
-/// <param name="BytesMax">The bytes to show of a long text in bytes.</param>
-/// <param name="StructureMax">The characters to show of long JSON.</param>
+/// <summary>Formats strings, bytes and times for traces and reports, so that a value looks the same whether it appears in a message, in a
+/// call or in a node's field.</summary>
+/// <remarks>
+/// <para>Strings are quoted and escaped, unless they look like JSON. Bytes are shown as a string if they are readable UTF-8, and otherwise
+/// in hexadecimal. The static methods show a whole value. An instance holds limits, with which its <c>Short</c> methods abbreviate.</para>
+/// <para><c>ShortText</c> in <c>Labs.Testing</c> parses the suffixes of abbreviated values, such as <c>... 300 characters</c>.</para>
+/// </remarks>
+/// <param name="TextMax">How many characters of a long string to show.</param>
+/// <param name="BytesMax">How many characters to show of long bytes that are readable text.</param>
+/// <param name="StructureMax">How many characters of long JSON to show, whether it is a string or bytes.</param>
 internal sealed record Notation(int TextMax, int BytesMax, int StructureMax)
 {
-    // A cut must save more than the words that give the whole length.
+    // A value is abbreviated only if it exceeds its limit by more than this, because the suffix with its full length takes room, too.
     private const int SavingMin = 20;
     private const int BinaryMax = 32;
 
+    // The ASCII control characters except for line breaks and tabs. Bytes that contain any of them are treated as binary.
     private static readonly SearchValues<byte> Controls =
         SearchValues.Create([.. Enumerable.Range(0, ' ').Select(code => (byte)code).Except("\n\r\t"u8.ToArray()), 0x7F]);
 
-    /// <summary>Writes a whole string in quotes. JSON needs none, and can be searched if nothing is escaped.</summary>
-    public static string Of(string text) => IsJson(text) ? text : Quote(text);
+    /// <summary>Formats a whole string in quotes. JSON is left as it is, because escaping would make it hard to search for.</summary>
+    public static string Of(string text) => LooksLikeJson(text) ? text : Quote(text);
 
     public static string Of(char letter) => $"'{Escape(letter.ToString())}'";
 
-    /// <summary>Writes a duration without losing precision, such as <c>5 s</c>, <c>1.5 s</c> or <c>150 ms</c>.</summary>
+    /// <summary>Formats a duration without losing precision, such as <c>5 s</c>, <c>1.5 s</c> or <c>150 ms</c>.</summary>
     public static string Of(TimeSpan time)
     {
         decimal milliseconds = time.Ticks / (decimal)TimeSpan.TicksPerMillisecond;
@@ -33,7 +39,7 @@ internal sealed record Notation(int TextMax, int BytesMax, int StructureMax)
             : string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 1000:0.#######} s");
     }
 
-    /// <summary>Writes a value of the base library that has no parts.</summary>
+    /// <summary>Formats a simple value of a base library type, such as a number, a string or a date.</summary>
     public static string OfScalar(object value) => value switch
     {
         string text => Of(text),
@@ -45,32 +51,36 @@ internal sealed record Notation(int TextMax, int BytesMax, int StructureMax)
         _ => Convert.ToString(value, CultureInfo.InvariantCulture) ?? "",
     };
 
-    /// <summary>Whether bytes are shown as the string that they encode. Others are <see cref="Binary"/>.</summary>
+    /// <summary>Whether bytes should be shown as the UTF-8 string that they encode, rather than by <see cref="Binary"/>.</summary>
     public static bool IsText(ReadOnlySpan<byte> bytes) => !bytes.IsEmpty && !bytes.ContainsAny(Controls) && Utf8.IsValid(bytes);
 
-    /// <summary>Writes all of some bytes that are not a text.</summary>
+    /// <summary>Formats bytes in hexadecimal, without abbreviating them.</summary>
     public static string Binary(ReadOnlySpan<byte> bytes) => bytes.IsEmpty ? "0 bytes" : $"0x{Digits(bytes)}";
 
     public static string Digits(ReadOnlySpan<byte> bytes) => Convert.ToHexString(bytes);
 
-    /// <summary>Writes a string, or its beginning and its length.</summary>
+    /// <summary>Formats a string, or only its beginning and its length if it is long.</summary>
     public string Short(string text) => Short(text, TextMax, $"{text.Length} characters");
 
-    /// <summary>Writes bytes, or their beginning and their number.</summary>
+    /// <summary>Formats bytes, or only their beginning and their count if there are many.</summary>
     public string Short(ReadOnlySpan<byte> bytes)
     {
-        string size = $"{bytes.Length} bytes";
+        string sizeSuffix = $"{bytes.Length} bytes";
         if (IsText(bytes))
-            return Short(Encoding.UTF8.GetString(bytes), BytesMax, size);
-        return bytes.Length <= BinaryMax + SavingMin ? Binary(bytes) : $"{Binary(bytes[..BinaryMax])}... {size}";
+            return Short(Encoding.UTF8.GetString(bytes), BytesMax, sizeSuffix);
+        return bytes.Length <= BinaryMax + SavingMin ? Binary(bytes) : $"{Binary(bytes[..BinaryMax])}... {sizeSuffix}";
     }
 
-    private static bool IsJson(string text) =>
-        (text is ['{', '"', .., '}'] or "{}" or ['[', '{' or '[' or '"', .., ']'] || IsArrayFromScalar(text))
+    // A heuristic that doesn't parse: the text must begin and end like a JSON object or array. JSON is shown without escapes, so it must
+    // not contain characters such as line breaks.
+    private static bool LooksLikeJson(string text) =>
+        (text is ['{', '"', .., '}'] or "{}" or ['[', '{' or '[' or '"', .., ']'] || IsArrayStartingWithScalar(text))
         && !text.AsSpan().ContainsAnyInRange('\0', '\x1F');
 
-    // Clients append texts such as "[1]" and "[2,3][4,5]", which keep their quotes.
-    private static bool IsArrayFromScalar(string text)
+    // Recognizes a JSON array of several items that starts with a number, a boolean or null, such as the tuple [7,"put"]. Test clients
+    // append plain strings such as "[1]" and "[2,3][4,5]", which must keep their quotes. So a comma is required, and "][" is accepted only
+    // if the text has a quoted string, of which it could be a part.
+    private static bool IsArrayStartingWithScalar(string text)
     {
         if (text is not ['[', .., ']'] || text.IndexOf(',') is not (> 1 and int comma))
             return false;
@@ -95,6 +105,7 @@ internal sealed record Notation(int TextMax, int BytesMax, int StructureMax)
         return escaped.ToString();
     }
 
+    // Returns null if the character needs no escape.
     private static string? EscapeAt(string text, int at) => text[at] switch
     {
         '"' => "\\\"",
@@ -109,13 +120,14 @@ internal sealed record Notation(int TextMax, int BytesMax, int StructureMax)
     private static bool IsLoneSurrogate(string text, int at) =>
         char.IsSurrogate(text[at]) && !char.IsSurrogatePair(text, at) && (at == 0 || !char.IsSurrogatePair(text, at - 1));
 
-    private string Short(string text, int length, string size)
+    // "lengthMax" applies only to text that isn't JSON. "sizeSuffix" gives the size of the whole value, as in "300 bytes".
+    private string Short(string text, int lengthMax, string sizeSuffix)
     {
-        if (IsJson(text))
-            return text.Length <= StructureMax + SavingMin ? text : $"{Ellipsis.AtEnd(text[..(StructureMax + SavingMin)], StructureMax)} of {size}";
-        if (text.Length <= length + SavingMin)
+        if (LooksLikeJson(text))
+            return text.Length <= StructureMax + SavingMin ? text : $"{Ellipsis.AtEnd(text[..(StructureMax + SavingMin)], StructureMax)} of {sizeSuffix}";
+        if (text.Length <= lengthMax + SavingMin)
             return Quote(text);
-        int end = char.IsSurrogatePair(text, length - 1) ? length - 1 : length;
-        return $"{Quote(text[..end])}... {size}";
+        int end = char.IsSurrogatePair(text, lengthMax - 1) ? lengthMax - 1 : lengthMax;
+        return $"{Quote(text[..end])}... {sizeSuffix}";
     }
 }

@@ -3,22 +3,25 @@ using System.Reflection;
 
 namespace Labs.Wire;
 
-/// <summary>A member of a record, which is read through a delegate of its exact type, without reflection or boxing.</summary>
+/// <summary>Gets one property of a record, or one item of a tuple, and passes it to the serializer for its type (its
+/// <see cref="Shape{T}"/>) to be written or described.</summary>
+/// <remarks>A record's members have different types, but must fit in one array. So this base class hides the member's type, and a generic
+/// subclass holds a typed getter. Encoding then needs neither reflection nor boxing. Decoding is done by
+/// <see cref="RecordReader"/>.</remarks>
 internal abstract class RecordMember<TRecord>(string name)
 {
     public string Name => name;
 
     /// <summary>Makes a member from a property.</summary>
-    /// <param name="property">The property; its getter becomes a delegate.</param>
     /// <param name="shape">The <see cref="Shape{T}"/> of the property's type.</param>
     public static RecordMember<TRecord> Make(PropertyInfo property, object shape)
     {
-        var open = typeof(TRecord).IsValueType ? typeof(OfStruct<>) : typeof(OfClass<>);
-        var type = open.MakeGenericType(typeof(TRecord), property.PropertyType);
+        var genericDefinition = typeof(TRecord).IsValueType ? typeof(OfStruct<>) : typeof(OfClass<>);
+        var type = genericDefinition.MakeGenericType(typeof(TRecord), property.PropertyType);
         return (RecordMember<TRecord>)Activator.CreateInstance(type, property, shape)!;
     }
 
-    /// <summary>Makes a member from the code that gets an item of a tuple.</summary>
+    /// <summary>Makes a member from an expression that gets an item of a tuple. The name is empty if the item is unnamed.</summary>
     public static RecordMember<TRecord> Make(string name, LambdaExpression get, object shape)
     {
         var type = typeof(OfTuple<>).MakeGenericType(typeof(TRecord), get.ReturnType);
@@ -45,6 +48,7 @@ internal abstract class RecordMember<TRecord>(string name)
         public override void Write(ref ContentWriter writer, ref TRecord record) => shape.Write(ref writer, get(record));
     }
 
+    // A struct's getter takes "this" by reference, so it can't be bound to a Func as in OfClass.
     private sealed class OfStruct<TValue>(PropertyInfo property, Shape<TValue> shape) : RecordMember<TRecord>(property.Name)
     {
         private readonly Getter _get = property.GetMethod!.CreateDelegate<Getter>();

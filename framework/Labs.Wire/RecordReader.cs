@@ -4,16 +4,25 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>Reads the members of a record and makes the record.</summary>
+/// <summary>Reads the members of a record or a tuple, and creates it. The caller has already consumed the array header.</summary>
 internal delegate T RecordReader<out T>(ref MessagePackReader reader);
 
-/// <summary>Compiles the code that reads a record. It reads all members in order, passes some to the constructor, and sets the
-/// others.</summary>
+/// <summary>Compiles a decoder for each type of record from an expression tree, so that decoding needs neither reflection nor
+/// boxing.</summary>
+/// <remarks>The bytes hold the members in a fixed order, which need not be the order of the constructor's parameters. So the decoder reads
+/// all members into variables first. It then passes those that match a parameter to the constructor, and sets the others. For
+/// <c>record Put(string Key) { public int Version { get; init; } }</c>, it amounts to:
+/// <code>
+/// var key = keyShape.Read(ref reader);
+/// var version = versionShape.Read(ref reader);
+/// return new Put(key) { Version = version };
+/// </code>
+/// </remarks>
 internal static class RecordReader
 {
     /// <summary>Compiles the code for one type of record.</summary>
     /// <param name="rules">The constructor, and the members in the order in which they were written.</param>
-    /// <param name="shapes">The <see cref="Shape{T}"/> of each member.</param>
+    /// <param name="shapes">The serializer (<see cref="Shape{T}"/>) of each member, in the same order.</param>
     public static RecordReader<T> Make<T>(RecordRules rules, IReadOnlyList<object> shapes)
     {
         var members = rules.Members.Select(member => (PropertyInfo)member.Source).ToList();
@@ -24,7 +33,7 @@ internal static class RecordReader
         var body = new List<Expression>();
         for (int i = 0; i < values.Count; i++)
             body.Add(Expression.Assign(values[i], Read(shapes[i], members[i].PropertyType, reader)));
-        body.Add(Expression.Assign(record, New(typeof(T), rules, values)));
+        body.Add(Expression.Assign(record, CallConstructor(typeof(T), rules, values)));
         for (int i = 0; i < values.Count; i++)
         {
             if (!parameters.Any(parameter => parameter.Matches(rules.Members[i])))
@@ -35,7 +44,7 @@ internal static class RecordReader
         return Expression.Lambda<RecordReader<T>>(Expression.Block([record, .. values], body), reader).Compile();
     }
 
-    /// <summary>Returns the code that reads one value of a type.</summary>
+    /// <summary>Builds the expression <c>shape.Read(ref reader)</c>, where the shape is the serializer of the given type.</summary>
     public static MethodCallExpression Read(object shape, Type type, ParameterExpression reader)
     {
         var shapeType = typeof(Shape<>).MakeGenericType(type);
@@ -45,7 +54,7 @@ internal static class RecordReader
             reader);
     }
 
-    private static NewExpression New(Type record, RecordRules rules, List<ParameterExpression> values) =>
+    private static NewExpression CallConstructor(Type record, RecordRules rules, List<ParameterExpression> values) =>
         rules.Constructor is { } constructor
             ? Expression.New(
                 (ConstructorInfo)constructor.Source,

@@ -3,7 +3,10 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>The shape of a record: its members, one after the other.</summary>
+/// <summary>Serializes and describes a concrete record class or record struct.</summary>
+/// <remarks>A record is written as a MessagePack array of its members, without their names, so reading relies on their order. Only records
+/// can be recursive, so this class also limits the nesting depth. That keeps a cyclic value or damaged bytes from overflowing the
+/// stack.</remarks>
 internal sealed class RecordShape<T> : Shape<T>
 {
     private readonly bool _isSealed = typeof(T).IsSealed;
@@ -12,8 +15,9 @@ internal sealed class RecordShape<T> : Shape<T>
     private Func<RecordReader<T>> _makeReader = null!;
     private RecordReader<T>? _read;
 
-    /// <summary>Completes the shape. The constructor can't do this, because a record may contain itself.</summary>
-    /// <param name="makeReader">Compiles the code that reads such a record; called when the first one arrives.</param>
+    /// <summary>Completes the shape, and must be called before it is used. The constructor can't do this, because a record may contain its
+    /// own type, and then a member's shape refers to this shape.</summary>
+    /// <param name="makeReader">Compiles the code that reads the members and creates the record. It is called on the first read.</param>
     public void SetMembers(RecordMember<T>[] members, Func<RecordReader<T>> makeReader) =>
         (_members, _makeReader) = (members, makeReader);
 
@@ -25,11 +29,12 @@ internal sealed class RecordShape<T> : Shape<T>
             return;
         }
 
-        CheckType(value);
+        RejectDerivedType(value);
         if (writer.Depth++ == ContentWriter.DepthMax)
             throw new ContentException(
                 $"nests more than {ContentWriter.DepthMax} records inside each other, so it can't be serialized; check whether it contains itself.");
         var members = _members;
+        // Only the members count toward the size that the labs limit, not the record itself.
         writer.Add(0).WriteArrayHeader(members.Length);
         int i = 0;
         try
@@ -39,6 +44,7 @@ internal sealed class RecordShape<T> : Shape<T>
         }
         catch (ContentException problem)
         {
+            // Outer records don't catch a MessageException, so the error names the innermost member.
             throw new MessageException($"{_name}.{members[i].Name} {problem.Message}");
         }
 
@@ -59,10 +65,12 @@ internal sealed class RecordShape<T> : Shape<T>
         return record;
     }
 
-    // A tuple among the type arguments would look like the record's members.
+    // If the type arguments include a tuple, as in Reply<(int, int)>, they are left out, because the tuple would look like the record's
+    // members.
     internal override void Describe(T value, Description text) =>
         DescribeAs(_name.Contains('(', StringComparison.Ordinal) ? _name.Split('<')[0] : _name, value, text);
 
+    /// <summary>Describes the record under the given name, as in <c>Command.Put { Key = "x" }</c>.</summary>
     internal void DescribeAs(string name, T value, Description text)
     {
         if (value is null)
@@ -84,7 +92,7 @@ internal sealed class RecordShape<T> : Shape<T>
         text.Append(" }");
     }
 
-    private void CheckType(T value)
+    private void RejectDerivedType(T value)
     {
         if (!_isSealed && value!.GetType() != typeof(T))
             throw new MessageException(

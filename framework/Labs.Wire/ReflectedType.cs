@@ -5,7 +5,10 @@ using Labs.Framework;
 
 namespace Labs.Wire;
 
-/// <summary>Describes a loaded type for the rules.</summary>
+/// <summary>Implements <see cref="TypeView"/> with reflection, so that the rules for serializable types can be applied at run
+/// time.</summary>
+/// <remarks>The same rules (<see cref="TypeCheck"/>) also run in a compiler analyzer, whose <c>SymbolType</c> implements the view with
+/// Roslyn's symbols. The two implementations must agree, or the compiler's warnings won't match what is refused at run time.</remarks>
 internal sealed class ReflectedType(Type type) : TypeView
 {
     private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
@@ -28,6 +31,7 @@ internal sealed class ReflectedType(Type type) : TypeView
 
     public override int Rank => type.GetArrayRank();
 
+    // Reflection has no flag for records, so look for a method that the compiler generates for them.
     public override bool IsRecord => type.IsValueType
         ? type.GetMethod("PrintMembers", Declared, [typeof(StringBuilder)]) is not null
         : type.GetMethod("<Clone>$", Declared) is not null;
@@ -45,11 +49,13 @@ internal sealed class ReflectedType(Type type) : TypeView
 
     public override IEnumerable<TypeView> Derived => type.IsSealed
         ? []
-        : TypesOf(type.Assembly).Where(other => other.BaseType is { } parent && Definition(parent) == Definition(type)).Select(Of);
+        : LoadableTypesOf(type.Assembly).Where(other => other.BaseType is { } parent && Definition(parent) == Definition(type)).Select(Of);
 
     public override IEnumerable<ConstructorView> Constructors =>
         type.GetConstructors().Select(constructor => new ConstructorView(constructor, Array.ConvertAll(constructor.GetParameters(), View)));
 
+    // The order of the properties is their order in the encoded bytes. GetProperties guarantees no order, but metadata tokens follow the
+    // order of declaration.
     public override IEnumerable<PropertyView> Properties =>
         type.GetProperties(Declared).Where(p => p.GetIndexParameters().Length == 0).OrderBy(p => p.MetadataToken).Select(View);
 
@@ -60,6 +66,7 @@ internal sealed class ReflectedType(Type type) : TypeView
     /// <summary>Creates a check that throws a <see cref="MessageException"/> at the first problem.</summary>
     public static TypeCheck StrictCheck() => new((problem, _) => throw new MessageException(problem));
 
+    /// <summary>Strips the type arguments, if any: <c>List&lt;int&gt;</c> becomes <c>List&lt;&gt;</c>.</summary>
     public static Type Definition(Type type) => type.IsGenericType ? type.GetGenericTypeDefinition() : type;
 
     public override bool HasSameDefinition(TypeView other) =>
@@ -82,6 +89,7 @@ internal sealed class ReflectedType(Type type) : TypeView
     private static ParameterView View(ParameterInfo parameter) =>
         new(parameter, parameter.Name!, Of(parameter.ParameterType), parameter.ParameterType.IsByRef);
 
+    // The last argument is the type that first declared the property, which is a base type if the property is an override.
     private PropertyView View(PropertyInfo property) =>
         new(property, property.Name, Of(property.PropertyType), this, Of(property.GetMethod?.GetBaseDefinition().DeclaringType ?? type))
         {
@@ -96,7 +104,7 @@ internal sealed class ReflectedType(Type type) : TypeView
             IsReadOnly = field.IsInitOnly,
         };
 
-    private static IEnumerable<Type> TypesOf(Assembly assembly)
+    private static IEnumerable<Type> LoadableTypesOf(Assembly assembly)
     {
         try
         {

@@ -3,10 +3,13 @@ using Labs.Framework;
 
 namespace Labs.Wire;
 
-/// <summary>A saved state as bytes, with the type that it must be loaded as.</summary>
+/// <summary>The encoded form of the state that a node saves through <see cref="IPersister"/>, in the simulator and on a real
+/// disk.</summary>
+/// <remarks>The bytes don't say which record they hold. So the type's name is kept beside them, and loading them as an unrelated type fails
+/// with a clear message instead of misreading them.</remarks>
 /// <param name="Bytes">The encoded state.</param>
-/// <param name="Type">The full name of the state's type.</param>
-/// <param name="Size">The state's size by content (<see cref="IPersister.Size"/>).</param>
+/// <param name="Type">The full name of the type as which the state was saved.</param>
+/// <param name="Size">The nominal size that the labs limit (<see cref="IPersister.Size"/>), which is not the length of the bytes.</param>
 public sealed record SavedState(byte[] Bytes, string Type, long Size)
 {
     /// <summary>Encodes a state.</summary>
@@ -23,19 +26,22 @@ public sealed record SavedState(byte[] Bytes, string Type, long Size)
     public static T? Load<T>(SavedState? saved)
         where T : class
     {
-        // Reports a type that can't be saved at the first start, before anything was saved.
+        // Getting the type's serializer also checks the type. Do it first, so that a type that can't be saved is reported at the node's
+        // first start, even though there is nothing to load yet.
         var shape = Shape.Of<T>();
         if (saved is null)
             return null;
         if (string.Equals(saved.Type, typeof(T).FullName, StringComparison.Ordinal))
             return MessageCodec.Decode<T>(saved.Bytes);
 
-        // Save(new Leader()) saves a Leader, but after a restart the server can only ask for the abstract record.
+        // The state may have been saved as a record that derives from T. For example, Save(new Leader()) saves a Leader, but a restarted
+        // server can only ask for the abstract base record. So look for the saved type among T's concrete records ("kinds") and the
+        // abstract records between them and T. The bytes must be decoded as exactly that type.
         var kinds = (shape as AbstractShape<T>)?.Kinds ?? [];
-        var derived = kinds.SelectMany(kind => ReflectedType.Of(kind).Hierarchy).Select(view => (Type)view.Source)
+        var savedType = kinds.SelectMany(kind => ReflectedType.Of(kind).Hierarchy).Select(view => (Type)view.Source)
             .FirstOrDefault(type => type.FullName == saved.Type && type.IsSubclassOf(typeof(T)))
             ?? throw new MessageException($"The saved state is a {saved.Type}, not a {typeof(T).FullName}; load the same type that you saved.");
-        var load = typeof(SavedState).GetMethod(nameof(Load))!.MakeGenericMethod(derived);
+        var load = typeof(SavedState).GetMethod(nameof(Load))!.MakeGenericMethod(savedType);
         return (T?)load.Invoke(null, BindingFlags.DoNotWrapExceptions, null, [saved], null);
     }
 }

@@ -7,9 +7,16 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>The shape of any array, list, queue or set: its items, in the order in which it lists them.</summary>
-/// <param name="form">The class of a copy, which a <typeparamref name="TSequence"/> can hold.</param>
-/// <param name="check">Refuses a collection whose copy would behave differently; null if all are sent.</param>
+/// <summary>Serializes and describes any supported array, list, queue or set.</summary>
+/// <remarks>
+/// <para>The items are written in enumeration order, as a MessagePack array, or as one binary value if they are bytes. The collection's
+/// class and comparer are not sent.</para>
+/// <para>For speed, arrays and lists are accessed through spans and unchecked casts. These casts rely on two facts: <c>form</c> matches the
+/// declared type, and <c>ImmutableArray</c> is the only supported sequence that is a struct.</para>
+/// </remarks>
+/// <param name="form">The class that reading creates. It must be assignable to <typeparamref name="TSequence"/>.</param>
+/// <param name="check">Refuses a collection whose copy would behave differently; null if the declared type is exempt.</param>
+/// <param name="item">Serializes the items.</param>
 internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? check, Shape<T> item) : Shape<TSequence>
     where TSequence : IEnumerable<T>
 {
@@ -40,16 +47,16 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? chec
         if (typeof(T) == typeof(byte))
         {
             var bytes = reader.ReadBytes().GetValueOrDefault();
-            object copy = Allocate((int)bytes.Length, out var target);
+            object byteStorage = Allocate((int)bytes.Length, out var target);
             bytes.CopyTo(AsBytes(target));
-            return Complete(copy);
+            return FromStorage(byteStorage);
         }
 
-        // The reader refuses a number of elements for which there are too few bytes.
+        // Allocating first is safe for untrusted bytes: ReadArrayHeader refuses a count for which too few bytes remain.
         object storage = Allocate(reader.ReadArrayHeader(), out var elements);
         foreach (ref var element in elements)
             element = item.Read(ref reader);
-        return Complete(storage);
+        return FromStorage(storage);
     }
 
     internal override void Describe(TSequence value, Description text)
@@ -62,14 +69,15 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? chec
             text.AppendItems(Items(value, isSending: false), item);
     }
 
-    // ImmutableArray is the only struct among the sequences.
+    // A default ImmutableArray wraps no array, and is treated as null.
     private static bool IsNull(TSequence value) =>
         typeof(TSequence).IsValueType ? Unsafe.As<TSequence, ImmutableArray<T>>(ref value).IsDefault : value is null;
 
+    // Reinterprets the memory, so T must be byte. The result is writable, which Read uses to fill the storage that it has just allocated.
     private static Span<byte> AsBytes(ReadOnlySpan<T> items) =>
         MemoryMarshal.CreateSpan(ref Unsafe.As<T, byte>(ref MemoryMarshal.GetReference(items)), items.Length);
 
-    private static TSet Fill<TSet>(TSet set, T[] items)
+    private static TSet FillSet<TSet>(TSet set, T[] items)
         where TSet : ISet<T>
     {
         foreach (var element in items)
@@ -77,6 +85,7 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? chec
         return set.Count == items.Length ? set : throw new ContentException("a set has two equal items");
     }
 
+    // Returns the items, without copying them if possible. isSending is false if they are only needed for a description.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ReadOnlySpan<T> Items(TSequence value, bool isSending)
     {
@@ -87,7 +96,7 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? chec
         return value switch
         {
             List<T> list => CollectionsMarshal.AsSpan(list),
-            // A Span would refuse an array of one kind.
+            // Arrays are covariant, so this may be an array of a derived record. A writable Span would throw for such an array.
             T[] array => new ReadOnlySpan<T>(array),
             _ => Enumerate(value, isSending),
         };
@@ -97,12 +106,14 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? chec
     {
         if (isSending)
             check?.Apply(value);
+        // A collection can be enumerated any number of times. But a plain IEnumerable may be a lazy query with side effects.
         if (typeof(TSequence) != typeof(IEnumerable<T>) || value is ICollection<T>)
             return value.ToArray();
         return isSending ? Queries<T>.Run(value) : Queries<T>.LastResult(value);
     }
 
-    // Returns a list or an array, which the caller fills.
+    // Creates the storage to read into: a List if that is the class to create, and otherwise an array. The caller fills "items", and then
+    // passes the storage to FromStorage.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private object Allocate(int count, out Span<T> items)
     {
@@ -119,9 +130,10 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? chec
         return array;
     }
 
-    // Nearly every message has a list or an array, so these need no second copy, no box and no cast.
+    // Turns the filled storage into the declared type. Nearly every message has a list or an array, so these avoid a second copy, boxing
+    // and a checked cast.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private TSequence Complete(object storage)
+    private TSequence FromStorage(object storage)
     {
         if (typeof(TSequence).IsValueType)
         {
@@ -129,23 +141,23 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? chec
             return Unsafe.As<ImmutableArray<T>, TSequence>(ref immutable);
         }
 
-        return form is WireForm.List or WireForm.Array ? Unsafe.As<object, TSequence>(ref storage) : (TSequence)Collect((T[])storage);
+        return form is WireForm.List or WireForm.Array ? Unsafe.As<object, TSequence>(ref storage) : (TSequence)ToCollection((T[])storage);
     }
 
-    private object Collect(T[] items) => form switch
+    private object ToCollection(T[] items) => form switch
     {
         WireForm.Queue => new Queue<T>(items),
         WireForm.ImmutableList => ImmutableList.Create(items),
-        WireForm.HashSet => Fill(new HashSet<T>(items.Length), items),
-        WireForm.SortedSet => Fill(new SortedSet<T>(), items),
-        WireForm.ImmutableSortedSet => Fill(ImmutableSortedSet.CreateBuilder<T>(), items).ToImmutable(),
+        WireForm.HashSet => FillSet(new HashSet<T>(items.Length), items),
+        WireForm.SortedSet => FillSet(new SortedSet<T>(), items),
+        WireForm.ImmutableSortedSet => FillSet(ImmutableSortedSet.CreateBuilder<T>(), items).ToImmutable(),
         _ => throw new UnreachableException($"{form} is not a sequence."),
     };
 }
 
-/// <summary>The results of the queries and iterators that were sent.</summary>
-/// <remarks>A query can have effects, and only a replay describes its messages. If a description ran the query again, the replay would
-/// differ from the trial.</remarks>
+/// <summary>Remembers what each lazy query or iterator yielded when it was last sent, so that describing it doesn't run it again.</summary>
+/// <remarks>A query can have side effects, such as taking items from a queue. Messages are described only when a trial is replayed with
+/// tracing. If a description ran the query a second time, the replay would differ from the original trial.</remarks>
 internal static class Queries<T>
 {
     private static readonly ConditionalWeakTable<IEnumerable<T>, T[]> Results = [];

@@ -3,42 +3,56 @@ using System.Reflection;
 
 namespace Labs.Wire;
 
-/// <summary>Builds the shape of a type that has passed the check, and of all types that it contains.</summary>
-/// <param name="check">The check that the type has passed.</param>
+/// <summary>Builds the serializer of a type, called its <i>shape</i> (<see cref="Shape{T}"/>), from the shapes of the types that it
+/// contains.</summary>
+/// <remarks>
+/// <para>The types are known only at run time, so the generic shapes are instantiated by reflection and passed around as <c>object</c>. The
+/// compiler therefore can't check that the arguments here match the shapes' constructors.</para>
+/// <para>A record may contain its own type. So its shape must be added to <see cref="Built"/> before the shapes of its members or derived
+/// records are built, or the recursion would never end.</para>
+/// </remarks>
+/// <param name="known">The shapes of records that earlier builders have finished.</param>
+/// <param name="check">The check that the type has already passed. It has collected each record's members and constructor, and each
+/// abstract record's concrete derived records (its <i>kinds</i>).</param>
 internal sealed class ShapeBuilder(IReadOnlyDictionary<Type, object> known, TypeCheck check)
 {
+    /// <summary>The shapes of records that this builder has created. They may be incomplete until <see cref="Find(Type)"/>
+    /// returns.</summary>
     public Dictionary<Type, object> Built { get; } = [];
 
+    /// <summary>Returns the <see cref="Shape{T}"/> of a type, and builds it if necessary.</summary>
     public object Find(Type type) => Find(new DeclaredType(type, []));
 
+    // A DeclaredType also carries the item names of tuples, for descriptions. These names differ from member to member, so the shapes of
+    // tuples, and of collections that may contain them, can't be cached by type.
     private object Find(DeclaredType declared) => WireForms.Of(ReflectedType.Of(declared.Type)) switch
     {
-        WireForm.Nullable => Make(typeof(LeafShapes.Nullable<>), declared.Type.GenericTypeArguments, Find(declared.Arguments[0])),
-        WireForm.Tuple => Make(typeof(TupleShape<>), [declared.Type], declared.ItemNames, Array.ConvertAll(declared.Items, Find)),
-        WireForm.Record => Record(declared.Type),
-        var form when WireForms.IsSequence(form) => Collection(typeof(SequenceShape<,>), form, declared),
-        var form when WireForms.IsDictionary(form) => Collection(typeof(DictionaryShape<,,>), form, declared),
-        var form => Leaf(form, declared.Type),
+        WireForm.Nullable => Instantiate(typeof(LeafShapes.Nullable<>), declared.Type.GenericTypeArguments, Find(declared.Arguments[0])),
+        WireForm.Tuple => Instantiate(typeof(TupleShape<>), [declared.Type], declared.ItemNames, Array.ConvertAll(declared.Items, Find)),
+        WireForm.Record => FindRecord(declared.Type),
+        var form when WireForms.IsSequence(form) => BuildCollection(typeof(SequenceShape<,>), form, declared),
+        var form when WireForms.IsDictionary(form) => BuildCollection(typeof(DictionaryShape<,,>), form, declared),
+        var form => BuildLeaf(form, declared.Type),
     };
 
-    private object Leaf(WireForm form, Type type) => form switch
+    private object BuildLeaf(WireForm form, Type type) => form switch
     {
         WireForm.Boolean => new LeafShapes.Boolean(),
         WireForm.Character => new LeafShapes.Character(),
-        WireForm.Integer => Make(typeof(LeafShapes.Integer<>), [type]),
-        WireForm.WideInteger or WireForm.Decimal => Make(typeof(LeafShapes.Digits<>), [type]),
-        WireForm.Real => Make(typeof(LeafShapes.Real<>), [type]),
+        WireForm.Integer => Instantiate(typeof(LeafShapes.Integer<>), [type]),
+        WireForm.WideInteger or WireForm.Decimal => Instantiate(typeof(LeafShapes.Digits<>), [type]),
+        WireForm.Real => Instantiate(typeof(LeafShapes.Real<>), [type]),
         WireForm.Text => new LeafShapes.Text(),
         WireForm.Time => new LeafShapes.Time(),
         WireForm.Identifier => new LeafShapes.Identifier(),
         WireForm.Bytes => new LeafShapes.Bytes(),
         WireForm.ReadOnlyBytes => new LeafShapes.ReadOnlyBytes(),
         WireForm.Enumeration =>
-            Make(typeof(LeafShapes.Enumeration<,>), [type, type.GetEnumUnderlyingType()], Find(type.GetEnumUnderlyingType())),
+            Instantiate(typeof(LeafShapes.Enumeration<,>), [type, type.GetEnumUnderlyingType()], Find(type.GetEnumUnderlyingType())),
         _ => throw new UnreachableException($"{type} has passed the check, but has no shape."),
     };
 
-    private object Record(Type record)
+    private object FindRecord(Type record)
     {
         if (known.TryGetValue(record, out object? shape) || Built.TryGetValue(record, out shape))
             return shape;
@@ -53,8 +67,8 @@ internal sealed class ShapeBuilder(IReadOnlyDictionary<Type, object> known, Type
         PropertyInfo[] properties = [.. rules.Members.Select(member => (PropertyInfo)member.Source)];
         var shape = new RecordShape<T>();
         Built.Add(typeof(T), shape);
-        object[] parts = [.. properties.Select(property => Find(DeclaredType.Of(property)))];
-        shape.SetMembers([.. properties.Zip(parts, RecordMember<T>.Make)], () => RecordReader.Make<T>(rules, parts));
+        object[] memberShapes = [.. properties.Select(property => Find(DeclaredType.Of(property)))];
+        shape.SetMembers([.. properties.Zip(memberShapes, RecordMember<T>.Make)], () => RecordReader.Make<T>(rules, memberShapes));
         return shape;
     }
 
@@ -63,17 +77,17 @@ internal sealed class ShapeBuilder(IReadOnlyDictionary<Type, object> known, Type
         var shape = new AbstractShape<T>();
         Built.Add(typeof(T), shape);
         foreach (var kind in check.Kinds[ReflectedType.Of(typeof(T))])
-            shape.Add(kind, Record((Type)kind.Type.Source));
+            shape.Add(kind, FindRecord((Type)kind.Type.Source));
         return shape;
     }
 
-    private object Collection(Type shape, WireForm form, DeclaredType declared)
+    private object BuildCollection(Type shape, WireForm form, DeclaredType declared)
     {
         var parts = declared.Arguments;
         var copyCheck = WireForms.TakesAnyValue(ReflectedType.Of(declared.Type)) ? null : new CopyCheck(declared.Type, form);
-        return Make(shape, [declared.Type, .. parts.Select(part => part.Type)], [form, copyCheck, .. parts.Select(Find)]);
+        return Instantiate(shape, [declared.Type, .. parts.Select(part => part.Type)], [form, copyCheck, .. parts.Select(Find)]);
     }
 
-    private static object Make(Type shape, Type[] arguments, params object?[] parts) =>
-        Activator.CreateInstance(shape.MakeGenericType(arguments), parts)!;
+    private static object Instantiate(Type genericShape, Type[] typeArguments, params object?[] constructorArguments) =>
+        Activator.CreateInstance(genericShape.MakeGenericType(typeArguments), constructorArguments)!;
 }

@@ -4,8 +4,11 @@ using MessagePack;
 
 namespace Labs.Wire;
 
-/// <summary>The structure of a message type, checked against the rules of <see cref="IRequest{TReply}"/>.</summary>
-/// <typeparam name="T">The record, or inside a record, the type of a member.</typeparam>
+/// <summary>The serializer for one type: writes its values as MessagePack, reads them back, and describes them for traces.</summary>
+/// <remarks>Shapes nest like the types themselves: the shape of a record or a collection delegates to the shapes of its members or items.
+/// Get a shape from <c>Shape.Of</c>, which first checks the type against the rules in <see cref="IRequest{TReply}"/>. Shapes are cached and
+/// shared by all threads, so they must not keep state about a value.</remarks>
+/// <typeparam name="T">The type of a message or a saved state, or of any part of it.</typeparam>
 public abstract class Shape<T>
 {
     private protected Shape()
@@ -23,10 +26,10 @@ public abstract class Shape<T>
         description.Finish();
     }
 
+    /// <summary>Appends the value to a description that is being built, possibly as a part of a larger value.</summary>
     internal abstract void Describe(T value, Description text);
 
-    /// <summary>Writes the value as MessagePack.</summary>
-    /// <param name="writer">The writer; the value is appended.</param>
+    /// <summary>Appends the value as MessagePack, and adds its nominal size, which the labs limit, to the writer's total.</summary>
     /// <exception cref="ContentException">The value can't be sent. The record around it adds the member's name.</exception>
     internal abstract void Write(ref ContentWriter writer, T value);
 

@@ -2,11 +2,13 @@ using System.Buffers;
 
 namespace Labs.Wire;
 
-/// <summary>The buffer that a thread keeps from one encoding to the next.</summary>
-/// <remarks>A student's getter or constructor may encode something while the buffer is in use, so it is taken, not shared.</remarks>
+/// <summary>A pool of one buffer per thread, which saves allocating a new buffer for every value that is encoded.</summary>
+/// <remarks>Encoding is reentrant: a student's getter or constructor may encode another value while the buffer is in use. So
+/// <see cref="Take"/> removes the buffer from the pool, and a nested call gets a new buffer. A buffer that is never returned does no
+/// harm.</remarks>
 internal static class SpareBuffer
 {
-    private const int KeptMax = 1 << 20;
+    private const int KeptBytesMax = 1 << 20;
 
     [ThreadStatic]
     private static ArrayBufferWriter<byte>? _spare;
@@ -19,10 +21,10 @@ internal static class SpareBuffer
         return buffer;
     }
 
-    /// <summary>Keeps a buffer for the next call of <see cref="Take"/>, unless it has grown very large.</summary>
+    /// <summary>Returns a buffer to the pool, unless it has grown very large. The caller must not use the buffer afterwards.</summary>
     public static void Keep(ArrayBufferWriter<byte> buffer)
     {
-        if (buffer.Capacity <= KeptMax)
+        if (buffer.Capacity <= KeptBytesMax)
             _spare = buffer;
     }
 }
