@@ -2,29 +2,36 @@ using System.Security.Cryptography;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Checks whether a suite's build in a clone of Labs is current.</summary>
-/// <remarks>In a clone, the framework can change, and any build of the solution writes the suite. So <c>labs/Suites.targets</c> ends each
-/// build by writing a stamp. Its first line names the labs that the lab builds on, as in <c>buildsOn=a,b</c>. Each other line has the hash
-/// of an input file, a space, and the file's path from the folder <c>tests</c>.</remarks>
+/// <summary>Decides, without starting MSBuild, whether a lab's built test suite is up to date in a clone of the Labs repository.</summary>
+/// <remarks>
+/// <para>In a clone, a suite depends on the framework's sources as well as its own, and any build of the solution can rewrite it. The
+/// grader therefore can't keep track of the builds itself. Instead, <c>labs/Suites.targets</c> ends each build by writing a <i>stamp</i>
+/// file that describes the build's inputs. This class compares the stamp with the files on disk, so the two must agree on its
+/// format.</para>
+/// <para>The first line names the labs that the lab builds on, as in <c>buildsOn=a,b</c>. Every other line holds the hash of an input file,
+/// a space, and the file's path relative to the lab's <c>tests</c> folder.</para>
+/// </remarks>
 /// <param name="clone">The root folder of the clone.</param>
 internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
 {
     public const string Stamp = "build.stamp";
 
-    /// <summary>Whether the build in a folder has a stamp, and nothing that it depends on has changed since.</summary>
+    /// <summary>Whether the build in the folder <paramref name="output"/> has a stamp, and nothing that the build depends on has changed
+    /// since.</summary>
     public bool IsCurrent(string output)
     {
         var stamp = new FileInfo(Path.Combine(output, Stamp));
         string[] lines = stamp.Exists ? File.ReadAllLines(stamp.FullName) : [];
-        return HasSameLowerLabs(lines.FirstOrDefault())
+        return BuildsOnSameLabs(lines.FirstOrDefault())
             && HasSameInputs(HashesByPath(lines.Skip(1)))
             && HasSameFrameworkSince(stamp.LastWriteTimeUtc);
     }
 
-    /// <summary>Hashes a file in the same way as MSBuild.</summary>
+    /// <summary>Hashes a file in the same way as MSBuild's <c>GetFileHash</c> task, which computes the hashes in the stamp.</summary>
     public static string HashOf(string path) => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)));
 
-    private bool HasSameLowerLabs(string? firstLine) =>
+    // Only this setting of lab.json is compared, so that a change of points doesn't cause a rebuild. A missing stamp has no first line.
+    private bool BuildsOnSameLabs(string? firstLine) =>
         firstLine?.TrimEnd(',') == $"buildsOn={string.Join(',', catalog.LabOf(lab).BuildsOn)}";
 
     private ILookup<string, string> HashesByPath(IEnumerable<string> lines)
@@ -34,7 +41,8 @@ internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
         return hashesAndPaths.ToLookup(words => Path.GetFullPath(words[^1], tests), words => words[0]);
     }
 
-    // The present sources reveal an added file, and the stamped ones a deleted file. The stamp may also list files of unrelated labs.
+    // Checks both the files that exist now, to notice an added file, and the files in the stamp, to notice a deleted one. The stamp lists
+    // the files of all labs, so those that this suite can't use are ignored.
     private bool HasSameInputs(ILookup<string, string> stampedHashes)
     {
         string[] roots = [.. SuiteInputs.SearchRoots(catalog.LabsFolder, lab).Select(root => root + Path.DirectorySeparatorChar)];
@@ -48,7 +56,8 @@ internal sealed class CloneBuild(LabCatalog catalog, string lab, string clone)
         .SelectMany(folder => Folders.FilesIn(folder, "*"))
         .Where(path => Path.GetExtension(path) is ".props" or ".targets");
 
-    // The compiler rewrites a reference assembly only if the members of its project change.
+    // A suite runs against the grader's copy of the framework, so only a change of the framework's API requires a rebuild. The compiler
+    // rewrites a project's reference assembly only if the project's members change, so that file's time tells when this last happened.
     private bool HasSameFrameworkSince(DateTime built) => Directory.EnumerateDirectories(Path.Combine(clone, "framework"), "Labs*")
         .All(project => File.GetLastWriteTimeUtc(ReferenceAssemblyOf(project)) <= built);
 

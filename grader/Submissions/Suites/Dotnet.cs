@@ -3,11 +3,11 @@ using System.Diagnostics;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Runs commands of the .NET SDK.</summary>
+/// <summary>Runs commands of the .NET SDK, such as <c>dotnet build</c>, in a child process.</summary>
 internal static class Dotnet
 {
-    /// <summary>Runs a command to its end.</summary>
-    /// <returns>What went wrong; null if the command has succeeded.</returns>
+    /// <summary>Runs <c>dotnet</c> in the given working folder, and waits for it to exit.</summary>
+    /// <returns>Null on success. Otherwise the command's output, or the reason why it could not be started.</returns>
     /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
     public static string? Run(string folder, string[] arguments, CancellationToken cancel = default)
     {
@@ -18,16 +18,18 @@ internal static class Dotnet
             RedirectStandardError = true,
             UseShellExecute = false,
         };
-        // A process that stays for the next build would keep the pipes open.
+        // By default, MSBuild leaves worker processes running for the next build. They would keep the output pipes open, and so block the
+        // reads below.
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         start.Environment["DOTNET_NOLOGO"] = "true";
-        // MSBuild and the compiler end before the runtime's tuning pays off.
+        // MSBuild and the compiler are short-lived here, so turn off runtime features that cost more than they gain in a short run.
         foreach (string setting in (string[])["TieredPGO", "gcServer", "gcConcurrent", "EnableWriteXorExecute"])
             start.Environment[$"DOTNET_{setting}"] = "0";
         try
         {
             using var process = Process.Start(start)!;
             using var stop = cancel.Register(process.Kill);
+            // Read both pipes at the same time, or the child could block on a full one.
             var error = process.StandardError.ReadToEndAsync(CancellationToken.None);
             string output = process.StandardOutput.ReadToEnd();
             process.WaitForExit();

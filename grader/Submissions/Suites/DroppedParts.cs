@@ -4,19 +4,22 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The parts that a course has dropped from a lab, by removing them from <c>parts</c> in its <c>lab.json</c>.</summary>
+/// <summary>Tells users which parts of a lab their course has dropped, and warns if a remaining part depends on a dropped one.</summary>
+/// <remarks>A lab is divided into parts A, B, C and so on. An instructor drops a part by removing it from <c>parts</c> in the lab's
+/// <c>lab.json</c>. That leaves a <i>gap</i> if students still have to solve the dropped part in order to pass another part, either of the
+/// same lab or of a lab that builds on it.</remarks>
 internal static partial class DroppedParts
 {
-    /// <summary>Says which parts are dropped, and which other parts of the course need them, in sentences.</summary>
+    /// <summary>Returns the lines that name the dropped parts and any gaps that they leave.</summary>
     public static IEnumerable<string> Describe(LabCatalog catalog, Suite suite) => Name(suite).Concat(Gaps(catalog, suite));
 
-    /// <summary>Says which parts are dropped, in at most one sentence.</summary>
+    /// <summary>Returns one sentence that names the dropped parts, or nothing if no part is dropped.</summary>
     public static IEnumerable<string> Name(Suite suite) =>
         suite.DroppedParts.Count == 0 ? [] : [$"This course leaves out {Coverage.NameOf(suite.DroppedParts)} of {suite.Lab.Name}."];
 
-    /// <summary>Says which parts of the course need a dropped part, and what to do, in one line for each lab.</summary>
-    /// <param name="suite">The suite whose parts may be dropped.</param>
-    /// <param name="labs">The labs that may need them; null for all labs of the course.</param>
+    /// <summary>Returns one line for each lab that needs a dropped part of <paramref name="suite"/>, with advice on how to close the
+    /// gap.</summary>
+    /// <param name="labs">The labs to check; null for all labs of the course.</param>
     public static IEnumerable<string> Gaps(LabCatalog catalog, Suite suite, IEnumerable<string>? labs = null) =>
         from name in suite.DroppedParts.Count == 0 ? [] : labs ?? LabsOfCourse(catalog, suite)
         let lab = name == suite.Lab.Name ? suite.Lab : catalog.LabOf(name)
@@ -27,29 +30,32 @@ internal static partial class DroppedParts
         select $"Students need the dropped {missing} of {suite.Lab.Name} for {users} of {name}. Restore {missing}, drop {users}, "
             + $"or change \"needs\" of {users} in labs/{name}/{Lab.FileName}.";
 
-    /// <summary>Reads a lab's <c>lab.json</c>, without the scenarios of dropped parts.</summary>
-    /// <remarks>Only the suite knows a scenario's part. It may need a build, so it is loaded only if a page has a part that the file
-    /// lacks. In a handout, neither has the part.</remarks>
+    /// <summary>Reads a lab's <c>lab.json</c>, and leaves out the scenarios of dropped parts.</summary>
+    /// <remarks>Only the compiled suite knows which part a scenario belongs to, and loading the suite may need a slow build. So it is
+    /// loaded only if there is a sign of a dropped part: a Markdown page of the lab has a heading for a part that <c>lab.json</c> doesn't
+    /// list. In the students' repository this doesn't happen, because dropped parts are already removed from both files.</remarks>
     public static Lab LabWithout(LabCatalog catalog, string name)
     {
         var lab = catalog.LabOf(name);
-        bool hasOthers = Folders.FilesIn(Path.Combine(catalog.LabsFolder, name), "*.md")
+        bool hasUnlistedPart = Folders.FilesIn(Path.Combine(catalog.LabsFolder, name), "*.md")
             .Where(File.Exists).SelectMany(File.ReadLines).Select(PartOfHeading)
             .Any(part => part is not null && !lab.Parts.Any(listed => listed.Name == part));
-        return hasOthers ? catalog.Open(name).Suite.Lab : lab;
+        return hasUnlistedPart ? catalog.Open(name).Suite.Lab : lab;
     }
 
     /// <summary>Returns the letter in a heading such as <c>## Part C: a lock</c>; null for any other line.</summary>
     public static string? PartOfHeading(string line) =>
         Heading().Match(line) is { Success: true } match ? match.Groups["part"].Value : null;
 
-    // An instructor's clone also has the labs that the course doesn't hand out.
+    // An instructor's clone also contains labs that the course doesn't hand out. Gaps in those don't matter, so use the course's list of
+    // labs, if it has one.
     private static IEnumerable<string> LabsOfCourse(LabCatalog catalog, Suite suite)
     {
         var listed = catalog.IsInstructors ? CourseSettings.Load(catalog.Course).Labs : null;
         return listed is null or ["all"] ? catalog.Labs() : catalog.Labs().Intersect(listed.Append(suite.Lab.Name));
     }
 
+    // The lookahead rejects headings that are not the section of a single part, such as "Part Two", "Part A's rules" and "Part A and B".
     [GeneratedRegex(@"^#+ +Part (?<part>[A-Z])(?![\w']| and | to )", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Heading();
 }

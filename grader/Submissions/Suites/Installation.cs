@@ -3,10 +3,13 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The place from which the grader runs: the build in a clone, or the package <c>Labs.Tool</c>.</summary>
+/// <summary>Tells how the running grader was installed, and where the files that come with it are.</summary>
+/// <remarks>The grader runs either from its build folder in a clone of Labs, or from the .NET tool package <c>Labs.Tool</c>. The package
+/// bundles the files that the grader needs from a clone in a folder called the <i>kit</i>. They keep their relative paths, so callers can
+/// treat the kit like the root of a clone.</remarks>
 internal static class Installation
 {
-    /// <summary>The folder in the package that has the files of a clone which the grader needs, with the same paths.</summary>
+    /// <summary>The name of the kit's folder, which is next to the grader's assemblies.</summary>
     public const string KitName = "kit";
 
     private static readonly string Kit = Path.Combine(AppContext.BaseDirectory, KitName);
@@ -14,11 +17,12 @@ internal static class Installation
     /// <summary>Whether the grader was installed from its package.</summary>
     public static bool IsPackage { get; } = Directory.Exists(Kit);
 
-    /// <summary>The configuration in which the grader was built.</summary>
+    /// <summary>The build configuration of the grader, such as <c>Debug</c> or <c>Release</c>.</summary>
     public static string Configuration =>
         typeof(Installation).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()?.Configuration ?? "Release";
 
-    /// <summary>The folder with the grader's templates and documents, and with the labs that came with it.</summary>
+    /// <summary>The kit, or the root of the clone. It contains the grader's templates and documents, and the labs that came with
+    /// it.</summary>
     /// <exception cref="InputException">The grader's build was moved out of its clone.</exception>
     public static string Folder => IsPackage
         ? Kit

@@ -4,16 +4,22 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The labs of a course, which are found by their folders.</summary>
-/// <param name="Root">The repository; without one, the current folder. Commands save their files there.</param>
-/// <param name="BuiltIn">Outside a repository, the folder of the labs that came with the tool. It is never changed.</param>
+/// <summary>Gives a command access to the course that it works on: finds the repository, lists its labs, and loads their test
+/// suites.</summary>
+/// <remarks>There is no index of labs. A lab is any folder <c>labs/NAME</c> that contains a <c>lab.json</c> with that name. The installed
+/// tool can also run outside a repository, and then uses the labs that are bundled with it. So read labs from <see cref="Course"/>, but
+/// write files only below <see cref="Root"/>.</remarks>
+/// <param name="Root">The root of the repository, or the current folder if there is no repository.</param>
+/// <param name="BuiltIn">Outside a repository, the read-only folder with the tool's bundled labs; otherwise null.</param>
 internal sealed record LabCatalog(string Root, string? BuiltIn = null)
 {
+    /// <summary>The environment variable with which the user can name the repository explicitly.</summary>
     public const string RootVariable = "LABS_ROOT";
 
-    private readonly ConcurrentDictionary<string, bool> _warned = new();
+    // Used as a set: the labs whose warnings have already been printed.
+    private readonly ConcurrentDictionary<string, bool> _warnedLabs = new();
 
-    /// <summary>The command's working directory, where the paths in its messages begin.</summary>
+    /// <summary>The command's working directory. Paths in messages are shown relative to it.</summary>
     public string Here { get; init; } = Root;
 
     /// <summary>The writer for the notice that a suite is being built, and for its warnings.</summary>
@@ -22,7 +28,7 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     /// <summary>The token that interrupts the build of a suite, and the unpacking of a submission.</summary>
     public CancellationToken Cancel { get; init; }
 
-    /// <summary>The cache of the user who runs the command; null if there is none.</summary>
+    /// <summary>The current user's cache of the results of compiling and checking submissions; null if there is none.</summary>
     public CheckCache? Cache { get; init; }
 
     /// <summary>Whether the labs are those that came with the tool, because it runs outside a repository.</summary>
@@ -33,18 +39,19 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
 
     public string LabsFolder => Path.Combine(Course, "labs");
 
-    /// <summary>The folder with the user's own work.</summary>
+    /// <summary>The folder with the user's own work, which is used if a command names no submission.</summary>
     public string DefaultSubmission => IsBuiltIn ? Root : LabsFolder;
 
     /// <summary>The folder of the reference solutions, which does not exist in a student's repository.</summary>
     /// <exception cref="GraderException">There are several such folders.</exception>
-    public string SolutionsFolder => Only(Directory.GetDirectories(Root, "solutions-*")) ?? Path.Combine(Root, "solutions");
+    public string SolutionsFolder => SingleSolutions(Directory.GetDirectories(Root, "solutions-*")) ?? Path.Combine(Root, "solutions");
 
     /// <summary>Whether the repository has a folder of reference solutions, so that it is an instructor's.</summary>
     public bool IsInstructors => Directory.EnumerateDirectories(Root, "solutions-*").Any();
 
-    /// <summary>Finds the course: the clone in which the grader was built, or for the installed tool, the repository around the current
-    /// folder.</summary>
+    /// <summary>Finds the course for a command.</summary>
+    /// <remarks><see cref="RootVariable"/> takes precedence. Without it, a grader that was built in a clone uses that clone. The installed
+    /// tool uses the repository around the current folder, or else its bundled labs.</remarks>
     public static LabCatalog Find(CommandContext context) => Locate(context) with
     {
         Here = context.Folder,
@@ -56,14 +63,17 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     /// <summary>Lists the names of all labs.</summary>
     /// <remarks>A copy of a lab, such as <c>labs/raft-old</c>, is left out.</remarks>
     public IReadOnlyList<string> Labs() =>
-        [.. Folders().Where(folder => OriginalOf(folder) is null).Order(StringComparer.Ordinal)];
+        [.. LabFolderNames().Where(folder => OriginalOf(folder) is null).Order(StringComparer.Ordinal)];
 
     /// <summary>Reads a lab's <c>lab.json</c>.</summary>
     /// <exception cref="LabException">The file is missing or invalid.</exception>
     public Lab LabOf(string name) => Lab.Load(Path.Combine(LabsFolder, name, Lab.FileName));
 
     /// <summary>Lists the labs that a lab builds on, in the order of its <c>lab.json</c>.</summary>
-    /// <exception cref="LabException">One of these labs is missing.</exception>
+    /// <remarks>A suite can replace such a lab with a <i>model</i>, a fake that stands in for the student's solution. The course may then
+    /// omit that lab altogether, which is an error only if the caller asks for it.</remarks>
+    /// <param name="except">The labs to leave out, such as those that a model replaces.</param>
+    /// <exception cref="LabException">One of the listed labs is missing.</exception>
     public IReadOnlyList<Lab> LabsBelow(Lab lab, IEnumerable<string>? except = null) =>
     [
         .. lab.BuildsOn.Except(except ?? []).Select(name =>
@@ -84,8 +94,9 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
         return Repository.RootAbove(context.Folder) is { } root ? new(root) : new(context.Folder, Installation.Folder);
     }
 
-    // A copy may contain bugs, which would cost students points.
-    private static string? Only(string[] solutions) => solutions switch
+    // Returns null if there is no such folder. It refuses to choose among several, because a stray copy of the solutions may contain bugs,
+    // which would cost students points.
+    private static string? SingleSolutions(string[] solutions) => solutions switch
     {
         [] => null,
         [var only] => only,
@@ -98,9 +109,9 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     public BuiltSuite Open(string lab)
     {
         var built = BuiltSuite.Load(this, Require(lab));
-        // Students can't change the lab.
+        // This is a student's repository. The warnings are about the lab itself, which students can't change.
         if (built.CourseRelease is not null && !IsInstructors) return built;
-        bool isFirstTime = _warned.TryAdd(lab, true);
+        bool isFirstTime = _warnedLabs.TryAdd(lab, true);
         foreach (string warning in isFirstTime ? built.Suite.Warnings : []) Progress.WriteLine(warning);
         return built;
     }
@@ -111,13 +122,14 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     {
         var labs = Labs();
         if (labs.Contains(lab)) return lab;
-        string hint = Folders().Contains(lab)
+        string hint = LabFolderNames().Contains(lab)
             ? $"its lab.json has the name '{OriginalOf(lab)}'; to use a copy of a lab, write {OriginalOf(lab)} --submission labs/{lab}"
             : Nearest.Hint(lab, labs);
         throw new InputException($"there is no lab '{lab}'; {hint}");
     }
 
-    private string[] Folders()
+    // Lists the folders that contain a lab.json, including copies of labs.
+    private string[] LabFolderNames()
     {
         if (!Directory.Exists(LabsFolder))
             throw new InputException($"{Root} has no folder labs; restore it, or set {RootVariable} to the repository of the course");
@@ -129,7 +141,8 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
             : folders;
     }
 
-    // A copy still has the original's name in its lab.json. Returns null if the folder is not a copy.
+    // Returns the name of the lab that a folder is a copy of, or null if it is not a copy. A copy is recognized by its lab.json, which
+    // still has the original's name.
     private string? OriginalOf(string folder)
     {
         try
@@ -139,7 +152,7 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
         }
         catch (LabException)
         {
-            // A command that uses this lab will report the error.
+            // Treat a folder with a broken lab.json as a lab. A command that uses this lab will report the error.
             return null;
         }
     }

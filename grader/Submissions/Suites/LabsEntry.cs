@@ -3,23 +3,29 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>An entry of the folder <c>labs/</c>, and the other entries that it needs. It is a lab, or code that labs share.</summary>
-/// <remarks>A lab needs the labs that it builds on. Any entry needs those that its project files include, as in
-/// <c>Include="../../raft/api/Labs.Raft.Api.csproj"</c>. MSBuild is not asked: a regular expression finds these paths, and only those that
-/// begin with <c>..</c>.</remarks>
+/// <summary>A folder or file directly in <c>labs/</c>, seen as a node of the dependency graph that tells which sources a lab's test suite
+/// needs.</summary>
+/// <remarks>
+/// <para>An entry is either a lab or code that labs share. A lab depends on the labs that its <c>lab.json</c> says it builds on. In
+/// addition, any entry depends on the entries that its project files include, as in
+/// <c>Include="../../raft/api/Labs.Raft.Api.csproj"</c>.</para>
+/// <para>Project files are not evaluated with MSBuild. A regular expression finds the includes, and only those that begin with <c>..</c>,
+/// so a path that begins with an MSBuild property is missed.</para>
+/// </remarks>
 /// <param name="LabsFolder">The path of the folder <c>labs/</c>.</param>
 /// <param name="Name">The name of a folder or a file in it.</param>
 internal sealed partial record LabsEntry(string LabsFolder, string Name)
 {
     private string FullPath => Path.Combine(LabsFolder, Name);
 
+    // A lab's contract is the project with the interfaces that the submission implements and the suite calls.
     private string ContractFolder => Path.Combine(FullPath, "api");
 
     private string LabFile => Path.Combine(FullPath, Lab.FileName);
 
     private bool IsLab => File.Exists(LabFile);
 
-    /// <summary>Lists the name of this entry, and then those of all that it needs, directly or not.</summary>
+    /// <summary>Lists this entry's name, followed by the names of all its transitive dependencies, in breadth-first order.</summary>
     public IReadOnlyList<string> NeededNames()
     {
         List<string> names = [Name];
@@ -28,8 +34,9 @@ internal sealed partial record LabsEntry(string LabsFolder, string Name)
         return names;
     }
 
-    /// <summary>Lists the lower labs that models replace by default, in this lab and in all labs that it needs.</summary>
-    /// <remarks>A lab is not listed if one of them builds on it without a model.</remarks>
+    /// <summary>Lists the labs among this entry's dependencies that are replaced by a model by default.</summary>
+    /// <remarks>A <i>model</i> is a fake in a suite that stands in for the student's solution of an earlier lab. A lab is not listed if
+    /// this lab, or any lab that it depends on, builds on it without a model.</remarks>
     public IReadOnlyList<string> ReplacedByModels()
     {
         Lab[] labs = [.. NeededNames().Select(Sibling).Where(entry => entry.IsLab).Select(entry => Lab.Load(entry.LabFile))];
@@ -37,10 +44,10 @@ internal sealed partial record LabsEntry(string LabsFolder, string Name)
         return [.. labs.SelectMany(lab => lab.WithModel).Except(usedWithoutModel)];
     }
 
-    /// <summary>Lists the paths that have this entry's code for suites.</summary>
+    /// <summary>Lists the paths that hold this entry's code for suites: a lab's contract and tests, or all of a shared entry.</summary>
     public IEnumerable<string> SourceRoots() => IsLab ? [ContractFolder, Path.Combine(FullPath, "tests")] : [FullPath];
 
-    /// <summary>Lists the paths that suites still need if a model replaces this lab: its contract, and whatever else the projects of
+    /// <summary>Lists the paths in this lab that suites still need if a model replaces it: its contract, and whatever else the projects of
     /// <paramref name="users"/> include from it.</summary>
     public IEnumerable<string> SourceRootsIfReplaced(IEnumerable<LabsEntry> users) => users
         .SelectMany(user => user.IncludedPaths())

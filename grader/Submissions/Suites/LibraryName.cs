@@ -4,19 +4,23 @@ using System.Reflection.PortableExecutable;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>A type or member of one of Labs' libraries, in the form in which compiled code refers to it.</summary>
+/// <summary>Identifies a type or member of one of Labs' libraries, so that a compiled test suite can be checked for references to things
+/// that the running release lacks.</summary>
+/// <remarks><see cref="UsedBy"/> lists an assembly's references, and <see cref="OfferedBy"/> a library's definitions. Both only read
+/// metadata, and load no code. Their results are compared by record equality, so both must spell a name in exactly the same way.</remarks>
 /// <param name="Library">The name of the assembly, such as <c>Labs.Testing</c>.</param>
 /// <param name="Type">The type's full name.</param>
-/// <param name="Member">The name of a method or field; empty for the type itself. A property is its methods, such as
+/// <param name="Member">The name of a method or field; empty for the type itself. A property appears as its accessors, such as
 /// <c>get_Now</c>.</param>
-/// <param name="Signature">The member's types; empty for a property that an attribute sets, because an attribute stores only the
-/// name.</param>
+/// <param name="Signature">A method's signature or a field's type. It is empty for a type, and for a property that is set by a named
+/// argument of an attribute, which is matched by name alone.</param>
 internal sealed record LibraryName(string Library, string Type, string Member = "", string Signature = "")
 {
     private static MetadataNames Names => MetadataNames.Instance;
 
-    /// <summary>Lists the names that an assembly needs from some libraries.</summary>
-    /// <param name="isLibrary">Whether an assembly of this name is one of those libraries.</param>
+    /// <summary>Lists the types and members of certain libraries that an assembly refers to.</summary>
+    /// <param name="assembly">The path of the assembly's file.</param>
+    /// <param name="isLibrary">Given an assembly's name, tells whether it is one of those libraries.</param>
     public static List<LibraryName> UsedBy(string assembly, Func<string, bool> isLibrary)
     {
         using var file = new PEReader(File.OpenRead(assembly));
@@ -28,6 +32,7 @@ internal sealed record LibraryName(string Library, string Type, string Member = 
                 used[type] = new LibraryName(library, MetadataNames.Of(reader, type));
         }
 
+        // The loop above has collected the libraries' types. A member is of interest if it belongs to one of them.
         foreach (var handle in reader.MemberReferences)
         {
             var member = reader.GetMemberReference(handle);
@@ -38,6 +43,8 @@ internal sealed record LibraryName(string Library, string Type, string Member = 
             used[handle] = owner with { Member = reader.GetString(member.Name), Signature = signature };
         }
 
+        // A named argument, as in [Example(Size = 3)], needs the property's setter. But it creates no member reference, so it must be found
+        // in the attribute's data.
         List<LibraryName> names = [.. used.Values];
         foreach (var handle in reader.CustomAttributes)
         {
@@ -50,7 +57,7 @@ internal sealed record LibraryName(string Library, string Type, string Member = 
         return names;
     }
 
-    /// <summary>Lists the names in a library that code outside it can use.</summary>
+    /// <summary>Lists the public and protected types and members of the library at the given path.</summary>
     public static HashSet<LibraryName> OfferedBy(string library)
     {
         using var file = new PEReader(File.OpenRead(library));
@@ -65,9 +72,11 @@ internal sealed record LibraryName(string Library, string Type, string Member = 
             offered.Add(owner);
             foreach (var method in type.GetMethods().Select(reader.GetMethodDefinition))
             {
+                // Family means protected. All lower values are private or restricted to the assembly.
                 if ((method.Attributes & MethodAttributes.MemberAccessMask) < MethodAttributes.Family) continue;
-                var named = owner with { Member = reader.GetString(method.Name) };
-                offered.UnionWith([named, named with { Signature = MetadataNames.Of(method.DecodeSignature(Names, null)) }]);
+                var nameOnly = owner with { Member = reader.GetString(method.Name) };
+                // Also offer the method without its signature, to match the setters that UsedBy derives from attributes.
+                offered.UnionWith([nameOnly, nameOnly with { Signature = MetadataNames.Of(method.DecodeSignature(Names, null)) }]);
             }
 
             foreach (var field in type.GetFields().Select(reader.GetFieldDefinition))
@@ -91,6 +100,8 @@ internal sealed record LibraryName(string Library, string Type, string Member = 
         _ => false,
     };
 
+    // Returns the name of the assembly that declares a type, or null if the reference points to no other assembly. The scope of a nested
+    // type is its outer type.
     private static string? AssemblyOf(MetadataReader reader, TypeReferenceHandle type)
     {
         var scope = reader.GetTypeReference(type).ResolutionScope;
@@ -102,7 +113,8 @@ internal sealed record LibraryName(string Library, string Type, string Member = 
         };
     }
 
-    // A member of Cluster<Server> is declared in Cluster<TServer>. The signature of such a type has two codes, and then the generic type.
+    // Maps an instantiation such as Cluster<Server> to the generic type Cluster<TServer>, which declares the members. An instantiation is
+    // encoded as the code GenericTypeInstance, a code for class or struct, and then the handle of the generic type.
     private static EntityHandle WithoutTypeArguments(MetadataReader reader, EntityHandle type)
     {
         if (type.Kind != HandleKind.TypeSpecification) return type;

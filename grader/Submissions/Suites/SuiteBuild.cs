@@ -2,10 +2,15 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Finds the build of a lab's suite that belongs to its present sources, and builds the suite if there is none.</summary>
-/// <remarks>A suite comes from one of four places: the project's output folder, a handout, the installed tool, or a copy of an earlier
-/// build. <see cref="TryReuse"/> chooses the places by the kind of the course. Commands use a copy of what is built here
-/// (<see cref="SuiteCopies"/>), which stays as it is while the next build runs.</remarks>
+/// <summary>Provides a build of a lab's test suite that matches its current sources, and runs MSBuild only if no such build
+/// exists.</summary>
+/// <remarks>
+/// <para>Where an existing build may come from depends on the <see cref="CourseKind"/>. In a clone of Labs, it is the project's output
+/// folder. In a course that uses the packages, it is the prebuilt suite of the handout (the students' repository) or of the installed tool,
+/// or a saved copy of an earlier build.</para>
+/// <para>Several commands may run at the same time. A file lock lets only one of them build. And because a build overwrites the output
+/// folder, commands get an immutable copy of the output (<see cref="SuiteCopies"/>).</para>
+/// </remarks>
 internal sealed class SuiteBuild
 {
     private static readonly TimeSpan BuildTimeMax = TimeSpan.FromMinutes(20);
@@ -17,7 +22,7 @@ internal sealed class SuiteBuild
     private readonly SuiteProject _project;
     private readonly SuiteCopies _copies;
 
-    /// <param name="withHidden">Whether to build the hidden scenarios, too.</param>
+    /// <param name="withHidden">Whether to include the hidden scenarios, which are graded but normally not given to students.</param>
     public SuiteBuild(LabCatalog catalog, string lab, bool withHidden = true)
     {
         (_catalog, _lab, _withHidden) = (catalog, lab, withHidden);
@@ -26,17 +31,20 @@ internal sealed class SuiteBuild
         _copies = new SuiteCopies(Path.Combine(_supply.BuildsFolder, lab), _supply.Version, _project.FilesIn);
     }
 
-    /// <summary>Whether a loaded assembly can't be replaced, so that using a handout's suite in place would block an update.</summary>
+    /// <summary>Whether the operating system locks the file of a loaded assembly. If so, a handout's prebuilt suite is copied before use,
+    /// because loading it in place would block an update of the handout.</summary>
     public bool LocksLoadedFiles { get; init; } = OperatingSystem.IsWindows();
 
-    /// <summary>Builds all outdated suites of some labs in one run of MSBuild, which is faster than a run for each.</summary>
-    /// <remarks>It reports no errors of the build. <see cref="Find"/> builds a broken suite again, and names it.</remarks>
+    /// <summary>Builds the outdated suites of several labs in one run of MSBuild, which is faster than a run for each.</summary>
+    /// <remarks>This is only an optimization. It does nothing for a single outdated suite, and ignores build errors. A later
+    /// <see cref="Find"/> builds a broken suite again, and reports the errors with the lab's name.</remarks>
     /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
     public static void BuildTogether(LabCatalog catalog, IEnumerable<string> labs)
     {
         var outdated = labs.Select(lab => new SuiteBuild(catalog, lab)).Where(suite => suite.TryReuse() is null).ToList();
         if (outdated.Count < 2) return;
         using var buildLock = outdated[0].TakeBuildLock();
+        // Another command may have built some of the suites while this one waited for the lock.
         outdated.RemoveAll(suite => suite.TryReuse() is not null);
         if (outdated.Count < 2) return;
 
@@ -49,7 +57,7 @@ internal sealed class SuiteBuild
         }
     }
 
-    /// <summary>Returns the files of the build.</summary>
+    /// <summary>Returns the files of an up-to-date build, and builds the suite first if necessary.</summary>
     /// <exception cref="InputException">The suite can't be built.</exception>
     /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
     public SuiteFiles Find()
@@ -68,7 +76,7 @@ internal sealed class SuiteBuild
         return files;
     }
 
-    // Only one command builds at a time, because suites share the builds of their contracts.
+    // There is one lock for all labs, because different suites reference the same contract (api) projects, and so write the same files.
     private IDisposable TakeBuildLock()
     {
         return FileLock.TryTake(Path.Combine(_supply.BuildsFolder, "build.lock"), BuildTimeMax, SayWaiting, cancel: _catalog.Cancel)
@@ -77,7 +85,7 @@ internal sealed class SuiteBuild
         void SayWaiting() => _catalog.Progress.WriteLine("Waiting for another command, which is building a suite.");
     }
 
-    // Returns null if a source was saved during the build, which must then be repeated.
+    // Copies a fresh build, and returns the copy. Returns null if a source file changed during the build, which must then be repeated.
     private SuiteFiles? KeepIfCurrent(SuiteFiles files, string hashBefore)
     {
         if (HashSources() != hashBefore) return null;
@@ -89,6 +97,7 @@ internal sealed class SuiteBuild
     {
         CourseKind.Clone => TryReuseInClone(),
         CourseKind.Packages => TryReuseWithPackages(),
+        // A course of the kind Prebuilt never builds, so a missing suite is an error.
         _ => _project.FilesIn(_project.OutputFolder)
             ?? throw new InputException($"{_project.ProjectFile} has written no suite to {_project.OutputFolder}"),
     };
@@ -99,23 +108,23 @@ internal sealed class SuiteBuild
         return _project.FilesIn(_project.OutputFolder) is { } files ? _copies.KeepByAssemblies(files) : null;
     }
 
-    // The first build that has the hash of the present sources counts: the handout's, the installed tool's, or a copy of an earlier one.
+    // Takes the first build that was made from the current sources: the handout's, the installed tool's, or a copy of an earlier build.
     private SuiteFiles? TryReuseWithPackages()
     {
         string hash = HashSources();
-        if (TryFindHandedOut(_catalog.Course, hash) is { } ofHandout)
-            return LocksLoadedFiles && !_catalog.IsBuiltIn ? _copies.KeepByAssemblies(ofHandout) : ofHandout;
-        var ofTool = Installation.IsPackage ? TryFindHandedOut(Installation.Folder, hash) : null;
-        return ofTool ?? _copies.FindBySources(hash);
+        if (TryFindPrebuilt(_catalog.Course, hash) is { } fromHandout)
+            return LocksLoadedFiles && !_catalog.IsBuiltIn ? _copies.KeepByAssemblies(fromHandout) : fromHandout;
+        var fromTool = Installation.IsPackage ? TryFindPrebuilt(Installation.Folder, hash) : null;
+        return fromTool ?? _copies.FindBySources(hash);
     }
 
-    private SuiteFiles? TryFindHandedOut(string course, string sourcesHash)
+    private SuiteFiles? TryFindPrebuilt(string course, string sourcesHash)
     {
         string folder = Path.Combine(course, CourseLayout.Suites, _lab);
         string stamp = Path.Combine(folder, CourseLayout.SuiteStamp);
         return File.Exists(stamp) && File.ReadAllText(stamp).Trim() == sourcesHash ? _project.FilesIn(folder) : null;
     }
 
-    // This reads the files again on each call.
+    // Deliberately not cached: comparing the hashes from before and after a build reveals edits that were made during it.
     private string HashSources() => SuiteInputs.HashOf(_catalog.LabsFolder, _lab, _withHidden);
 }

@@ -4,21 +4,23 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Refuses a built suite that doesn't fit the libraries of the running Labs.</summary>
-/// <remarks>An installed tool may be newer than the course whose built suites it runs, and may lack a method that such a suite calls. .NET
-/// would notice this only in the middle of a trial, and a correct solution would lose its points. So each command first compares the names
-/// that a suite uses with those that the libraries offer.</remarks>
+/// <summary>Refuses a built test suite that is not binary compatible with the libraries of the running release of Labs.</summary>
+/// <remarks>An installed tool may be newer than the course whose prebuilt suites it runs, and may lack a method that such a suite calls.
+/// .NET would notice this only in the middle of a trial, and a correct solution would lose its points. So before a suite runs, the types
+/// and members that it refers to are compared with those that the libraries define.</remarks>
 internal static class SuiteFit
 {
-    private const int NamedMax = 3;
+    private const int NamesInMessageMax = 3;
 
     private const BindingFlags OwnMethods =
         BindingFlags.DeclaredOnly | BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
-    // The names that each library offers, by its name.
+    // A cache of the types and members that each library defines, by the library's name.
     private static readonly ConcurrentDictionary<string, HashSet<LibraryName>> Offered = new();
 
-    /// <summary>Lists the names of Labs' libraries that a suite and its contracts use.</summary>
+    /// <summary>Lists the types and members of Labs' libraries that a suite and its contracts use.</summary>
+    /// <remarks>The contracts are the labs' API assemblies. Their names also begin with <c>Labs.</c>, but they are built and shipped with
+    /// the suite, so they don't count as libraries.</remarks>
     public static IEnumerable<LibraryName> NamesUsedBy(SuiteFiles files)
     {
         var contracts = files.Contracts.Select(Path.GetFileNameWithoutExtension).ToList();
@@ -28,7 +30,7 @@ internal static class SuiteFit
     }
 
     /// <summary>Checks a suite before any of its code runs.</summary>
-    /// <param name="load">Loads the suite's assembly.</param>
+    /// <param name="load">Loads the suite's assembly. It is called only if no referenced type or member is missing.</param>
     /// <exception cref="InputException">The suite needs something that this release lacks.</exception>
     public static void Check(LabCatalog catalog, string lab, SuiteFiles files, Func<Assembly> load)
     {
@@ -46,13 +48,15 @@ internal static class SuiteFit
         return File.Exists(path) ? LibraryName.OfferedBy(path) : [];
     }
 
-    // Metadata doesn't name the method that an override replaces, or the abstract methods that a subclass must have. Loading shows both.
+    // Finds two problems that the references don't show, because metadata names neither the method that an override replaces, nor the
+    // abstract methods that a subclass must implement. If a base method is gone, its override is silently never called. If a base class has
+    // a new abstract method, the subclass fails to load. Returns a clause for the error message, or null if all is well.
     private static string? ProblemOfSubclasses(Assembly suite)
     {
         try
         {
-            var neverCalled = suite.GetTypes().SelectMany(type => type.GetMethods(OwnMethods)).Where(OverridesNothing).ToList();
-            return neverCalled.Count == 0 ? null : $"overrides {List(neverCalled.Select(method => method.Name))}";
+            var orphanedOverrides = suite.GetTypes().SelectMany(type => type.GetMethods(OwnMethods)).Where(OverridesNothing).ToList();
+            return orphanedOverrides.Count == 0 ? null : $"overrides {List(orphanedOverrides.Select(method => method.Name))}";
         }
         catch (ReflectionTypeLoadException error)
         {
@@ -60,14 +64,15 @@ internal static class SuiteFit
         }
     }
 
-    // The compiler marks each virtual method as a new slot, unless it is an override.
+    // The compiler sets NewSlot on every virtual method that is not an override. So a virtual method without that flag was compiled as an
+    // override, and if it is now its own base definition, the method that it overrode is gone.
     private static bool OverridesNothing(MethodInfo method) =>
         method.IsVirtual && !method.Attributes.HasFlag(MethodAttributes.NewSlot) && method.GetBaseDefinition() == method;
 
     private static string List(IEnumerable<string> missing)
     {
         string[] names = [.. missing.Distinct()];
-        string more = names.Length > NamedMax ? $" and {names.Length - NamedMax} more" : "";
-        return $"{string.Join(", ", names.Take(NamedMax))}{more}, which this release has removed or changed";
+        string more = names.Length > NamesInMessageMax ? $" and {names.Length - NamesInMessageMax} more" : "";
+        return $"{string.Join(", ", names.Take(NamesInMessageMax))}{more}, which this release has removed or changed";
     }
 }

@@ -2,21 +2,25 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The files from which a lab's suite is built.</summary>
-/// <remarks>They are in its folders <c>api</c> and <c>tests</c>, and in the entries of <c>labs/</c> that it needs
-/// (<see cref="LabsEntry"/>).</remarks>
+/// <summary>Lists and hashes the source files from which a lab's test suite is built, so that the grader can tell whether a build is
+/// outdated, and which files a handout for students must contain.</summary>
+/// <remarks>The sources are the lab's folders <c>api</c> and <c>tests</c>, and those of the labs and the shared code that it depends on
+/// (see <see cref="LabsEntry"/>). A handout stores the hash beside each prebuilt suite, so the hash must be the same on every
+/// machine.</remarks>
 internal static class SuiteInputs
 {
-    // labs/Suites.targets has the same list.
+    // Keep this in step with the list in labs/Suites.targets.
     private static readonly string[] Extensions = [".cs", ".csproj", ".json", ".plan", ".props", ".targets", ".txt"];
 
+    /// <summary>Hashes the relative paths and the contents of the files that <see cref="FilesOf"/> lists.</summary>
     public static string HashOf(string labsFolder, string lab, bool withHidden = true) => SourceHash.Of(
         from path in FilesOf(labsFolder, lab, withHidden)
         let name = Path.GetRelativePath(labsFolder, path).Replace(Path.DirectorySeparatorChar, '/')
         select new SourceFile(name, File.ReadAllBytes(path)));
 
     /// <summary>Lists the sources of a suite, and those that it may use from other labs. A <c>lab.json</c> is not among them.</summary>
-    /// <param name="withHidden">Whether to list the lab's hidden scenarios. Those of other labs are never listed.</param>
+    /// <param name="withHidden">Whether to list the lab's hidden scenarios, which are graded but normally not given to students. Those of
+    /// other labs are never listed.</param>
     public static IEnumerable<string> FilesOf(string labsFolder, string lab, bool withHidden = true)
     {
         return SearchRoots(labsFolder, lab).SelectMany(SourcesAt).Where(IsListed);
@@ -30,7 +34,8 @@ internal static class SuiteInputs
     }
 
     /// <summary>Lists the paths of the folders and single files that <see cref="FilesOf"/> searches. They may not exist.</summary>
-    /// <remarks>If a model replaces a lab, only a part of that lab is searched, because a handout may lack the rest.</remarks>
+    /// <remarks>A suite can replace an earlier lab with a <i>model</i>, a fake of its solution. Only the files of that lab that are still
+    /// needed are then searched, because a handout may omit the rest.</remarks>
     public static IEnumerable<string> SearchRoots(string labsFolder, string lab)
     {
         var suite = new LabsEntry(labsFolder, lab);
@@ -47,7 +52,7 @@ internal static class SuiteInputs
         return Directory.Exists(path) ? SourcesBelow(new DirectoryInfo(path)) : [];
     }
 
-    /// <summary>Whether a file is in the folder of the hidden scenarios.</summary>
+    /// <summary>Whether a path, relative to its lab's folder, is in the folder of the hidden scenarios.</summary>
     public static bool IsHidden(string pathInLab) =>
         pathInLab.Replace(Path.DirectorySeparatorChar, '/').StartsWith($"{Lab.HiddenFolder}/", StringComparison.Ordinal);
 

@@ -3,14 +3,20 @@ using Mono.Cecil;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The list of allowed APIs in the base library.</summary>
-/// <remarks>Everything else is forbidden, including APIs that are still unknown. Each line names a type, which allows all its members. If
-/// only some are allowed, their names follow. The nested types of a listed type are always allowed in full.
-/// <see cref="BanList"/> forbids single overloads, and suggests replacements.</remarks>
+/// <summary>The types and members of the .NET base library that a submission may use.</summary>
+/// <remarks>
+/// <para>A list of bans alone would let through any API that nobody has thought of, such as one from a new version of .NET. So everything
+/// that is not on this list is forbidden. <see cref="BanList"/> complements it by forbidding single overloads, and by suggesting
+/// replacements.</para>
+/// <para>A line such as <c>System.Action`1</c> allows a type with all its members. A line such as
+/// <c>System.Buffer: BlockCopy ByteLength</c> allows only the named members, with all their overloads. The nested types of a listed type
+/// are always allowed in full.</para>
+/// </remarks>
 internal sealed class AllowList
 {
     private const string FileName = "AllowedTypes.txt";
 
+    // Maps the name of each listed type to the names of its allowed members, or to null if all members are allowed.
     private readonly FrozenDictionary<string, FrozenSet<string>?> _types;
 
     public AllowList(IEnumerable<string> lines) => _types = lines
@@ -32,11 +38,13 @@ internal sealed class AllowList
         }
     }
 
+    /// <summary>Whether the list allows a type or member of the base library.</summary>
     public bool Allows(MemberReference member)
     {
         var type = (member as TypeReference ?? member.DeclaringType).GetElementType();
         bool isNested = type.DeclaringType is not null;
         while (type.DeclaringType is { } outer) type = outer;
+        // The list names only outermost types, by their documentation ids without the prefix "T:".
         if (!_types.TryGetValue(DocumentationId.Of(type)[2..], out var members)) return false;
         return members is null || isNested || member is TypeReference || members.Contains(NameOf(member));
     }

@@ -8,14 +8,18 @@ using Mono.Cecil.Cil;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Checks a submission's assembly against the rules.</summary>
-/// <remarks>Unlike sources, the compiler's output can't disguise what it uses.</remarks>
+/// <summary>Searches a submission's compiled assembly for anything that could bypass the simulator or make a trial unrepeatable: forbidden
+/// APIs, mutable static fields, and unsafe code.</summary>
+/// <remarks><see cref="SourceRules"/> checks the sources for such things, too. But source code can disguise what it uses, while the
+/// compiler's output has to name every type and member. The debug symbols map each finding back to the student's sources.</remarks>
 internal static class AssemblyRules
 {
-    // The compiler uses these members only for 'dynamic'.
-    private static readonly string[] Binder =
+    // The documentation ids of the banned APIs that the compiler uses to implement 'dynamic'. The student wrote the keyword and not these
+    // names, so the message is about the keyword.
+    private static readonly string[] DynamicBinderIds =
         ["N:Microsoft.CSharp", "T:System.Runtime.CompilerServices.CallSite", "T:System.Runtime.CompilerServices.CallSite`1"];
 
+    // The names of the assemblies that make up the .NET base library.
     private static readonly FrozenSet<string> Library =
         Net100.ReferenceInfos.All.Select(info => Path.GetFileNameWithoutExtension(info.FileName)).ToFrozenSet();
 
@@ -45,26 +49,28 @@ internal static class AssemblyRules
         {
             if (bans.Find(use.Member) is not { } banned || Synthesized.Is(use)) continue;
             var from = map.Find(use.Within, use.At);
-            yield return Binder.Contains(banned)
+            yield return DynamicBinderIds.Contains(banned)
                 ? AssemblyProblem.Forbidden(from, ForbiddenConstructs.Dynamic)
                 : bans.Problem(from, banned, map.Compilation);
         }
     }
 
-    // Uses with a separate ban are left out, because the ban suggests a replacement.
+    // Finds uses of the base library that are not on the allow list. A use that is also banned is left to BannedUses, whose message
+    // suggests a replacement.
     private static IEnumerable<AssemblyProblem> UnlistedUses(ModuleDefinition module, AllowList allowed, BanList bans, SourceMap map)
     {
         foreach (var use in MemberUses.Of(module))
         {
             var type = (use.Member as TypeReference ?? use.Member.DeclaringType).GetElementType();
-            bool isLibrary = type.Scope is AssemblyNameReference assembly && Library.Contains(assembly.Name);
-            if (!isLibrary || allowed.Allows(use.Member) || bans.Find(use.Member) is not null || Synthesized.Is(use)) continue;
+            bool isInBaseLibrary = type.Scope is AssemblyNameReference assembly && Library.Contains(assembly.Name);
+            if (!isInBaseLibrary || allowed.Allows(use.Member) || bans.Find(use.Member) is not null || Synthesized.Is(use)) continue;
             string name = use.Member is TypeReference ? type.FullName : $"{type.FullName}.{use.Member.Name}";
             yield return AssemblyProblem.Forbidden(map.Find(use.Within, use.At), $"{name} is not on the list of allowed APIs: remove it");
         }
     }
 
-    // Mutable has the same definition as in the analyzer.
+    // All simulated servers run in one process, so they would share a mutable static field. The analyzer's definition of mutable is reused
+    // here. A field without a symbol in the sources can't be judged, and is reported.
     private static IEnumerable<AssemblyProblem> MutableStatics(ModuleDefinition module, SourceMap map)
     {
         // Compiler-generated types have static fields for delegates and constants, which never change.
@@ -72,6 +78,7 @@ internal static class AssemblyRules
         foreach (var field in fields.Where(field => field is { IsStatic: true, IsLiteral: false }))
         {
             if (map.FindSymbol(field) is IFieldSymbol symbol && !MutableStaticAnalyzer.IsSharedAndMutable(symbol)) continue;
+            // The backing field of a property is called <Name>k__BackingField. Report the property's name instead.
             string name = field.Name.Split('<', '>') is ["", var property, ..] ? property : field.Name;
             string format = Rules.MutableStatic.MessageFormat.ToString(CultureInfo.InvariantCulture);
             string message = string.Format(CultureInfo.InvariantCulture, format, name);
@@ -80,10 +87,10 @@ internal static class AssemblyRules
     }
 }
 
-/// <summary>A broken rule in the assembly.</summary>
+/// <summary>A violation of a rule that was found in the assembly.</summary>
 /// <param name="From">The statement or declaration that caused it.</param>
-/// <param name="Rule">The rule's id in a build.</param>
-/// <param name="Message">The error, a colon, and what to do instead.</param>
+/// <param name="Rule">The diagnostic id under which a student's build reports the rule.</param>
+/// <param name="Message">What is wrong, a colon, and what to do instead. <see cref="Problem"/> splits the text at that colon.</param>
 internal sealed record AssemblyProblem(SourceSpan From, string Rule, string Message)
 {
     public SourceProblem Problem => SourceProblem.OfRule(From.Shown, Rule, Message);

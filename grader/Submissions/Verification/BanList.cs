@@ -19,7 +19,12 @@ namespace Labs.Grader.Submissions;
 // If a list of APIs can't express the ban, write an analyzer in Labs.Analyzers, and list its error in grader/reference/limits.md.
 // To allow a type, add it to AllowedTypes.txt (see AllowList). The C# compiler itself generates calls to some members that students may not
 // call; Synthesized lists those.
-/// <summary>The list of banned symbols in the grader's folder.</summary>
+/// <summary>The .NET APIs that student code must not use because they would bypass the simulator, each with advice on what to use
+/// instead.</summary>
+/// <remarks>The list is the same file that Roslyn's banned API analyzer reads in a student's build. Each line has a documentation id, such
+/// as <c>T:System.Threading.SemaphoreSlim</c>, a semicolon, and the advice. This class serves both of the grader's checks: as an
+/// <see cref="AdditionalText"/> it is the analyzer's input for the sources, and <see cref="Find"/> looks up references in the compiled
+/// assembly.</remarks>
 internal sealed partial class BanList : AdditionalText
 {
     /// <summary>The id of the build error for a banned symbol.</summary>
@@ -28,18 +33,21 @@ internal sealed partial class BanList : AdditionalText
     private const string FileName = "BannedSymbols.txt";
     private const string FileNameForScenarios = "BannedSymbols.Scenarios.txt";
 
-    private static readonly CompositeFormat Format = CompositeFormat.Parse(new CSharpSymbolIsBannedAnalyzer().SupportedDiagnostics
-        .First(descriptor => descriptor.Id == Rule).MessageFormat.ToString(CultureInfo.InvariantCulture));
+    // Taken from the analyzer, so that a use found in the assembly gets the same message as a use found in the sources.
+    private static readonly CompositeFormat AnalyzerMessageFormat = CompositeFormat.Parse(new CSharpSymbolIsBannedAnalyzer()
+        .SupportedDiagnostics.First(descriptor => descriptor.Id == Rule).MessageFormat.ToString(CultureInfo.InvariantCulture));
 
     private readonly SourceText _text;
-    private readonly Dictionary<string, string> _fixes;
-    private readonly Dictionary<string, string?> _namespaces = [];
+    private readonly Dictionary<string, string> _adviceById;
+
+    // A cache for FindNamespace: the id of the ban that covers each namespace, or null if no ban does.
+    private readonly Dictionary<string, string?> _banByNamespace = [];
 
     private BanList(string path, string text)
     {
         Path = path;
         _text = SourceText.From(text, Encoding.UTF8);
-        _fixes = _text.Lines.Select(line => line.ToString())
+        _adviceById = _text.Lines.Select(line => line.ToString())
             .Where(line => line.Length > 0 && !line.StartsWith("//", StringComparison.Ordinal))
             .Select(line => line.Split(';', 2))
             .ToDictionary(parts => parts[0], parts => parts.Length > 1 ? parts[1] : "");
@@ -49,10 +57,10 @@ internal sealed partial class BanList : AdditionalText
     public override string Path { get; }
 
     /// <summary>The documentation ids of all banned symbols.</summary>
-    public IReadOnlyCollection<string> Ids => _fixes.Keys;
+    public IReadOnlyCollection<string> Ids => _adviceById.Keys;
 
     /// <summary>Reads the list from the grader's folder.</summary>
-    /// <param name="isForScenarios">Whether its advice is for scenarios, and not for servers.</param>
+    /// <param name="isForScenarios">Whether the checked code is a scenario, which has no node and so needs different advice.</param>
     /// <exception cref="GraderException">The file is missing.</exception>
     public static BanList Read(bool isForScenarios = false)
     {
@@ -60,6 +68,7 @@ internal sealed partial class BanList : AdditionalText
         string[] paths = [.. names.Select(name => System.IO.Path.Combine(AppContext.BaseDirectory, name))];
         try
         {
+            // If both files list a symbol, the first line wins, so the advice for scenarios overrides the general advice.
             return new BanList(paths[^1], string.Join('\n', paths.SelectMany(File.ReadLines).DistinctBy(line => line.Split(';')[0])));
         }
         catch (IOException error)
@@ -68,9 +77,9 @@ internal sealed partial class BanList : AdditionalText
         }
     }
 
-    /// <summary>Creates the problem for a use of a banned symbol.</summary>
-    /// <param name="error">The analyzer's words, with the symbol in quotes.</param>
-    /// <param name="advice">The text in the list: what to use instead, and perhaps more sentences that say why.</param>
+    /// <summary>Rewords the analyzer's message about a banned symbol as a problem with a separate suggestion and reason.</summary>
+    /// <param name="error">The message up to its colon, which names the symbol in single quotes.</param>
+    /// <param name="advice">The text from the list. Its first sentence says what to use instead, and any further sentences say why.</param>
     public static SourceProblem Explain(SourceLocation location, string error, string advice)
     {
         string symbol = error[error.IndexOf('\'', StringComparison.Ordinal)..(error.LastIndexOf('\'') + 1)];
@@ -85,20 +94,21 @@ internal sealed partial class BanList : AdditionalText
     /// <inheritdoc/>
     public override SourceText GetText(CancellationToken cancellationToken = default) => _text;
 
-    /// <summary>Finds the ban that applies to a reference, which may be on the member, its type or its namespace; returns null if it is
-    /// allowed.</summary>
+    /// <summary>Returns the documentation id of the ban that applies to a reference, or null if none does.</summary>
+    /// <remarks>The most specific ban wins: that of the member, of its type, of an enclosing type, or of an enclosing namespace.</remarks>
     public string? Find(MemberReference member)
     {
-        if (member is not TypeReference && DocumentationId.Of(member).FirstOrDefault(_fixes.ContainsKey) is { } own) return own;
+        if (member is not TypeReference && DocumentationId.Of(member).FirstOrDefault(_adviceById.ContainsKey) is { } memberId)
+            return memberId;
         var type = (member as TypeReference ?? member.DeclaringType).GetElementType();
         for (; ; type = type.DeclaringType)
         {
-            if (DocumentationId.Of(type) is var id && _fixes.ContainsKey(id)) return id;
+            if (DocumentationId.Of(type) is var id && _adviceById.ContainsKey(id)) return id;
             if (type.DeclaringType is null) return FindNamespace(type.Namespace);
         }
     }
 
-    /// <summary>Describes the use of a banned symbol, with the build's error message.</summary>
+    /// <summary>Describes a use of a banned symbol in the assembly, with the message that a student's build would show.</summary>
     /// <param name="id">The symbol's documentation id.</param>
     public AssemblyProblem Problem(SourceSpan from, string id, Compilation compilation)
     {
@@ -106,19 +116,21 @@ internal sealed partial class BanList : AdditionalText
         string name = symbol is null or INamespaceSymbol
             ? id[2..]
             : symbol.ToDisplayString(SymbolDisplayFormat.CSharpShortErrorMessageFormat);
-        return new AssemblyProblem(from, Rule, string.Format(CultureInfo.InvariantCulture, Format, name, ": " + _fixes[id]));
+        return new AssemblyProblem(
+            from, Rule, string.Format(CultureInfo.InvariantCulture, AnalyzerMessageFormat, name, ": " + _adviceById[id]));
     }
 
-    // The three dots in a sample of code end no sentence.
+    // Matches a period and a space, unless the period ends an ellipsis in a code sample such as "{ ... }".
     [GeneratedRegex(@"(?<!\.)\. ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex SentenceEnd();
 
+    // Returns the id of the ban on a namespace or on the nearest enclosing namespace that has one; null if there is none.
     private string? FindNamespace(string name)
     {
         if (name.Length == 0) return null;
-        if (_namespaces.TryGetValue(name, out string? known)) return known;
+        if (_banByNamespace.TryGetValue(name, out string? known)) return known;
         string id = "N:" + name;
         int dot = name.LastIndexOf('.');
-        return _namespaces[name] = _fixes.ContainsKey(id) ? id : dot < 0 ? null : FindNamespace(name[..dot]);
+        return _banByNamespace[name] = _adviceById.ContainsKey(id) ? id : dot < 0 ? null : FindNamespace(name[..dot]);
     }
 }

@@ -3,13 +3,18 @@ using Mono.Cecil;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Creates the documentation ids of references in an assembly, to compare them with banned symbols.</summary>
+/// <summary>Converts Mono.Cecil's references to documentation ids, so that they can be looked up in the lists of banned and allowed
+/// APIs.</summary>
+/// <remarks>A documentation id is the name that the C# compiler gives a symbol in XML documentation files, such as
+/// <c>M:System.Threading.Tasks.Task.Delay(System.Int32)</c>. The C# specification defines the format, under "ID string format". Ids are
+/// compared as plain strings, so any deviation from that format makes a ban miss its target.</remarks>
 internal static class DocumentationId
 {
     /// <summary>Returns the id of a type, such as <c>T:System.Threading.Tasks.Task`1</c>.</summary>
     public static string Of(TypeReference type) => "T:" + Name(type.GetElementType());
 
-    /// <summary>Returns the possible ids of a member, because a method may be the accessor of a property or an event.</summary>
+    /// <summary>Returns all ids under which a member may be listed. A method that is named like an accessor, such as <c>get_Now</c>, has
+    /// the id of its property or event in addition to its own.</summary>
     public static IEnumerable<string> Of(MemberReference member) => member switch
     {
         MethodReference method => Of(method),
@@ -22,11 +27,13 @@ internal static class DocumentationId
     {
         string type = Name(method.DeclaringType.GetElementType());
         string arity = method.HasGenericParameters ? $"``{method.GenericParameters.Count}" : "";
+        // Conversion operators can differ in their return type alone, so their ids include it.
         string result = method.Name is "op_Implicit" or "op_Explicit" ? "~" + Parameter(method.ReturnType) : "";
         string[] parameters = [.. method.Parameters.Select(parameter => Parameter(parameter.ParameterType))];
         yield return $"M:{type}.{method.Name.Replace('.', '#')}{arity}{List(parameters)}{result}";
         if (method.Name.Split('_', 2) is not [var prefix, var name]) yield break;
         if (prefix == "get") yield return $"P:{type}.{name}{List(parameters)}";
+        // A setter's last parameter is the new value. Only the others, those of an indexer, are part of the property's id.
         if (prefix == "set") yield return $"P:{type}.{name}{List(parameters.SkipLast(1))}";
         if (prefix is "add" or "remove") yield return $"E:{type}.{name}";
     }
@@ -39,30 +46,33 @@ internal static class DocumentationId
         return type.Namespace.Length == 0 ? type.Name : $"{type.Namespace}.{type.Name}";
     }
 
+    // Formats a type as it appears in a signature. A type parameter is written by position: `0 for a type's first, ``0 for a method's.
     private static string Parameter(TypeReference type) => type switch
     {
         GenericParameter parameter => (parameter.Type == GenericParameterType.Type ? "`" : "``") + parameter.Position,
         ByReferenceType reference => Parameter(reference.ElementType) + "@",
         PointerType pointer => Parameter(pointer.ElementType) + "*",
-        ArrayType array => Parameter(array.ElementType) + Rank(array),
-        GenericInstanceType instance => Instance(instance.ElementType, new Queue<TypeReference>(instance.GenericArguments)),
+        ArrayType array => Parameter(array.ElementType) + ArraySuffix(array),
+        GenericInstanceType instance => GenericInstance(instance.ElementType, new Queue<TypeReference>(instance.GenericArguments)),
         FunctionPointerType => "=FUNC",
         TypeSpecification other => Parameter(other.ElementType),
         _ => Name(type),
     };
 
-    private static string Rank(ArrayType array) =>
+    private static string ArraySuffix(ArrayType array) =>
         array.IsVector ? "[]" : $"[{string.Join(',', Enumerable.Repeat("0:", array.Rank))}]";
 
-    // A nested type lists its outer type's arguments first.
-    private static string Instance(TypeReference type, Queue<TypeReference> arguments)
+    // Formats an instantiated generic type, as in System.Collections.Generic.List{System.Int32}. Metadata puts the type arguments of a
+    // nested type and of its outer types into one list, outermost first. So each level takes its own arguments from the shared queue, as
+    // many as the number after the backtick in its name.
+    private static string GenericInstance(TypeReference type, Queue<TypeReference> arguments)
     {
-        string outer = type.DeclaringType is { } declaring ? Instance(declaring, arguments) + "."
+        string outer = type.DeclaringType is { } declaring ? GenericInstance(declaring, arguments) + "."
             : type.Namespace.Length > 0 ? type.Namespace + "."
             : "";
         if (type.Name.Split('`') is not [var name, var arity]) return outer + type.Name;
-        var own = Enumerable.Range(0, int.Parse(arity, System.Globalization.CultureInfo.InvariantCulture))
+        var ownArguments = Enumerable.Range(0, int.Parse(arity, System.Globalization.CultureInfo.InvariantCulture))
             .Select(_ => Parameter(arguments.Dequeue()));
-        return new StringBuilder(outer).Append(name).Append('{').AppendJoin(',', own).Append('}').ToString();
+        return new StringBuilder(outer).Append(name).Append('{').AppendJoin(',', ownArguments).Append('}').ToString();
     }
 }

@@ -3,8 +3,14 @@ using Mono.Cecil.Cil;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Lists all references in a submission's assembly, from code, signatures, attributes and base types.</summary>
-/// <remarks>References in compiler-generated types are left out if no statement of the student's causes them.</remarks>
+/// <summary>Lists the references to types and members in a submission's assembly, so that each can be checked against the lists of banned
+/// and allowed APIs.</summary>
+/// <remarks>
+/// <para>It walks code, signatures, attributes and base types, and takes constructed types apart: <c>List&lt;Thread[]&gt;</c> counts as a
+/// use of both <c>List&lt;T&gt;</c> and <c>Thread</c>. A reference that this class misses escapes the check of the assembly.</para>
+/// <para>Compiler-generated types are walked too, because they hold the student's lambdas and async methods. Only their field declarations,
+/// and the compiler's storage for constant data, are left out.</para>
+/// </remarks>
 internal static class MemberUses
 {
     public static IEnumerable<MemberUse> Of(ModuleDefinition module) =>
@@ -12,18 +18,22 @@ internal static class MemberUses
 
     private static IEnumerable<MemberUse> Of(TypeDefinition type)
     {
-        var named = type.Interfaces.Select(implemented => implemented.InterfaceType)
+        var inDeclaration = type.Interfaces.Select(implemented => implemented.InterfaceType)
             .Concat(type.GenericParameters.SelectMany(Constraints))
             .Append(type.BaseType)
             .Where(reference => reference is not null)
             .SelectMany(Parts)
             .Concat(Attributes(type))
             .Select(part => new MemberUse(part, type));
-        var members = type.Properties.SelectMany(property => Attributes(property).Select(part => new MemberUse(part, property)))
-            .Concat(type.Events.SelectMany(happening => Attributes(happening).Select(part => new MemberUse(part, happening))))
+        var inMembers = type.Properties.SelectMany(property => Attributes(property).Select(part => new MemberUse(part, property)))
+            .Concat(type.Events.SelectMany(eventDefinition =>
+                Attributes(eventDefinition).Select(part => new MemberUse(part, eventDefinition))))
             .Concat(type.Methods.SelectMany(Of));
-        // A compiler-generated field stores a local variable, which is reported where the code uses it.
-        return Synthesized.IsType(type) ? named.Concat(members) : named.Concat(type.Fields.SelectMany(Of)).Concat(members);
+        // A field of a compiler-generated type holds a local variable. Its type is reported at the code that uses the field, which has a
+        // source position.
+        return Synthesized.IsType(type)
+            ? inDeclaration.Concat(inMembers)
+            : inDeclaration.Concat(type.Fields.SelectMany(Of)).Concat(inMembers);
     }
 
     private static IEnumerable<MemberUse> Of(FieldDefinition field) =>
@@ -57,22 +67,27 @@ internal static class MemberUses
 
     private static IEnumerable<MemberReference> Operand(Instruction instruction, MethodBody body) => instruction.Operand switch
     {
-        GenericInstanceMethod made =>
-            made.GenericArguments.SelectMany(Parts).Concat(Arguments(made.DeclaringType)).Append(made.ElementMethod),
-        // The runtime gives an array of several dimensions its own methods, which are not members of the element type.
+        GenericInstanceMethod genericMethod =>
+            genericMethod.GenericArguments.SelectMany(Parts)
+                .Concat(TypeArgumentsOf(genericMethod.DeclaringType))
+                .Append(genericMethod.ElementMethod),
+        // The runtime gives a multidimensional array methods of its own, such as Get and Set. They are not members of the element type, so
+        // only the type counts as used.
         MethodReference { DeclaringType: ArrayType array } => Parts(array),
-        MethodReference method => Arguments(method.DeclaringType).Append(method),
-        // A captured variable is reported where it gets its value.
+        MethodReference method => TypeArgumentsOf(method.DeclaringType).Append(method),
+        // Such a field is a local variable that the compiler has moved into a closure or a state machine. Its type is reported where the
+        // variable gets its value, and not again at each read (ldfld).
         FieldReference field when Synthesized.IsType(field.DeclaringType) =>
             instruction.OpCode.Code == Mono.Cecil.Cil.Code.Ldfld ? [] : Parts(field.FieldType),
-        FieldReference field => Arguments(field.DeclaringType).Append(field),
+        FieldReference field => TypeArgumentsOf(field.DeclaringType).Append(field),
         TypeReference type => Parts(type),
         VariableDefinition variable => Parts(variable.VariableType),
-        _ => Stored(instruction, body) is { } variable ? Parts(variable.VariableType) : [],
+        _ => LocalStoredBy(instruction, body) is { } variable ? Parts(variable.VariableType) : [],
     };
 
-    // The first four variables have special instructions.
-    private static VariableDefinition? Stored(Instruction instruction, MethodBody body)
+    // The instructions stloc.0 to stloc.3 store to the first four local variables, and have no operand that names the variable. Returns
+    // null for any other instruction.
+    private static VariableDefinition? LocalStoredBy(Instruction instruction, MethodBody body)
     {
         int index = instruction.OpCode.Code - Mono.Cecil.Cil.Code.Stloc_0;
         return index is >= 0 and <= 3 && index < body.Variables.Count ? body.Variables[index] : null;
@@ -81,19 +96,20 @@ internal static class MemberUses
     private static IEnumerable<TypeReference> Constraints(GenericParameter parameter) =>
         parameter.Constraints.Select(constraint => constraint.ConstraintType);
 
-    // Attribute arguments have no effect without reflection.
+    // An attribute counts as a use of its constructor. Its arguments are ignored, because they have no effect without reflection.
     private static IEnumerable<MemberReference> Attributes(ICustomAttributeProvider provider) =>
         provider.CustomAttributes.Select(attribute => attribute.Constructor);
 
-    // The type itself is already part of the member's reference.
-    private static IEnumerable<MemberReference> Arguments(TypeReference declaring) => declaring switch
+    // Lists the types in the type arguments of a member's declaring type. The declaring type itself is checked along with the member.
+    private static IEnumerable<MemberReference> TypeArgumentsOf(TypeReference declaring) => declaring switch
     {
         GenericInstanceType instance => instance.GenericArguments.SelectMany(Parts),
         TypeSpecification other => Parts(other.ElementType),
         _ => [],
     };
 
-    /// <summary>Lists the named types in a constructed type.</summary>
+    /// <summary>Takes a type apart into the named types that it consists of, by unwrapping generic instantiations, arrays and
+    /// pointers.</summary>
     private static IEnumerable<MemberReference> Parts(TypeReference type) => type switch
     {
         GenericInstanceType instance => instance.GenericArguments.SelectMany(Parts).Append(instance.ElementType),

@@ -8,10 +8,12 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Checks a submission's sources with the same analyzers and the same list as a student's build.</summary>
-/// <remarks>Nothing in the sources can disable a rule, unless it only warns.</remarks>
+/// <summary>Checks a submission's sources with the same Roslyn analyzers and the same list of banned APIs as a student's build.</summary>
+/// <remarks>A student controls their own build and could turn the analyzers off, so the grader runs them again. It also counts suppressed
+/// diagnostics: a pragma or an attribute can silence a warning, but not a violation.</remarks>
 internal static class SourceRules
 {
+    // An analyzer that is added to Labs.Analyzers doesn't run in the grader until it is listed here.
     private static ImmutableArray<DiagnosticAnalyzer> Analyzers =>
     [
         new CSharpSymbolIsBannedAnalyzer(),
@@ -29,13 +31,13 @@ internal static class SourceRules
         new WireTypeAnalyzer(),
     ];
 
-    /// <summary>Lists the violations and the warnings.</summary>
+    /// <summary>Lists the violations and the warnings. <c>Rules.IsWarning</c> tells them apart.</summary>
     public static IEnumerable<SourceProblem> Check(CSharpCompilation compilation, BanList bans, CancellationToken cancel)
     {
-        var faults = new ConcurrentQueue<SourceProblem>();
+        var analyzerCrashes = new ConcurrentQueue<SourceProblem>();
         var options = new CompilationWithAnalyzersOptions(
             new AnalyzerOptions([bans]),
-            (fault, analyzer, _) => faults.Enqueue(WarningOf(fault, analyzer, compilation)),
+            (fault, analyzer, _) => analyzerCrashes.Enqueue(WarnOfCrashOrThrow(fault, analyzer, compilation)),
             concurrentAnalysis: true,
             logAnalyzerExecutionTime: false,
             reportSuppressedDiagnostics: true);
@@ -43,14 +45,16 @@ internal static class SourceRules
             .Where(found => found.Id == BanList.Rule || found.Id.StartsWith("LABS", StringComparison.Ordinal))
             .Where(found => !(found.IsSuppressed && Rules.IsWarning(found.Id)))
             .Select(ProblemOf)
-            .Concat(faults.Take(1));
+            .Concat(analyzerCrashes.Take(1));
     }
 
+    /// <summary>Converts an analyzer's diagnostic to a problem, with an excerpt of the offending code.</summary>
     public static SourceProblem ProblemOf(Diagnostic found) =>
         SourceProblem.OfRule(SourceLocation.Of(found), found.Id, found.GetMessage()) with { Excerpt = SourceExcerpt.Of(found.Location) };
 
-    // A check that only warns must not stop a grade, even if it has a bug.
-    private static SourceProblem WarningOf(Exception fault, DiagnosticAnalyzer analyzer, Compilation compilation) =>
+    // Handles an exception in an analyzer. An analyzer that only warns must not prevent a grade, even if it has a bug, so its crash becomes
+    // a warning. If any other analyzer crashes, a violation may have gone unnoticed, so that is an error of the grader.
+    private static SourceProblem WarnOfCrashOrThrow(Exception fault, DiagnosticAnalyzer analyzer, Compilation compilation) =>
         analyzer.SupportedDiagnostics[0] is var rule && Rules.IsWarning(rule.Id)
             ? new SourceProblem(
                 new SourceLocation(compilation.SyntaxTrees.Last().FilePath, 1, 1),

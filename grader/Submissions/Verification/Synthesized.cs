@@ -3,15 +3,19 @@ using Mono.Cecil;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Recognizes code that the compiler generates for ordinary C#.</summary>
+/// <summary>Recognizes code that the C# compiler generates, so that the check of a submission's assembly doesn't blame the student for
+/// it.</summary>
+/// <remarks>Ordinary C# compiles to calls of APIs that students may not call themselves. For example, <c>await</c> calls <c>GetResult</c>,
+/// and <c>lock</c> calls <c>Monitor.Enter</c>. Whatever is recognized here is exempt from some checks of the assembly, so keep the
+/// conditions narrow.</remarks>
 internal static class Synthesized
 {
     private const string DataType = "<PrivateImplementationDetails>";
-    private const string FileMark = ">F";
-    private const int HashLength = 64;
+    private const string FileHashPrefix = ">F";
+    private const int FileHashLength = 64;
 
-    // Banned members that the compiler calls for await, lock, typeof, new T(), initializers, ranges and iterators. A check of the sources
-    // finds calls by the student.
+    // The documentation ids of banned members that the compiler calls for await, lock, typeof, new T(), initializers, ranges and iterators.
+    // They are exempt wherever they occur in the assembly. Only the check of the sources catches a student who calls them directly.
     private static readonly FrozenSet<string> Members = FrozenSet.ToFrozenSet(
     [
         "M:System.Runtime.CompilerServices.TaskAwaiter.GetResult",
@@ -32,37 +36,43 @@ internal static class Synthesized
         "M:System.Threading.Monitor.Exit(System.Object)",
     ]);
 
-    // Members that records use to calculate hash codes.
-    private static readonly FrozenSet<string> InRecords = FrozenSet.ToFrozenSet(
+    // Banned members that a record's generated GetHashCode calls. They are exempt only in methods without source lines, which the student
+    // can't have written.
+    private static readonly FrozenSet<string> CalledInRecords = FrozenSet.ToFrozenSet(
     [
         "M:System.Object.GetHashCode",
         "M:System.Collections.Generic.EqualityComparer`1.GetHashCode(`0)",
     ]);
 
-    // The name of a type with the modifier 'file' begins with the file's name and hash, also in angle brackets.
-    private static bool IsOfFile(string name) =>
-        name.IndexOf(FileMark, StringComparison.Ordinal) is > 0 and var mark
-        && name[(mark + FileMark.Length)..] is { Length: > HashLength + 2 } rest
-        && rest[..HashLength].All(char.IsAsciiHexDigitUpper)
-        && rest[HashLength..].StartsWith("__", StringComparison.Ordinal);
+    // A generated type is recognized by the angle brackets in its name, which a C# identifier can't contain. But a student's type with the
+    // modifier 'file' also gets such a name, and must not pass as generated. That name has the form <FileName>F{hexadecimal
+    // hash}__TypeName.
+    private static bool IsFileLocal(string name) =>
+        name.IndexOf(FileHashPrefix, StringComparison.Ordinal) is > 0 and var mark
+        && name[(mark + FileHashPrefix.Length)..] is { Length: > FileHashLength + 2 } rest
+        && rest[..FileHashLength].All(char.IsAsciiHexDigitUpper)
+        && rest[FileHashLength..].StartsWith("__", StringComparison.Ordinal);
 
     /// <summary>Whether a type is compiler-generated, such as an iterator's state, a closure or an anonymous type.</summary>
     public static bool IsType(TypeReference type) =>
-        (type.Name.Contains('<', StringComparison.Ordinal) && !IsOfFile(type.Name)) || (type.DeclaringType is { } outer && IsType(outer));
+        (type.Name.Contains('<', StringComparison.Ordinal) && !IsFileLocal(type.Name))
+        || (type.DeclaringType is { } outer && IsType(outer));
 
-    /// <summary>Whether a type stores an assembly's constants.</summary>
+    /// <summary>Whether a type is, or is nested in, the class in which the compiler stores constant data, such as the contents of array
+    /// initializers.</summary>
     public static bool IsData(TypeReference type) =>
-        (type.Name.StartsWith(DataType, StringComparison.Ordinal) && !IsOfFile(type.Name))
+        (type.Name.StartsWith(DataType, StringComparison.Ordinal) && !IsFileLocal(type.Name))
         || (type.DeclaringType is { } outer && IsData(outer));
 
-    /// <summary>Whether the compiler generates a reference for ordinary code.</summary>
+    /// <summary>Whether a reference is one that the compiler generates for ordinary code, and that is therefore allowed.</summary>
     public static bool Is(MemberUse use)
     {
-        // An attribute declares the length of a compiler-generated array.
+        // The reference is in the declaration of a generated type, such as the attribute that gives the length of an inline array.
         if (use.At is null && use.Within is TypeDefinition type && IsType(type)) return true;
-        return DocumentationId.Of(use.Member).Any(id => Members.Contains(id) || (InRecords.Contains(id) && HasNoLines(use.Within)));
+        return DocumentationId.Of(use.Member)
+            .Any(id => Members.Contains(id) || (CalledInRecords.Contains(id) && HasNoSourceLines(use.Within)));
     }
 
-    private static bool HasNoLines(IMemberDefinition within) =>
+    private static bool HasNoSourceLines(IMemberDefinition within) =>
         within is MethodDefinition { DebugInformation.HasSequencePoints: false };
 }

@@ -4,28 +4,40 @@ using Mono.Cecil.Cil;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Finds unsafe and native code in a submission's assembly.</summary>
-/// <remarks>The compiler doesn't allow unsafe code, so <c>localloc</c> can only belong to a span.</remarks>
+/// <summary>Finds constructs in a submission's assembly that get around .NET's type safety or run outside the simulator's control, such as
+/// pointers, native calls and finalizers.</summary>
+/// <remarks>
+/// <para>Checking which APIs the assembly refers to is not enough, because most of these constructs appear only as metadata flags,
+/// signatures or IL instructions.</para>
+/// <para>The instruction <c>localloc</c> is deliberately accepted. The grader compiles with unsafe code turned off, so a <c>stackalloc</c>
+/// can only produce a span, which is safe.</para>
+/// </remarks>
 internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, SourceMap map)
 {
-    private const string Interop = "N:System.Runtime.InteropServices";
-    private const string Initializer = "T:System.Runtime.CompilerServices.ModuleInitializerAttribute";
+    // Entries in the list of banned APIs, whose messages are reused for explicit layouts and module initializers.
+    private const string InteropBanId = "N:System.Runtime.InteropServices";
+    private const string ModuleInitializerBanId = "T:System.Runtime.CompilerServices.ModuleInitializerAttribute";
 
     public IEnumerable<AssemblyProblem> Check()
     {
         var types = module.GetTypes().Where(type => !Synthesized.IsData(type)).ToList();
-        return Attributes().Concat(types.SelectMany(Check)).Concat(types.SelectMany(type => type.Methods).SelectMany(Check));
+        return CheckAssemblyAttributes()
+            .Concat(types.SelectMany(Check))
+            .Concat(types.SelectMany(type => type.Methods).SelectMany(Check));
     }
 
-    private IEnumerable<AssemblyProblem> Attributes()
+    private IEnumerable<AssemblyProblem> CheckAssemblyAttributes()
     {
+        // The compiler leaves these marks on an assembly that was compiled with unsafe code allowed. They have no place in the sources, so
+        // the problem is attributed to the first type, <Module>.
         bool isUnsafe = module.CustomAttributes.Any(attribute => attribute.AttributeType.Name == "UnverifiableCodeAttribute")
             || module.Assembly.HasSecurityDeclarations;
         if (isUnsafe) yield return Forbidden(module.Types[0], null, ForbiddenConstructs.UnsafeCode);
         foreach (var attribute in module.Assembly.CustomAttributes.Select(attribute => attribute.AttributeType))
         {
             var from = map.FindAttribute(attribute);
-            // The runtime recognizes the attribute by its name, wherever it is declared.
+            // This attribute opens the internals of another assembly. The runtime recognizes it by name, wherever it is declared, so a
+            // student could declare their own.
             if (attribute.Name == "IgnoresAccessChecksToAttribute")
                 yield return AssemblyProblem.Forbidden(from, ForbiddenConstructs.ForeignInternals);
             if (bans.Find(attribute) is { } banned) yield return bans.Problem(from, banned, map.Compilation);
@@ -34,7 +46,8 @@ internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, So
 
     private IEnumerable<AssemblyProblem> Check(TypeDefinition type)
     {
-        if (type.IsExplicitLayout && type.HasFields) yield return Banned(type, Interop);
+        // An explicit layout can overlap fields, and so reinterpret memory as another type.
+        if (type.IsExplicitLayout && type.HasFields) yield return Banned(type, InteropBanId);
         foreach (var field in type.Fields.Where(field => IsUnsafe(field.FieldType)))
             yield return Forbidden(field, null, ForbiddenConstructs.UnsafeCode);
     }
@@ -45,27 +58,31 @@ internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, So
         if (IsFinalizer(method)) yield return Forbidden(method, null, ForbiddenConstructs.Finalizer);
         if (HasUnsafeSignature(method)) yield return Forbidden(method, null, ForbiddenConstructs.UnsafeCode);
         if (!method.HasBody) yield break;
+        // The static constructor of <Module> calls each method that is marked [ModuleInitializer]. Report those methods.
         if (method.DeclaringType.Name == "<Module>")
         {
             foreach (var called in method.Body.Instructions.Select(instruction => instruction.Operand).OfType<MethodDefinition>())
-                yield return Banned(called, Initializer);
+                yield return Banned(called, ModuleInitializerBanId);
         }
 
         foreach (var instruction in method.Body.Instructions)
         {
             if (IsUnsafe(instruction)) yield return Forbidden(method, instruction, ForbiddenConstructs.UnsafeCode);
+            // Every finalizer calls the one of its base class, and was already reported above. Report such calls only in other methods.
             if (!IsFinalizer(method) && instruction.Operand is MethodReference { Name: "Finalize", HasParameters: false } called
                 && called.DeclaringType.FullName == "System.Object")
                 yield return Forbidden(method, instruction, ForbiddenConstructs.Finalizer);
         }
     }
 
-    // The runtime implements a delegate's methods.
+    // Whether a method is implemented by something other than IL in this assembly. The methods of a delegate are the one legitimate case:
+    // the runtime implements them (IsRuntime).
     private static bool IsExternal(MethodDefinition method) =>
         method.IsPInvokeImpl || method.IsInternalCall || method.IsUnmanaged || method.IsNative || method.IsForwardRef
         || method is { HasBody: false, IsAbstract: false, IsRuntime: false }
         || (method.IsRuntime && method.DeclaringType.BaseType?.FullName != "System.MulticastDelegate");
 
+    // A method can override Object.Finalize either by its name, or explicitly under any name.
     private static bool IsFinalizer(MethodDefinition method) =>
         method is { Name: "Finalize", IsVirtual: true, IsNewSlot: false, HasParameters: false }
         || method.Overrides.Any(overridden => overridden.FullName == "System.Void System.Object::Finalize()");
@@ -84,6 +101,8 @@ internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, So
         _ => type.FullName is "System.TypedReference" or "System.ArgIterator",
     };
 
+    // Calls through function pointers, jumps into other methods, and the instructions behind __arglist, __makeref, __refvalue and
+    // __reftype.
     private static bool IsUnsafe(Instruction instruction) =>
         instruction.OpCode.Code is Code.Calli or Code.Jmp or Code.Arglist or Code.Mkrefany or Code.Refanyval or Code.Refanytype;
 

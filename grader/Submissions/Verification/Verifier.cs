@@ -2,11 +2,15 @@ using Labs.Analyzers;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Checks a compiled submission against all rules: both its sources and its assembly, which may reveal the same
-/// violation.</summary>
+/// <summary>Decides whether a compiled submission may run, by checking it against the rules that keep student code inside the
+/// simulator.</summary>
+/// <remarks>Two checks run in parallel. <see cref="SourceRules"/> analyzes the sources, and gives exact positions.
+/// <see cref="AssemblyRules"/> inspects the compiled assembly, and so catches what the sources disguise. Both often find the same mistake,
+/// so this class merges their results and reports it once.</remarks>
 internal static class Verifier
 {
-    /// <summary>Finds what a student is told: one violation for each cause, and the warnings.</summary>
+    /// <summary>Returns the findings to show to a student. Violations with the same cause, such as all uses of one banned API, are combined
+    /// into one.</summary>
     public static Findings Check(CompiledSubmission submission, CancellationToken cancel)
     {
         var all = FindAll(submission, cancel);
@@ -33,12 +37,13 @@ internal static class Verifier
             found with { Excerpt = found.Excerpt ?? SourceExcerpt.Of(submission.Compilation, found.Location) };
     }
 
-    // A violation's Fix is the replacement that it suggests. Two violations at one place with the same fix are the same mistake.
+    // Removes duplicates. Messages about one mistake can differ, so violations are compared by their Fix, the advice on what to use
+    // instead: two violations at the same place with the same fix are the same mistake.
     private static List<SourceProblem> Merge(List<SourceProblem> inSources, IEnumerable<AssemblyProblem> inAssembly)
     {
         var shortestAtEachPosition = inSources.OrderBy(violation => violation.Message.Length)
             .DistinctBy(violation => (violation.Location, violation.Fix));
-        // One statement may cause several references with the same fix.
+        // Add what only the assembly reveals. One statement may compile to several references with the same fix, so keep one for each line.
         var onlyInAssembly = inAssembly.Where(found => !IsAlsoInSources(found))
             .Select(found => found.Problem)
             .DistinctBy(violation => (violation.Location.Path, violation.Location.Line, violation.Fix));
@@ -46,7 +51,8 @@ internal static class Verifier
         // A line that repeats a mistake is reported once.
         return [.. sorted.DistinctBy(violation => (violation.Location.Path, violation.Location.Line, violation.Message, violation.Fix))];
 
-        // The sources give the exact position, and the assembly only the range of the statement or declaration.
+        // A finding in the sources has an exact position, but a finding in the assembly only the range of its statement or declaration. So
+        // test whether the range contains the position.
         bool IsAlsoInSources(AssemblyProblem found) =>
             inSources.Exists(known => known.Fix == found.Problem.Fix && found.From.Contains(known.Location));
     }
@@ -54,5 +60,5 @@ internal static class Verifier
 
 /// <summary>The result of checking a submission. Both lists are sorted by file and line.</summary>
 /// <param name="Violations">The broken rules. If there are any, the submission must not run.</param>
-/// <param name="Warnings">Code that fails or loses data if it runs. Warnings change no points.</param>
+/// <param name="Warnings">Code that is allowed, but fails or loses data if it runs. Warnings don't affect the points.</param>
 internal sealed record Findings(IReadOnlyList<SourceProblem> Violations, IReadOnlyList<SourceProblem> Warnings);
