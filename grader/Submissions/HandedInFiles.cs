@@ -3,14 +3,20 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The C# files and archives in a student's folder or archive.</summary>
-/// <remarks>Archives are unpacked in a sandbox. Nothing is extracted to a disk, and symbolic links are not followed.</remarks>
+/// <summary>Lists the C# files and archives that a student has handed in, so that the search for sources can treat a folder and an archive
+/// alike.</summary>
+/// <remarks>
+/// <para>The input is untrusted. So archives are unpacked by a sandboxed process, nothing is extracted to disk, symbolic links are never
+/// followed, and the number and depth of files are limited. Hidden files and folders are ignored.</para>
+/// <para>Paths are relative to <see cref="Place"/>, and use slashes. Contents are read on demand, so a file from an archive can be read
+/// only until this object is disposed.</para>
+/// </remarks>
 internal sealed class HandedInFiles : IDisposable
 {
     private const int DepthMax = 32;
     private const int FilesMax = 20_000;
 
-    private static readonly EnumerationOptions Everything = new()
+    private static readonly EnumerationOptions RecursiveListing = new()
     {
         AttributesToSkip = FileAttributes.None,
         IgnoreInaccessible = false,
@@ -18,13 +24,15 @@ internal sealed class HandedInFiles : IDisposable
         RecurseSubdirectories = true,
     };
 
-    // The files of an inner archive share this with those around them, which dispose it.
-    private readonly SandboxedArchives _archives;
-    private readonly Dictionary<string, Lazy<HandedInFiles>> _inner = [];
+    // Shared with the listings of all nested archives, so that the limits apply to their total. Only the outermost listing may dispose it.
+    private readonly SandboxedArchives _sandbox;
 
-    private HandedInFiles(string place, IEnumerable<SourceEntry> files, SandboxedArchives archives)
+    // By path. Lazy also caches exceptions, so a damaged archive is tried only once.
+    private readonly Dictionary<string, Lazy<HandedInFiles>> _openedInnerArchives = [];
+
+    private HandedInFiles(string place, IEnumerable<SourceEntry> files, SandboxedArchives sandbox)
     {
-        (Place, _archives) = (place, archives);
+        (Place, _sandbox) = (place, sandbox);
         var listed = files.Take(FilesMax + 1).ToList();
         if (listed.Count > FilesMax)
         {
@@ -42,7 +50,8 @@ internal sealed class HandedInFiles : IDisposable
         Links = [.. all.Where(file => file.IsLink).Select(link => link.Path)];
     }
 
-    /// <summary>The full path of the folder or archive; for an archive inside another, its path there.</summary>
+    /// <summary>The full path of the folder or archive. For a nested archive, it is the path within the enclosing listing, and for a
+    /// listing from <see cref="Of"/>, it is just a name.</summary>
     public string Place { get; }
 
     /// <summary>Whether this is a folder on a disk.</summary>
@@ -54,83 +63,90 @@ internal sealed class HandedInFiles : IDisposable
     /// <summary>The archives, sorted by path.</summary>
     public IReadOnlyList<SourceEntry> Archives { get; }
 
+    /// <summary>The paths of the symbolic links, which are listed only so that messages can explain why a file is missing.</summary>
     public IReadOnlyList<string> Links { get; }
 
-    /// <summary>All files, including those that are not read. A folder is listed again on each use.</summary>
+    /// <summary>The files of every type, and not just C# files and archives.</summary>
+    /// <remarks>For a folder, each enumeration reads the disk again, and stops silently after <see cref="FilesMax"/> files.</remarks>
     public IEnumerable<SourceEntry> All { get; private init; } = [];
 
     /// <summary>Lists the files of a folder or an archive.</summary>
     /// <exception cref="InputException">The archive is damaged, too large, or of an unknown kind.</exception>
     public static HandedInFiles Open(string path, CancellationToken cancel = default) => Directory.Exists(path)
-        ? new(path, ListFolder(path), NewArchives(cancel)) { IsFolder = true, All = AllIn(path) }
+        ? new(path, ListFolder(path), NewSandbox(cancel)) { IsFolder = true, All = ListAllLazily(path) }
         : Open(SourceEntry.OnDisk(path), cancel);
 
     /// <summary>Lists the files of an archive.</summary>
     /// <inheritdoc cref="Open(string, CancellationToken)"/>
     public static HandedInFiles Open(SourceEntry archive, CancellationToken cancel = default)
     {
-        var archives = NewArchives(cancel);
+        var sandbox = NewSandbox(cancel);
         try
         {
-            return Open(archive, archives);
+            return Open(archive, sandbox);
         }
         catch
         {
-            archives.Dispose();
+            sandbox.Dispose();
             throw;
         }
     }
 
     /// <summary>Lists files that are in several places as if they were in one folder.</summary>
     public static HandedInFiles Of(string name, IReadOnlyList<SourceEntry> files) =>
-        new(name, files.Where(file => IsWanted(file.Path)), NewArchives(CancellationToken.None)) { All = files };
+        new(name, files.Where(file => IsWanted(file.Path)), NewSandbox(CancellationToken.None)) { All = files };
 
-    /// <summary>Opens one of the <see cref="Archives"/>. It is unpacked only once, and is disposed with these files.</summary>
+    /// <summary>Lists the files in one of the <see cref="Archives"/>. The result is cached and belongs to this object, so the caller must
+    /// not dispose it.</summary>
     /// <inheritdoc cref="Open(string, CancellationToken)"/>
     public HandedInFiles Inside(SourceEntry archive)
     {
-        _inner.TryAdd(archive.Path, new Lazy<HandedInFiles>(() => Open(archive, _archives)));
-        return _inner[archive.Path].Value;
+        _openedInnerArchives.TryAdd(archive.Path, new Lazy<HandedInFiles>(() => Open(archive, _sandbox)));
+        return _openedInnerArchives[archive.Path].Value;
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _archives.Dispose();
+    public void Dispose() => _sandbox.Dispose();
 
-    private static SandboxedArchives NewArchives(CancellationToken cancel) => new(ArchiveLimits.Submission, cancel);
+    private static SandboxedArchives NewSandbox(CancellationToken cancel) => new(ArchiveLimits.Submission, cancel);
 
-    private static HandedInFiles Open(SourceEntry archive, SandboxedArchives archives)
+    private static HandedInFiles Open(SourceEntry archive, SandboxedArchives sandbox)
     {
-        var files = archives.Open(archive);
-        return new HandedInFiles(archive.Path, files.Where(file => IsWanted(file.Path)), archives) { All = files };
+        var files = sandbox.Open(archive);
+        return new HandedInFiles(archive.Path, files.Where(file => IsWanted(file.Path)), sandbox) { All = files };
     }
 
-    // Ignores hidden files of git, editors and macOS, such as '.git', '.#Lock.cs' and '._Lock.cs'.
+    // Accepts C# files and archives, unless they are nested too deeply or any part of their path is skipped.
     private static bool IsWanted(string path) =>
         (IsSource(path) || Archive.IsArchive(path)) && path.AsSpan().Count('/') <= DepthMax
         && !path.Split('/').Any(name => IsSkipped(name));
 
     private static bool IsSource(ReadOnlySpan<char> name) => name.EndsWith(".cs", StringComparison.OrdinalIgnoreCase);
 
+    // Git, editors and macOS leave hidden files, such as '.git', '.#Lock.cs' and '._Lock.cs', some of which look like sources.
     private static bool IsSkipped(ReadOnlySpan<char> name) => name.StartsWith('.') || name is "__MACOSX" or "node_modules";
 
-    // A listing opens its folder when it is created, and closes it only after it was read. So it must not be created before it is needed.
-    private static IEnumerable<SourceEntry> AllIn(string folder)
+    // A FileSystemEnumerable opens its folder in its constructor, and closes the folder only after an enumeration. Often nobody enumerates
+    // All, so this iterator defers the construction to avoid leaking the handle.
+    private static IEnumerable<SourceEntry> ListAllLazily(string folder)
     {
         foreach (var file in ListFolder(folder, listsAll: true).Take(FilesMax)) yield return file;
     }
 
+    // Lists the C# files, archives and symbolic links below a folder. With listsAll, files of other types are included, too.
     private static FileSystemEnumerable<SourceEntry> ListFolder(string root, bool listsAll = false) => new(
         root,
         (ref FileSystemEntry entry) =>
         {
             string path = entry.ToFullPath();
             string relative = Path.GetRelativePath(root, path).Replace(Path.DirectorySeparatorChar, '/');
-            if (HasLostName(ref entry) && !listsAll)
-                return new SourceEntry(relative, Length: 1, IsLink: false, () => throw LostName(relative));
+            // Fail only if the file is actually read. The length is a dummy, because SourceEntry never opens a file of length 0.
+            if (HasUndecodableName(ref entry) && !listsAll)
+                return new SourceEntry(relative, Length: 1, IsLink: false, () => throw NameError(relative));
             bool isLink = Folders.IsLink(ref entry);
             return new SourceEntry(relative, isLink ? 0 : entry.Length, isLink, () => File.OpenRead(path));
         },
-        Everything)
+        RecursiveListing)
     {
         ShouldIncludePredicate = (ref FileSystemEntry entry) =>
             !IsSkipped(entry.FileName)
@@ -139,16 +155,17 @@ internal sealed class HandedInFiles : IDisposable
         ShouldRecursePredicate = (ref FileSystemEntry entry) =>
         {
             if (Folders.IsLink(ref entry) || IsSkipped(entry.FileName)) return false;
-            if (!HasLostName(ref entry)) return true;
+            if (!HasUndecodableName(ref entry)) return true;
+            // This folder can't be opened. Below 'src' it may hold sources, so that is an error. Anywhere else, the folder is skipped.
             string relative = Path.GetRelativePath(root, entry.ToFullPath());
-            return relative.Split('/').Prepend(Path.GetFileName(root)).Contains("src") ? throw LostName(relative) : false;
+            return relative.Split('/').Prepend(Path.GetFileName(root)).Contains("src") ? throw NameError(relative) : false;
         },
     };
 
-    // Linux allows names that are not UTF-8, but .NET can't open them. Such a file or folder would seem to be empty, and the student
-    // would get a compile error.
-    private static bool HasLostName(ref FileSystemEntry entry) =>
+    // Linux allows names that are not UTF-8. .NET replaces their invalid bytes with U+FFFD, and then can't find the file under that name.
+    // Without this check, such a file or folder would seem to be empty, and the student would get a misleading compile error.
+    private static bool HasUndecodableName(ref FileSystemEntry entry) =>
         entry.FileName.Contains(Encodings.Invalid) && !Path.Exists(entry.ToFullPath());
 
-    private static InputException LostName(string path) => new($"{path} can't be read, because its name is not UTF-8; rename it");
+    private static InputException NameError(string path) => new($"{path} can't be read, because its name is not UTF-8; rename it");
 }

@@ -2,18 +2,24 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>What <see cref="SubmissionLocator"/> has found: a lab's sources, and the facts that explain why there may be none.</summary>
+/// <summary>The result of searching a submission for one lab's sources with <see cref="SubmissionLocator"/>.</summary>
+/// <remarks>Usually the search finds the sources in exactly one <i>place</i>, which is a folder on disk or in an archive. Several places
+/// are fine if their files are identical, and are ambiguous otherwise. For the case that there is no place, this record also keeps what the
+/// search saw instead, so that the error can tell the student what to fix.</remarks>
 internal sealed record LocatedSources(string Lab)
 {
+    // The most places or reasons that one message lists.
     private const int ShownMax = 5;
 
-    /// <summary>The sources of each place, including exact copies.</summary>
+    /// <summary>One set of sources for each place, even if some of the sets are identical.</summary>
     public IReadOnlyList<SubmissionSources> Found { get; init; } = [];
 
-    /// <summary>The folder of each C# file that is not the lab's; empty for the top folder.</summary>
+    /// <summary>The folder of each C# file that was not taken as a source of this lab. An empty string stands for the submission's top
+    /// folder.</summary>
     public IReadOnlyList<string> FoldersOfOtherFiles { get; init; } = [];
 
-    /// <summary>A clause on each thing that the search couldn't look into, such as a damaged archive.</summary>
+    /// <summary>A message for each item that the search couldn't look into, such as a damaged archive or a symbolic link. The messages are
+    /// fragments, to be joined with semicolons.</summary>
     public IReadOnlyList<string> UnreadReasons { get; init; } = [];
 
     /// <summary>Combines the results of one or more searches for the same lab, in their order.</summary>
@@ -24,7 +30,8 @@ internal sealed record LocatedSources(string Lab)
         UnreadReasons = [.. parts.SelectMany(part => part.UnreadReasons)],
     };
 
-    /// <summary>Returns the sources without exact copies. If one set is left, it has a note about its copies.</summary>
+    /// <summary>Returns the sets of sources without duplicates. If several places collapse into a single set, that set gets a note that
+    /// lists the places.</summary>
     public IReadOnlyList<SubmissionSources> Distinct()
     {
         if (Found.Count < 2) return Found;
@@ -32,8 +39,9 @@ internal sealed record LocatedSources(string Lab)
         return distinct is [var only] ? [only with { Note = $"The submission has the same {DescribePlaces()}." }] : distinct;
     }
 
-    /// <summary>Returns the only set of sources.</summary>
-    /// <exception cref="InputException">There is none, or there are different ones.</exception>
+    /// <summary>Returns the only distinct set of sources.</summary>
+    /// <param name="submission">The submission's name or path, for messages.</param>
+    /// <exception cref="InputException">There are no sources, or several places have different sources.</exception>
     public SubmissionSources RequireOne(string submission) => Distinct() switch
     {
         [] => throw new InputException(ExplainNotFound(submission)),
@@ -41,6 +49,7 @@ internal sealed record LocatedSources(string Lab)
         _ => throw new InputException($"{submission} has different {DescribePlaces()}; keep only the one that counts"),
     };
 
+    /// <summary>Builds the error message for a submission without sources: where its other C# files are, and what to do.</summary>
     public string ExplainNotFound(string submission)
     {
         string[] folders = [.. FoldersOfOtherFiles.Distinct().Select(folder => folder.Length == 0 ? "its top folder" : folder)];

@@ -2,14 +2,19 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Decides which lower labs are replaced by a model of the suite (<c>--with-model</c>).</summary>
+/// <summary>Decides which prerequisite labs are replaced by a model when a lab is graded (<c>--with-model</c>).</summary>
+/// <remarks>A lab can build on others, as <c>kv-raft</c> builds on <c>raft</c>. A <i>model</i> is a fake of the prerequisite that comes
+/// with the graded lab's tests, so that the student doesn't need a working solution of the prerequisite. <see cref="Lab.Models"/> lists the
+/// available models, and <see cref="Lab.WithModel"/> lists those that the course uses by default.</remarks>
 internal static class ModelChoice
 {
     /// <summary>Lists the labs that models replace, in the order of <c>lab.json</c>.</summary>
     /// <param name="lab">The graded lab.</param>
-    /// <param name="given">The labs that the user has named; null for the course's default.</param>
-    /// <param name="withReference">The labs that their reference solutions replace, which overrides the default.</param>
-    /// <exception cref="InputException">The lab has no such model, or a lab is replaced twice.</exception>
+    /// <param name="given">The labs that the user has named with <c>--with-model</c>; null for the course's default. An empty list turns
+    /// all models off.</param>
+    /// <param name="withReference">The labs that the user has named with <c>--with-reference</c>. A reference solution takes precedence
+    /// over a default model, but conflicts with a model in <paramref name="given"/>.</param>
+    /// <exception cref="InputException">The lab has no such model, or both options name the same lab.</exception>
     public static IReadOnlyList<string> Of(Lab lab, IReadOnlyList<string>? given, IReadOnlyList<string> withReference)
     {
         foreach (string name in given?.Except(lab.Models) ?? [])

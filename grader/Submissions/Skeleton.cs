@@ -4,32 +4,43 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The hashes of the student's files as they were handed out, which show whether a lab is begun.</summary>
-/// <remarks><c>labs/BegunLabs.targets</c> reads them, too. It can only hash bytes, so each file is listed with both line ends.</remarks>
+/// <summary>Tells whether a student has begun a lab, by comparing the lab's files with the hashes of its skeleton (the starter
+/// code).</summary>
+/// <remarks>
+/// <para>In the handout, which is the repository that students get, each lab has a listing with one hash per line. A source file or a
+/// student's test whose hash is not listed must have been changed or added. File names don't matter, and a deletion goes unnoticed. Every
+/// <c>lab</c> parameter here is the path of the lab's folder.</para>
+/// <para><c>labs/BegunLabs.targets</c> makes the same check in MSBuild, so the two must agree on the format and on which files count.
+/// MSBuild can only hash raw bytes, so each file is listed twice: with LF and with CRLF line endings.</para>
+/// </remarks>
 internal static class Skeleton
 {
-    /// <summary>The name of the file in a handout's lab.</summary>
+    /// <summary>The name of the listing in a lab's folder.</summary>
     public const string FileName = "skeleton.sha256";
 
-    /// <summary>Returns the file's text for a lab's folder.</summary>
+    /// <summary>Returns the text of the listing for the lab's current files.</summary>
+    /// <remarks>Latin-1 maps each byte to one character and back, so only the line endings change, whatever a file's real
+    /// encoding.</remarks>
     public static string Listing(string lab) => string.Concat(
         from file in FilesOf(lab)
         let text = Encoding.Latin1.GetString(File.ReadAllBytes(file)).Replace("\r\n", "\n", StringComparison.Ordinal)
-        from form in (string[])[text, text.Replace("\n", "\r\n", StringComparison.Ordinal)]
-        select $"{HashOf(Encoding.Latin1.GetBytes(form))}\n");
+        from variant in (string[])[text, text.Replace("\n", "\r\n", StringComparison.Ordinal)]
+        select $"{HashOf(Encoding.Latin1.GetBytes(variant))}\n");
 
-    /// <summary>Whether the student has changed or added a file in a lab's folder; null if the folder is not from a handout.</summary>
-    public static bool? IsBegun(string lab) => HasOwnFile(lab, FilesOf(lab));
+    /// <summary>Whether the student has changed or added a source file or a test; null if the lab has no listing, because it is not from a
+    /// handout.</summary>
+    public static bool? IsBegun(string lab) => HasChangedFile(lab, FilesOf(lab));
 
-    /// <summary>Whether a lab's folder is from a handout, and the student has not changed or added a test there.</summary>
-    public static bool HasOnlyExamples(string lab) => HasOwnFile(lab, FilesOf(lab, [MyTests.Folder])) == false;
+    /// <summary>Whether the folder for the student's own tests holds nothing but the handout's examples; false if the lab has no
+    /// listing.</summary>
+    public static bool HasOnlyExamples(string lab) => HasChangedFile(lab, FilesOf(lab, [MyTests.Folder])) == false;
 
-    private static bool? HasOwnFile(string lab, IEnumerable<string> files)
+    private static bool? HasChangedFile(string lab, IEnumerable<string> files)
     {
         string listing = Path.Combine(lab, FileName);
         if (!File.Exists(listing)) return null;
-        var original = File.ReadLines(listing).ToHashSet();
-        return files.Any(file => !original.Contains(HashOf(File.ReadAllBytes(file))));
+        var originalHashes = File.ReadLines(listing).ToHashSet();
+        return files.Any(file => !originalHashes.Contains(HashOf(File.ReadAllBytes(file))));
     }
 
     private static IEnumerable<string> FilesOf(string lab) => FilesOf(lab, ["src", MyTests.Folder]);

@@ -6,33 +6,35 @@ using Microsoft.CodeAnalysis.Text;
 namespace Labs.Grader.Submissions;
 
 /// <summary>Decodes C# files as the student's own build does: by their byte order mark, or else as UTF-8.</summary>
-/// <remarks>Invalid bytes are replaced, and not refused, because a comment in a code page must not cost any points. The setting
-/// <c>CodePage</c> in <c>Directory.Build.props</c> makes the student's compiler do the same. In a name or a string, the lost characters can
-/// cause errors, so this class also has the advice for those cases.</remarks>
+/// <remarks>Some editors save files in a legacy code page, such as Windows-1252. An accent in a comment must not cost any points, so
+/// invalid bytes become U+FFFD instead of causing an error. The setting <c>CodePage</c> in <c>Directory.Build.props</c> makes the student's
+/// compiler do the same. In an identifier or a string, such a <i>lost character</i> can break the code, so <see cref="AdviceOn"/> tells the
+/// student to save the file as UTF-8.</remarks>
 internal static class SourceDecoder
 {
-    /// <summary>Decodes a file.</summary>
-    /// <remarks>Its lines end with LF, because a string literal of several lines would otherwise differ between files with the same
-    /// hash.</remarks>
+    /// <summary>Decodes a file, and converts its line endings to LF.</summary>
+    /// <remarks>A submission's hash ignores line endings, so its behavior must not depend on them either. Without the conversion, a
+    /// multi-line string literal could differ between two files with the same hash.</remarks>
     public static SourceText TextOf(SourceFile file)
     {
         var decoded = TextDecoder.Decode(file.Content);
         string text = decoded.Text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
-        // Bytes in a code page can form one of Unicode's other line breaks by chance, which would end a comment early.
+        // The file is not valid in its encoding. Its bytes may then decode by chance to one of the other characters that C# treats as a
+        // line break, which would end a comment early.
         if (decoded.InvalidLine is not null)
             text = text.Replace('\u0085', Encodings.Invalid).Replace('\u2028', Encodings.Invalid).Replace('\u2029', Encodings.Invalid);
         return SourceText.From(text, decoded.HasMark ? decoded.Encoding : new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
     }
 
-    /// <summary>Returns the advice for the files whose lost characters may matter; null if there are none.</summary>
-    /// <remarks>They may matter if the file has an error, or if they are outside its comments.</remarks>
+    /// <summary>Returns a message that names the files whose lost characters may matter; null if there are no such files.</summary>
+    /// <remarks>Lost characters may matter if their file has a compile error, or if they are outside its comments.</remarks>
     public static string? AdviceOn(Compilation compilation, IEnumerable<Diagnostic> diagnostics)
     {
-        var withErrors = diagnostics.Where(found => found.Severity == DiagnosticSeverity.Error).Select(found => found.Location.SourceTree);
+        var failedTrees = diagnostics.Where(found => found.Severity == DiagnosticSeverity.Error).Select(found => found.Location.SourceTree);
         string[] paths =
         [
             .. from tree in compilation.SyntaxTrees
-               where HasLostCharacter(tree.ToString()) && (withErrors.Contains(tree) || HasLostCode(tree))
+               where HasLostCharacter(tree.ToString()) && (failedTrees.Contains(tree) || HasLostCharacterInCode(tree))
                select tree.FilePath,
         ];
         if (paths.Length == 0) return null;
@@ -40,8 +42,10 @@ internal static class SourceDecoder
         return $"{string.Join(", ", paths)} {verb} not valid UTF-8, so some characters were lost. Save {files} as UTF-8.";
     }
 
-    private static bool HasLostCode(SyntaxTree tree) => tree.GetRoot().DescendantTokens().Any(token => HasLostCharacter(token.Text));
+    // A token's Text excludes the comments around the token.
+    private static bool HasLostCharacterInCode(SyntaxTree tree) =>
+        tree.GetRoot().DescendantTokens().Any(token => HasLostCharacter(token.Text));
 
-    // UTF-16 without a byte order mark is read as UTF-8 with many zeros.
+    // NUL counts, too, because UTF-16 without a byte order mark is decoded as UTF-8, which yields many NUL characters.
     private static bool HasLostCharacter(string text) => text.AsSpan().ContainsAny(Encodings.Invalid, '\0');
 }

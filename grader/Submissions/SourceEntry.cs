@@ -1,17 +1,20 @@
 namespace Labs.Grader.Submissions;
 
-/// <summary>A file in a folder or an archive, before it is read.</summary>
+/// <summary>A file in a folder or an archive that has been listed but not yet read.</summary>
 /// <param name="Path">The path in the folder or archive, with slashes.</param>
-/// <param name="Length">The size in bytes, as the file system or the archive states it.</param>
-/// <param name="IsLink">Whether it is a symbolic link, which is never followed.</param>
+/// <param name="Length">The size in bytes, as the file system or the archive states it. An archive may state a wrong size.</param>
+/// <param name="IsLink">Whether the file is a symbolic link, which is never followed.</param>
+/// <param name="Open">Opens a new stream of the content, which the caller disposes. The stream may be unable to seek.</param>
 internal sealed record SourceEntry(string Path, long Length, bool IsLink, Func<Stream> Open)
 {
-    /// <summary>The path at which the file was found. It stays when the file gets its path in a lab's layout.</summary>
+    /// <summary>The path at which the file was found.</summary>
+    /// <remarks>The search for sources gives files their standard paths, as in <c>entry with { Path = "raft/src/Raft.cs" }</c>. A
+    /// <c>with</c> expression doesn't rerun this initializer, so the copy keeps the original path here.</remarks>
     public string Origin { get; } = Path;
 
     public static SourceEntry OnDisk(string path) => new(path, new FileInfo(path).Length, IsLink: false, () => File.OpenRead(path));
 
-    /// <summary>Reads the file up to a limit, whatever its stated size.</summary>
+    /// <summary>Reads the whole file, but enforces a size limit even if the stated size is wrong.</summary>
     /// <returns>The bytes; null if the file is larger than the limit.</returns>
     public byte[]? Read(int bytesMax)
     {
@@ -22,12 +25,14 @@ internal sealed record SourceEntry(string Path, long Length, bool IsLink, Func<S
         return InputFile.ReadAtMost(stream, bytesMax);
     }
 
-    /// <summary>Opens an archive as a stream that can seek.</summary>
-    /// <exception cref="InputException">It is empty, or lies in another archive and is too large for the memory.</exception>
+    /// <summary>Opens this file, which is an archive, as a seekable stream.</summary>
+    /// <remarks>Reading an archive requires seeking. A file inside another archive may be readable only from start to end, and is then
+    /// copied into memory.</remarks>
+    /// <exception cref="InputException">The archive is empty, too large to copy into memory, or inside a damaged archive.</exception>
     public Stream OpenArchive()
     {
         string name = System.IO.Path.GetFileName(Path);
-        // A pipe or a device has no size either, and opening it might block forever.
+        // This also refuses pipes and devices, which must not be opened.
         if (Length <= 0) throw new InputException($"{name} is empty");
         try
         {
@@ -44,10 +49,13 @@ internal sealed record SourceEntry(string Path, long Length, bool IsLink, Func<S
         }
     }
 
-    /// <summary>Returns an entry that opens a temporary copy if this is an archive that doesn't fit into memory.</summary>
-    public SourceEntry AsOnDisk() => Length > ArchiveLimits.InnerBytesMax && Archive.IsArchive(Path) ? this with { Open = OpenCopy } : this;
+    /// <summary>Exempts an archive from the size limit of <see cref="OpenArchive"/>, by returning an entry that opens a temporary copy on
+    /// disk. Small archives and other files are returned unchanged.</summary>
+    /// <remarks>This is for a student's upload inside the archive of a whole class, where the nesting is not the student's doing.</remarks>
+    public SourceEntry AsOnDisk() =>
+        Length > ArchiveLimits.InnerBytesMax && Archive.IsArchive(Path) ? this with { Open = OpenTemporaryCopy } : this;
 
-    private FileStream OpenCopy()
+    private FileStream OpenTemporaryCopy()
     {
         using var source = Open();
         return Folders.InTemporary(() =>

@@ -3,26 +3,32 @@ using Microsoft.Extensions.FileSystemGlobbing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Finds a lab's sources in a folder or an archive by their paths.</summary>
-/// <remarks>Each file is classified by its <see cref="SourceForm"/>, and gets its path in the lab's layout: <c>hw/src/Raft.cs</c> becomes
-/// <c>raft/src/Raft.cs</c>. Files of the same form and folder are one <see cref="SourcePlace"/>. The most reliable form wins, but a lab's
-/// folder doesn't win over a shallower <c>src</c>. Within each of these two forms, the least depth wins, so <c>labs/raft/src</c> wins over
-/// <c>old/labs/raft/src</c>. Keep <c>grader/SUBMISSIONS.md</c> in line with these rules.</remarks>
+/// <summary>Decides from their paths alone which files in a folder or an archive are a lab's sources, however much of the course's folder
+/// structure the student has kept.</summary>
+/// <remarks>
+/// <para>There are three steps. First, each file is classified by its <see cref="SourceForm"/>, and gets its <i>standard path</i>:
+/// <c>hw/src/Raft.cs</c> becomes <c>raft/src/Raft.cs</c>. Next, files with the same form and folder are grouped into a
+/// <see cref="SourcePlace"/>. Finally, the best places are chosen.</para>
+/// <para>A lab's folder beats a bare <c>src</c>, which beats loose files. Within each of the first two forms, the shallowest place wins, so
+/// <c>labs/raft/src</c> beats <c>old/labs/raft/src</c>. As an exception, a lab's folder ties with a shallower <c>src</c>. Places that tie
+/// are all returned. Keep <c>grader/SUBMISSIONS.md</c> in line with these rules.</para>
+/// </remarks>
 internal sealed class SourceLayout
 {
-    /// <summary>The folders of each lab in the course's repository.</summary>
+    /// <summary>The standard subfolders of a lab in the course's repository.</summary>
     public static readonly IReadOnlyList<string> LabFolders = ["api", "src", "tests", MyTests.Folder];
 
     private readonly string _lab;
     private readonly string _sourceFolder;
     private readonly IReadOnlyList<string> _labs;
 
-    // Null if the student owns all C# files of the source folder.
+    // Matches the files that the student writes ("owns"); null if those are all C# files in the source folder.
     private readonly Matcher? _ownedGlobs;
 
     /// <summary>Creates the layout of a lab.</summary>
-    /// <param name="owned">The student's files in the lab's folder, as globs such as <c>src/**/*.cs</c>.</param>
-    /// <param name="labs">The names of all labs.</param>
+    /// <param name="owned">The student's files in the lab's folder, as globs such as <c>src/**/*.cs</c>. The first glob must begin with the
+    /// name of the source folder.</param>
+    /// <param name="labs">The names of all labs, by which the files of other labs are recognized.</param>
     public SourceLayout(string lab, IReadOnlyList<string> owned, IReadOnlyList<string> labs)
     {
         _lab = lab;
@@ -34,55 +40,60 @@ internal sealed class SourceLayout
         _ownedGlobs.AddIncludePatterns(owned);
     }
 
-    /// <summary>Finds the folder with the lab's sources.</summary>
+    /// <summary>Finds the place with the lab's sources among a submission's C# files.</summary>
     /// <param name="impliedPrefix">Folder names to put before each path, such as <c>raft</c> if <c>labs/raft</c> was submitted.</param>
-    /// <returns>The folder; none if there are no sources; several if the choice is ambiguous.</returns>
+    /// <param name="needsLabFolder">Whether to accept only the form <see cref="SourceForm.LabFolder"/>.</param>
+    /// <returns>Usually one place; none if there are no sources; several if the choice is ambiguous.</returns>
     public IReadOnlyList<SourcePlace> Find(IEnumerable<SourceEntry> files, IReadOnlyList<string> impliedPrefix, bool needsLabFolder)
     {
         (SourceEntry File, string[] Names)[] sources =
             [.. files.Select(file => (file, (string[])[.. impliedPrefix, .. file.Path.Split('/')]))];
-        // In a complete repository, sources outside the lab's folder belong to the course.
+        // A lab's 'api' or 'tests' shows that this is a copy of the repository. C# files outside the lab's folder then belong to the
+        // course.
         bool isCompleteRepository = sources.Any(source => IsInFolderOfAnyLab(source.Names, ["api", "tests"]));
         var classified = sources.Select(source => Classify(source.File, source.Names)).OfType<ClassifiedFile>();
         if (needsLabFolder || isCompleteRepository) classified = classified.Where(file => file.Form == SourceForm.LabFolder);
-        return Best(GroupIntoPlaces(classified).ToLookup(place => place.Form));
+        return ChooseBestPlaces(GroupIntoPlaces(classified).ToLookup(place => place.Form));
     }
 
-    // Returns null for a file that isn't a source of this lab.
+    // Tries the forms in order of reliability: 'raft/src/...', 'src/...', and then a loose file. Returns null for a file that isn't a
+    // source of this lab.
     private ClassifiedFile? Classify(SourceEntry file, string[] path)
     {
         for (int i = 0; i < path.Length; i++)
         {
-            if (IsSame(path[i], _lab) && IsOwned(path[(i + 1)..]))
-                return new ClassifiedFile(SourceForm.LabFolder, path[..i], InSourceFolder(file, path[(i + 2)..]));
+            if (IsSameName(path[i], _lab) && IsOwned(path[(i + 1)..]))
+                return new ClassifiedFile(SourceForm.LabFolder, path[..i], WithStandardPath(file, path[(i + 2)..]));
         }
 
+        // A file in 'raft/tests' or 'kv-raft/src' must not be mistaken for one of the less reliable forms.
         if (IsInFolderOfAnyLab(path, LabFolders)) return null;
         for (int i = 0; i < path.Length; i++)
         {
-            if (IsOwned(path[i..])) return new ClassifiedFile(SourceForm.SourceFolder, path[..i], InSourceFolder(file, path[(i + 1)..]));
+            if (IsOwned(path[i..]))
+                return new ClassifiedFile(SourceForm.SourceFolder, path[..i], WithStandardPath(file, path[(i + 1)..]));
         }
 
         // Even without 'src', the name of a folder shows which lab its files belong to.
-        bool isOfOtherLab = path[..^1].Any(name => !IsSame(name, _lab) && _labs.Contains(name, StringComparer.OrdinalIgnoreCase));
-        if (isOfOtherLab || path.Any(name => IsBuildFolder(name) || IsSame(name, MyTests.Folder))) return null;
-        return new ClassifiedFile(SourceForm.Files, path[..^1], InSourceFolder(file, [path[^1]]));
+        bool isOfOtherLab = path[..^1].Any(name => !IsSameName(name, _lab) && _labs.Contains(name, StringComparer.OrdinalIgnoreCase));
+        if (isOfOtherLab || path.Any(name => IsBuildFolder(name) || IsSameName(name, MyTests.Folder))) return null;
+        return new ClassifiedFile(SourceForm.Files, path[..^1], WithStandardPath(file, [path[^1]]));
     }
 
     private static IEnumerable<SourcePlace> GroupIntoPlaces(IEnumerable<ClassifiedFile> files) => files
         .GroupBy(file => (file.Form, Folder: string.Join('/', file.Folder).ToUpperInvariant()))
         .Select(group => new SourcePlace(group.Key.Form, group.First().Folder, [.. group.Select(file => file.Entry)]));
 
-    private SourcePlace[] Best(ILookup<SourceForm, SourcePlace> places)
+    private SourcePlace[] ChooseBestPlaces(ILookup<SourceForm, SourcePlace> places)
     {
         var labFolders = Shallowest(places[SourceForm.LabFolder]);
         var sourceFolders = Shallowest(places[SourceForm.SourceFolder]);
-        // With both 'src' and the deeper 'old/raft/src', either could be outdated.
+        // If there is both 'src' and the deeper 'old/raft/src', either could be outdated, so return both.
         if (labFolders.Length > 0) return [.. labFolders, .. sourceFolders.Where(place => place.Depth < labFolders[0].Depth)];
         return sourceFolders.Length > 0 ? sourceFolders : MergeSubfolders([.. places[SourceForm.Files]]);
     }
 
-    // 'labs/raft' and 'raft' have the same depth, but the first wins.
+    // Keeps the places of the least depth. 'labs/raft' and 'raft' count as equally deep, and the tie goes to 'labs/raft'.
     private static SourcePlace[] Shallowest(IEnumerable<SourcePlace> places)
     {
         var byDepth = places.GroupBy(place => place.Depth);
@@ -90,7 +101,8 @@ internal sealed class SourceLayout
         return shallowest.Where(place => place.IsInRepository).ToArray() is [var inRepository] ? [inRepository] : shallowest;
     }
 
-    // Loose files may still have subfolders: 'hw/Raft.cs' and 'hw/Log/Entry.cs' are one place, with 'raft/src/Log/Entry.cs'.
+    // Loose files start out as one place per folder. Merge each place into its topmost ancestor that has loose files, too. So 'hw/Raft.cs'
+    // and 'hw/Log/Entry.cs' become one place, in which the latter is 'raft/src/Log/Entry.cs'.
     private SourcePlace[] MergeSubfolders(SourcePlace[] places)
     {
         var foldersWithFiles = places.Select(place => string.Join('/', place.Folder)).ToHashSet();
@@ -108,33 +120,36 @@ internal sealed class SourceLayout
             from place in tree
             from file in place.Files
             let name = file.Path.Split('/')[^1]
-            select InSourceFolder(file, [.. place.Folder.Skip(top.Folder.Count), name]);
+            select WithStandardPath(file, [.. place.Folder.Skip(top.Folder.Count), name]);
         return top with { Files = [.. files] };
     }
 
-    // Whether a path such as 'src/Raft.cs' is one of the student's files.
-    // As in the student's build, 'bin' and 'obj' are ignored only in the project's folder.
+    // Whether a path relative to the lab's folder, such as 'src/Raft.cs', is one of the student's files. As in the student's build, 'bin'
+    // and 'obj' are ignored only directly inside the source folder.
     private bool IsOwned(string[] path) =>
-        path.Length > 1 && IsSame(path[0], _sourceFolder) && !IsBuildFolder(path[1])
+        path.Length > 1 && IsSameName(path[0], _sourceFolder) && !IsBuildFolder(path[1])
         && _ownedGlobs?.Match(string.Join('/', path)).HasMatches != false;
 
-    // For example, 'labs/kv-raft/tests/A.cs' is in the folder 'tests' of a lab.
+    // Whether the path contains a lab's name directly followed by one of the folders, as 'labs/kv-raft/tests/A.cs' does for 'tests'.
     private bool IsInFolderOfAnyLab(string[] path, IReadOnlyList<string> folders) =>
         path.Zip(path.Skip(1)).Any(pair =>
             _labs.Contains(pair.First, StringComparer.OrdinalIgnoreCase)
             && folders.Contains(pair.Second, StringComparer.OrdinalIgnoreCase));
 
-    private SourceEntry InSourceFolder(SourceEntry file, string[] names) =>
+    // "names" is the file's path below the source folder.
+    private SourceEntry WithStandardPath(SourceEntry file, string[] names) =>
         file with { Path = string.Join('/', [_lab, _sourceFolder, .. names]) };
 
     private static bool IsBuildFolder(string name) => name is "bin" or "obj";
 
-    private static bool IsSame(string a, string b) => string.Equals(a, b, StringComparison.OrdinalIgnoreCase);
+    private static bool IsSameName(string a, string b) => string.Equals(a, b, StringComparison.OrdinalIgnoreCase);
 
+    // Folder means the same as in SourcePlace, and Entry has its standard path.
     private sealed record ClassifiedFile(SourceForm Form, string[] Folder, SourceEntry Entry);
 }
 
-/// <summary>The part of a lab's folder structure that was submitted, the most reliable first.</summary>
+/// <summary>How much of a lab's folder structure a file's path has kept. The more of it, the more surely the file belongs to the
+/// lab.</summary>
 internal enum SourceForm
 {
     /// <summary>The lab's folder, as in <c>raft/src/Raft.cs</c>.</summary>
@@ -148,9 +163,10 @@ internal enum SourceForm
 }
 
 /// <summary>A folder in a submission that contains sources of a lab.</summary>
-/// <param name="Form">The part of the lab's structure that the folder contains.</param>
-/// <param name="Folder">The names of the folders above that structure, in a path that begins with the <see cref="ImpliedPrefix"/>.</param>
-/// <param name="Files">The files, with their paths in the lab's layout, such as <c>raft/src/Raft.cs</c>.</param>
+/// <param name="Form">How much of the lab's structure the folder contains.</param>
+/// <param name="Folder">The names of the folders above that structure: just <c>hw</c> for <c>hw/raft/src/Raft.cs</c>, <c>hw/src/Raft.cs</c>
+/// and <c>hw/Raft.cs</c> alike. They are taken from the path with the <see cref="ImpliedPrefix"/> prepended.</param>
+/// <param name="Files">The files, with their standard paths, such as <c>raft/src/Raft.cs</c>.</param>
 internal sealed record SourcePlace(SourceForm Form, IReadOnlyList<string> Folder, IReadOnlyList<SourceEntry> Files)
 {
     /// <summary>Whether the lab is in a folder <c>labs</c>, as in the course's repository.</summary>

@@ -3,14 +3,19 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Rewrites the paths of a student's files and of the labs' pages in messages, so that the reader can open them.</summary>
-/// <remarks>Files are compiled with paths such as <c>raft/src/Raft.cs</c>, wherever they are, so that a trial is the same
-/// everywhere. A report shows that as <c>labs/raft/src/Raft.cs</c>. A terminal in <c>labs/raft</c> shows <c>src/Raft.cs</c>.</remarks>
-/// <param name="root">The submission's folder that contains <c>raft/src</c>; null if the submission doesn't have the layout of
-/// <c>labs/</c>.</param>
+/// <summary>Rewrites the file paths in messages, such as compile errors and stack traces, so that the reader can open the files.</summary>
+/// <remarks>
+/// <para>A trial must be the same on every machine. So a student's file is always compiled under a standard path, such as
+/// <c>raft/src/Raft.cs</c>, wherever the file really is. Messages contain that path, and this class translates it in one of two ways. For a
+/// report, <see cref="InRepository"/> gives <c>labs/raft/src/Raft.cs</c>. For a terminal in <c>labs/raft</c>, <see cref="InTerminal"/>
+/// gives <c>src/Raft.cs</c>.</para>
+/// <para><see cref="InTerminal"/> also translates the paths of the course's own files, such as <c>labs/raft/README.md</c>.</para>
+/// </remarks>
+/// <param name="root">The folder on disk that contains the submission's <c>raft/src</c>; null if there is no such folder, as for an archive
+/// or for loose files.</param>
 internal sealed partial class SourcePaths(SubmissionChoice choice, string? root)
 {
-    /// <summary>Finds the folder of a submission that could not be compiled.</summary>
+    /// <summary>Creates an instance when the root is not known, as after a failed compilation, by searching the submission again.</summary>
     public static SourcePaths Of(SubmissionChoice choice, Lab lab)
     {
         try
@@ -23,29 +28,33 @@ internal sealed partial class SourcePaths(SubmissionChoice choice, string? root)
         }
     }
 
-    /// <summary>The folder to which the paths are relative; null if there is none.</summary>
+    /// <summary>The folder on disk to which the standard paths are relative; null if there is none.</summary>
     public string? Root => root;
 
-    /// <summary>Makes the paths in a text begin at the root of a student's repository. This is the form for results and reports.</summary>
+    /// <summary>Makes the source paths in a text relative to the root of a student's repository. Results and reports use this
+    /// form.</summary>
     public static string InRepository(string text) => SourcePath().Replace(text, "labs/${path}");
 
-    /// <summary>Converts a path in the repository to one relative to the working directory, or to a full path if that would
-    /// need more than one <c>..</c>.</summary>
+    /// <summary>Makes a path relative to the working directory, or returns the full path if more than one <c>..</c> would be
+    /// needed.</summary>
+    /// <param name="path">A full path, or a path relative to the repository's root.</param>
     public static string FromHere(LabCatalog catalog, string path)
     {
-        string whole = Path.GetFullPath(path, catalog.Root);
-        string relative = Relative(whole);
-        // A path through a symbolic link may only seem to leave the working directory.
-        string direct = StepsUp(relative) > 0 ? Relative(RealPath.Like(catalog.Here, whole)) : relative;
-        if (StepsUp(direct) < StepsUp(relative)) relative = direct;
-        return StepsUp(relative) > 1 ? whole.Replace(Path.DirectorySeparatorChar, '/') : relative;
+        string fullPath = Path.GetFullPath(path, catalog.Root);
+        string relative = Relative(fullPath);
+        // A path through a symbolic link can appear to leave the working directory although its target doesn't. Try resolving the links.
+        string withoutLinks = StepsUp(relative) > 0 ? Relative(RealPath.Like(catalog.Here, fullPath)) : relative;
+        if (StepsUp(withoutLinks) < StepsUp(relative)) relative = withoutLinks;
+        return StepsUp(relative) > 1 ? fullPath.Replace(Path.DirectorySeparatorChar, '/') : relative;
 
         string Relative(string file) => Path.GetRelativePath(catalog.Here, file).Replace(Path.DirectorySeparatorChar, '/');
-        static int StepsUp(string way) => way.Split('/').Count(name => name == "..");
+        static int StepsUp(string relativePath) => relativePath.Split('/').Count(name => name == "..");
     }
 
-    /// <summary>Makes the paths in a text begin at the working directory, if their files exist.</summary>
-    public string InTerminal(string text) => PagePath().Replace(SourcePath().Replace(text, SourceFromHere), PageFromHere);
+    /// <summary>Makes the paths in a text relative to the working directory. A path whose file is not found on disk is shown relative to
+    /// the repository's root instead.</summary>
+    public string InTerminal(string text) =>
+        CourseFilePath().Replace(SourcePath().Replace(text, SourceFromHere), CourseFileFromHere);
 
     private string SourceFromHere(Match match)
     {
@@ -53,36 +62,39 @@ internal sealed partial class SourcePaths(SubmissionChoice choice, string? root)
         return CandidatesOnDisk(path).FirstOrDefault(File.Exists) is { } file ? FromHere(choice.Catalog, file) : $"labs/{path}";
     }
 
-    // Outside a repository, the pages are those of the installed tool.
-    private string PageFromHere(Match match)
+    // Catalog.Course is the folder that contains 'labs/': the repository or, outside a repository, the copy that came with the installed
+    // tool.
+    private string CourseFileFromHere(Match match)
     {
-        string page = Path.Combine(choice.Catalog.Course, match.Value);
-        return File.Exists(page) ? FromHere(choice.Catalog, page) : match.Value;
+        string courseFile = Path.Combine(choice.Catalog.Course, match.Value);
+        return File.Exists(courseFile) ? FromHere(choice.Catalog, courseFile) : match.Value;
     }
 
-    // The path is a compiled one, such as 'raft/src/Raft.cs'.
+    // Lists where the file with a standard path, such as 'raft/src/Raft.cs', may be on disk.
     private IEnumerable<string> CandidatesOnDisk(string path)
     {
         string[] names = path.Split('/');
         var (lab, folderInLab) = (names[0], names[1]);
+        // The student's own tests always come from the user's own folder, even if another submission is being run.
         if (folderInLab == MyTests.Folder) return [Path.Combine([choice.Catalog.DefaultSubmission, .. names])];
         if (choice.WithReference.Contains(lab)) return [Path.Combine([choice.Catalog.SolutionsFolder, .. names])];
         if (root is not null) return [Path.Combine([root, .. names])];
-        // The submitted folder has only 'src/Raft.cs', or only 'Raft.cs'.
+        // The submission has no folder for the lab, so the file may be at 'src/Raft.cs' or at just 'Raft.cs'.
         return [Path.Combine([choice.Folder, .. names[1..]]), Path.Combine([choice.Folder, .. names[2..]])];
     }
 
     // Matches 'raft/src/Raft.cs' or 'raft/my-tests/Mine.cs', with or without 'labs/', but not at the end of a longer path.
+    // File names may contain spaces, so the match extends to the nearest '.cs', but never across a colon, comma, semicolon or line break.
     [GeneratedRegex(
         @"(?<![\w./\\-])(labs/)?(?<path>[\w-]+/(src|my-tests)/[^:,;\n\0]{1,200}?\.cs)\b",
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant,
         matchTimeoutMilliseconds: 60_000)]
     private static partial Regex SourcePath();
 
-    // Matches a page such as 'labs/raft/README.md', or a file of a suite such as 'labs/raft/tests/Elections.cs'.
+    // Matches a document such as 'labs/raft/README.md', or a lab's test file such as 'labs/raft/tests/Elections.cs'.
     [GeneratedRegex(
         @"(?<![\w./\\-])labs/(?:[\w-]+/)?(?:[\w-]+\.md|tests/[^:,;\n\0]{1,200}?\.cs)\b",
         RegexOptions.CultureInvariant,
         matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex PagePath();
+    private static partial Regex CourseFilePath();
 }

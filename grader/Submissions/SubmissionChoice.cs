@@ -2,16 +2,22 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The submission that the command line names.</summary>
-/// <param name="Catalog">The course, which has the default submission.</param>
-/// <param name="Given">The submission's folder as given by the user; null for the default.</param>
-/// <param name="WithReference">The lower labs for which the reference solution replaces the submission.</param>
+/// <summary>Says which code a command should compile: the submission that the command line names, and what stands in for the labs that the
+/// graded lab builds on.</summary>
+/// <remarks>A lab can build on <i>lower</i> labs, as <c>kv-raft</c> builds on <c>raft</c>. By default, the code of a lower lab comes from
+/// the same submission. It can instead be the instructors' reference solution (<c>--with-reference</c>), or a <i>model</i>, which is a fake
+/// that comes with the graded lab's tests (<c>--with-model</c>).</remarks>
+/// <param name="Catalog">The course's labs and folders.</param>
+/// <param name="Given">The folder or archive that the user has named; null for the user's own work in the course's repository.</param>
+/// <param name="WithReference">The lower labs whose reference solution is used instead of the submitted code.</param>
 internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IReadOnlyList<string> WithReference)
 {
-    /// <summary>The lower labs that the user wants the suite's models to replace; null for the course's default.</summary>
+    /// <summary>The lower labs that the user wants models to replace; null for the course's default, and empty for no models.</summary>
     public IReadOnlyList<string>? WithModel { get; init; }
 
-    /// <summary>The sources as they were read earlier, which are compiled in place of the folder's; null to read the folder.</summary>
+    /// <summary>Sources that were already read, such as one particular upload of a student, and that are compiled instead of those in
+    /// <see cref="Folder"/>; null to read the folder.</summary>
+    /// <remarks><see cref="Read"/> and <see cref="ReadBelow"/> ignore this property, so the caller must check it first.</remarks>
     public ReadSubmission? Recorded { get; init; }
 
     /// <summary>The submission's folder or archive.</summary>
@@ -23,14 +29,16 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
     /// <inheritdoc cref="ModelChoice.Of"/>
     public IReadOnlyList<string> ModelsOf(Lab lab) => ModelChoice.Of(lab, WithModel, WithReference);
 
-    /// <summary>Whether this is the student's own work, with or without models.</summary>
+    /// <summary>Whether this is the user's own work: no other submission was named, and no reference solution is used. Models are
+    /// allowed.</summary>
     public bool IsOwnWork => Given is null && WithReference is [];
 
     /// <summary>Lists the lower labs whose sources are compiled, which are those without a model.</summary>
     public IReadOnlyList<Lab> LabsBelow(Lab lab) => Catalog.LabsBelow(lab, except: ModelsOf(lab));
 
-    /// <summary>Checks that the graded lab builds on all labs of <see cref="WithReference"/>, and that their solutions exist.</summary>
-    /// <exception cref="InputException">It does not build on one of them, or a solution is missing.</exception>
+    /// <summary>Validates <see cref="WithReference"/> and <see cref="WithModel"/> against the graded lab.</summary>
+    /// <exception cref="InputException">The graded lab does not build on a named lab, a reference solution or a model is missing, or both
+    /// lists name the same lab.</exception>
     public void CheckReferences(Lab lab)
     {
         foreach (string name in WithReference.Except(lab.BuildsOn))
@@ -40,23 +48,27 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
                 : $"{lab.Name} does not build on '{name}'; {Nearest.Hint(name, lab.BuildsOn)}");
         }
 
+        // Called only for its checks.
         _ = ModelsOf(lab);
         if (WithReference.FirstOrDefault(name => !HasReference(name)) is not { } missing) return;
         string instead = lab.Models.Contains(missing) ? $"; use --with-model {missing} instead" : "";
         throw new InputException($"there is no reference solution of {missing} in this repository; only instructors have it{instead}");
     }
 
-    /// <summary>Reads the files of the graded lab.</summary>
-    /// <exception cref="InputException">There are no files.</exception>
+    /// <summary>Reads the submitted files of the graded lab.</summary>
+    /// <exception cref="InputException">The options are invalid, or the sources are missing, ambiguous or too large.</exception>
     public SubmissionSources Read(Lab lab)
     {
         CheckReferences(lab);
         return new SubmissionLocator(Catalog, lab).Read(Folder);
     }
 
-    /// <summary>Reads the files of a lab that the graded one builds on.</summary>
-    /// <returns>The files, and whether they are the student's.</returns>
-    /// <exception cref="InputException">There are no files.</exception>
+    /// <summary>Reads the files of a lower lab, from its reference solution if that was chosen, and otherwise from the
+    /// submission.</summary>
+    /// <param name="lab">The lower lab.</param>
+    /// <param name="above">The graded lab, for the error message.</param>
+    /// <returns>The files, and whether they came from the submission.</returns>
+    /// <exception cref="InputException">The sources are missing, ambiguous or too large.</exception>
     public (SubmissionSources Sources, bool IsSubmitted) ReadBelow(Lab lab, Lab above)
     {
         if (WithReference.Contains(lab.Name)) return (SubmissionLocator.ReadSolution(Catalog, lab), false);

@@ -2,18 +2,27 @@ using Labs.Testing;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>Finds a lab's sources in a submission, which may be a repository, a part of one, single files, or an archive of
-/// these.</summary>
-/// <remarks>All commands read submissions through this class. <c>grader/SUBMISSIONS.md</c> describes the accepted forms.
-/// <see cref="SourceLayout"/> chooses among the files of one folder or archive; this class also searches the archives in it.</remarks>
-/// <param name="labs">The names of the catalog's labs, if they are already known.</param>
+/// <summary>Finds and reads a lab's sources in a submission, however the student has packed them: as a repository, a part of a repository,
+/// loose files, or an archive of any of these.</summary>
+/// <remarks>
+/// <para>The search is recursive. <see cref="HandedInFiles"/> lists one folder or archive, and <see cref="SourceLayout"/> picks the
+/// <i>places</i> in that listing, which are the folders that best qualify as the lab's sources. If there is no place, or there are only
+/// loose files, the search descends into the archives in the listing. Finding different sources in several places is an ambiguity, which
+/// <see cref="Read"/> refuses.</para>
+/// <para>All commands read submissions through this class, so that they agree on which files count. <c>grader/SUBMISSIONS.md</c> describes
+/// the rules to students, and must be kept in line with them.</para>
+/// </remarks>
+/// <param name="labs">The names of all labs, if the caller already has them; null to ask the catalog.</param>
 internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyList<string>? labs = null)
 {
+    // Applies to the whole submission, including its archives. It bounds the work, because the files of every place are read into memory.
     private const int PlacesMax = 100;
 
     private readonly IReadOnlyList<string> _labs = labs ?? catalog.Labs();
 
-    /// <summary>Whether the sources must be in the lab's own folder, because files outside it belong to the graded lab.</summary>
+    /// <summary>Whether to accept only sources in a folder with the lab's name, such as <c>raft/src</c>.</summary>
+    /// <remarks>Set this when looking for a lab that the graded lab builds on. A bare <c>src</c> or loose files belong to the graded
+    /// lab.</remarks>
     public bool NeedsLabFolder { get; init; }
 
     /// <summary>Reads the reference solution of a lab.</summary>
@@ -21,7 +30,8 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
     public static SubmissionSources ReadSolution(LabCatalog catalog, Lab lab) =>
         new SubmissionLocator(catalog, lab).Read(Path.Combine(catalog.SolutionsFolder, lab.Name));
 
-    /// <summary>Reads the original skeleton of a lab from this repository; returns none if there is none.</summary>
+    /// <summary>Reads a lab's skeleton (its starter code) from the <c>src</c> folder of the course's lab; empty if that folder has no C#
+    /// files.</summary>
     public static IReadOnlyList<SourceFile> ReadSkeleton(LabCatalog catalog, Lab lab)
     {
         string folder = Path.Combine(catalog.LabsFolder, lab.Name, "src");
@@ -41,8 +51,9 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         return LocatedSources.Combine([located, FindOnDisk(sibling)]).RequireOne(sibling);
     }
 
-    /// <summary>Reads the sources that count: none, one set, or several if the choice is ambiguous.</summary>
-    /// <exception cref="InputException">The sources are too large.</exception>
+    /// <summary>Searches files that are already listed. Unlike <see cref="Read"/>, this leaves missing or ambiguous sources to the
+    /// caller.</summary>
+    /// <exception cref="InputException">The sources are too large, or are in too many places.</exception>
     public LocatedSources Find(HandedInFiles files) => Search(files, new Scope(ArchivePath: "", ArchiveLimits.NestingMax, PlacesMax));
 
     private LocatedSources FindOnDisk(string path)
@@ -58,7 +69,8 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         }
     }
 
-    // If 'labs/kv-raft' was submitted, its lower lab is in 'labs/raft'.
+    // If the user submits 'labs/kv-raft', then raft, which kv-raft builds on, is outside the submission, in 'labs/raft'. Returns that
+    // sibling folder; null if it doesn't exist or this is not such a search.
     private string? SiblingLabFolder(string folder)
     {
         var prefix = ImpliedPrefix.Of(folder, _labs);
@@ -76,9 +88,9 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         var outsideArchives = places.Count == 0
             ? DescribeOtherFiles(files, scope)
             : new LocatedSources(lab.Name) { Found = [.. places.Select(place => ReadPlace(place, files, prefix, scope))] };
-        List<LocatedSources> parts = [outsideArchives, Unread(DescribeLinks(files, scope))];
+        List<LocatedSources> parts = [outsideArchives, NotSearched(DescribeLinks(files, scope))];
 
-        // Loose files could be anything, so archives beside them are searched, too.
+        // A lab's folder or a 'src' folder settles the search. Loose C# files could be anything, so archives beside them are searched, too.
         bool hasLabOrSourceFolder = places.Any(place => place.Form != SourceForm.Files);
         if (!hasLabOrSourceFolder) parts.AddRange(SearchArchives(files, scope.After(outsideArchives)));
         return LocatedSources.Combine(parts);
@@ -94,9 +106,11 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         }
     }
 
+    // An archive that can't be opened doesn't end the search, because the sources may be elsewhere. Its error is kept as an explanation.
     private LocatedSources SearchArchive(HandedInFiles outer, SourceEntry archive, Scope scope)
     {
-        if (scope.NestingLeft <= 0) return Unread([$"{scope.ArchivePath}{archive.Path} is nested in too many archives; submit it directly"]);
+        if (scope.NestingLeft <= 0)
+            return NotSearched([$"{scope.ArchivePath}{archive.Path} is nested in too many archives; submit it directly"]);
         HandedInFiles files;
         try
         {
@@ -104,7 +118,7 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         }
         catch (InputException error)
         {
-            return Unread([error.Message]);
+            return NotSearched([error.Message]);
         }
 
         return Search(files, scope.Inside(archive));
@@ -112,6 +126,7 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
 
     private SubmissionSources ReadPlace(SourcePlace place, HandedInFiles files, ImpliedPrefix prefix, Scope scope)
     {
+        // place.Folder stops above the lab's folder or 'src'. Messages should name that folder, too.
         string[] folderOfForm = place.Form switch
         {
             SourceForm.LabFolder => [lab.Name],
@@ -125,13 +140,15 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         };
     }
 
-    // Returns the folder on the disk that has 'raft/src', from which the paths in compiler errors can be opened; null if there is none.
+    // Returns the folder on disk that contains 'raft/src', against which the paths in compile errors can be resolved; null if there is
+    // none.
     private string? RootOnDisk(string folder, SourcePlace place, ImpliedPrefix prefix)
     {
         string root = prefix.ToDiskPath(folder, place.Folder);
         return place.Form == SourceForm.LabFolder && Directory.Exists(Path.Combine(root, lab.Name)) ? root : null;
     }
 
+    // Collects what a listing contains instead of the lab's sources, for the error message.
     private LocatedSources DescribeOtherFiles(HandedInFiles files, Scope scope) => new(lab.Name)
     {
         FoldersOfOtherFiles = [.. files.Sources.Select(file => scope.ArchivePath + Path.GetDirectoryName(file.Path)?.Replace('\\', '/'))],
@@ -141,9 +158,10 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
     private static IEnumerable<string> DescribeLinks(HandedInFiles files, Scope scope) =>
         files.Links.Select(link => $"{scope.ArchivePath}{link} is a symbolic link, which is not followed; submit its target");
 
-    private LocatedSources Unread(IEnumerable<string> reasons) => new(lab.Name) { UnreadReasons = [.. reasons] };
+    private LocatedSources NotSearched(IEnumerable<string> reasons) => new(lab.Name) { UnreadReasons = [.. reasons] };
 
-    // Where a search is, and what is left of its limits. ArchivePath is "hw.zip/" inside that archive, and empty outside all archives.
+    // The position of the search, and what is left of its limits. ArchivePath is the prefix for paths in messages: "hw.zip/" inside that
+    // archive, and empty outside all archives.
     private sealed record Scope(string ArchivePath, int NestingLeft, int PlacesLeft)
     {
         public Scope Inside(SourceEntry archive) => new($"{ArchivePath}{archive.Path}/", NestingLeft - 1, PlacesLeft);

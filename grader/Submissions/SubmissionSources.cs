@@ -2,7 +2,9 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The C# files of one lab in a submission.</summary>
+/// <summary>The C# files of one lab, read into memory from one place in a submission and checked against the size limits.</summary>
+/// <remarks>Each file has its <i>standard path</i>, such as <c>raft/src/Raft.cs</c>, even if the student handed it in as <c>hw/Raft.cs</c>.
+/// So the same files have the same hash however they were packed. <see cref="Origins"/> keeps the submitted paths.</remarks>
 internal sealed record SubmissionSources
 {
     public const int FileBytesMax = 256 * 1024;
@@ -11,17 +13,18 @@ internal sealed record SubmissionSources
     private const int FilesMax = 1000;
 
     /// <summary>Reads the files.</summary>
-    /// <param name="place">The place of the files, for messages.</param>
-    /// <param name="entries">The files, with their paths in the lab's layout, such as <c>raft/src/Raft.cs</c>.</param>
-    /// <exception cref="InputException">There are too many files, or one is too large.</exception>
+    /// <param name="place">The folder in the submission where the files were found; empty for the top folder.</param>
+    /// <param name="entries">The files, which already have their standard paths.</param>
+    /// <exception cref="InputException">There are too many files, or they are too large, singly or together.</exception>
     public SubmissionSources(string place, IEnumerable<SourceEntry> entries)
     {
-        Place = place.Trim('/') is { Length: > 0 } inner ? inner : "the top folder";
+        Place = place.Trim('/') is { Length: > 0 } trimmed ? trimmed : "the top folder";
         var files = new List<SourceFile>();
         var origins = new List<SourceOrigin>();
         int total = 0;
         foreach (var entry in entries.OrderBy(entry => entry.Path, StringComparer.Ordinal))
         {
+            // A file name is untrusted text that ends up in messages, so sanitize it.
             string path = PlainText.Line(entry.Path);
             if (files.Count == FilesMax) throw new InputException($"there are more than {FilesMax:N0} C# files");
             byte[] content = entry.Read(FileBytesMax) ?? throw new InputException(TooLarge(path, entry.Length));
@@ -35,41 +38,46 @@ internal sealed record SubmissionSources
         Origins = origins;
     }
 
-    /// <summary>The places of the files in the submission.</summary>
+    /// <summary>Where each file was in the submission. After <see cref="Renamed"/>, the order may differ from that of
+    /// <see cref="Files"/>.</summary>
     public IReadOnlyList<SourceOrigin> Origins { get; }
 
-    /// <summary>The place of the files, for messages.</summary>
+    /// <summary>The folder where the files were found, for messages, such as <c>hw.zip/src</c> or "the top folder".</summary>
     public string Place { get; }
 
-    /// <summary>The folder on the disk to which the files' paths are relative; null if there is none.</summary>
+    /// <summary>The folder on disk to which the standard paths are relative; null if there is none, as for an archive or loose
+    /// files.</summary>
     public string? Root { get; init; }
 
-    /// <summary>A sentence about other places with the same files; null if there are none.</summary>
+    /// <summary>A sentence for the user that says that several places have these same files; null if there are no copies.</summary>
     public string? Note { get; init; }
 
-    /// <summary>Symbolic links beside the files, which are not followed.</summary>
+    /// <summary>The symbolic links in the same submitted folder or archive. They are not followed, which may explain a compile
+    /// error.</summary>
     public IReadOnlyList<string> Links { get; init; } = [];
 
-    /// <summary>The files, sorted by path.</summary>
-    /// <remarks>The paths are those of the lab's layout, so the same files have the same hash however they were packed.</remarks>
+    /// <summary>The files, sorted by their standard paths.</summary>
     public IReadOnlyList<SourceFile> Files { get; private init; }
 
     /// <summary>Returns the same sources under other paths.</summary>
     public SubmissionSources Renamed(Func<SourceFile, SourceFile> rename) =>
         this with { Files = [.. Files.Select(rename).OrderBy(file => file.Path, StringComparer.Ordinal)] };
 
-    // The size that an archive states may be wrong.
+    // An archive may state a size that is too small, so the message gives the stated size only if that exceeds the limit.
     private static string TooLarge(string path, long length) =>
         $"{path} has {(length > FileBytesMax ? $"{length:N0}" : "too many")} bytes; a file can have at most {FileBytesMax:N0}";
 }
 
-/// <summary>The place of a source file in a submission.</summary>
-/// <param name="Folder">The folder above it that stands for the lab's <c>src</c>; empty for the top.</param>
+/// <summary>Where a source file was in the submission.</summary>
+/// <param name="Path">The file's submitted path, such as <c>hw/Log/Entry.cs</c>.</param>
+/// <param name="Folder">The submitted folder that plays the role of the lab's <c>src</c>, such as <c>hw</c>; empty for the top
+/// folder.</param>
 internal sealed record SourceOrigin(string Path, string Folder)
 {
-    /// <summary>Finds the place of a file that has its path in a lab's layout, such as <c>raft/src/Log/Entry.cs</c>.</summary>
+    /// <summary>Finds the origin of an entry that has its standard path, such as <c>raft/src/Log/Entry.cs</c>.</summary>
     public static SourceOrigin Of(SourceEntry entry)
     {
+        // Both paths end in the same names, here 'Log/Entry.cs'. The standard path has two more: the lab and 'src'.
         int namesBelowSources = Math.Max(1, entry.Path.Split('/').Length - 2);
         return new(entry.Origin, string.Join('/', entry.Origin.Split('/').SkipLast(namesBelowSources)));
     }

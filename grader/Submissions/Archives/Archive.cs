@@ -5,41 +5,50 @@ using Labs.Grader.Processes;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>A zip, tar, 7z or RAR archive from a student, with the submissions of a class, or with a handout.</summary>
-/// <remarks>No name in it is ever used as a path on the disk. Only <see cref="SandboxedArchives"/> opens a student's archive.</remarks>
+/// <summary>Presents a zip, tar, 7z or RAR archive as a list of files, and enforces limits on what is unpacked.</summary>
+/// <remarks>
+/// <para>A zip archive allows random access, so its files are unpacked on demand. The other formats are read once from start to end, so
+/// their contents are saved while they are listed. For the archive of a whole class (<see cref="ArchiveLimits.AllowsAllFiles"/>), every
+/// file goes to a temporary folder. For a student's archive, only C# files and nested archives are kept, in memory.</para>
+/// <para>Names in an archive are untrusted, and must never be used as paths on disk. This class runs the decompression libraries in the
+/// calling process, so open a student's archive only through <see cref="SandboxedArchives"/>.</para>
+/// </remarks>
 internal sealed class Archive : IDisposable
 {
-    // A longer ending comes before one that it contains.
-    private static readonly string[] Endings =
+    // The first match wins, so '.tar.gz' must come before '.gz'.
+    private static readonly string[] Extensions =
         [".zip", ".tar.gz", ".tar.bz2", ".tar.xz", ".tgz", ".tbz2", ".txz", ".tar", ".7z", ".rar", ".gz", ".bz2", ".xz"];
 
     private readonly string _name;
     private readonly ArchiveBudget _budget;
     private Stream _stream = Stream.Null;
-    private DirectoryInfo? _unpacked;
+    private DirectoryInfo? _temporaryFolder;
 
     private Archive(string name, ArchiveBudget budget) => (_name, _budget) = (name, budget);
 
-    /// <summary>The files, which can be read until the archive is disposed.</summary>
-    /// <remarks>Unless a student's archive is a zip archive, only its C# files and archives can be read.</remarks>
+    /// <summary>The files, without folders. They can be read until the archive is disposed.</summary>
+    /// <remarks>In a student's tar, 7z or RAR archive, files other than C# files and archives appear to be empty.</remarks>
     public IEnumerable<SourceEntry> Files { get; private set; } = [];
 
-    /// <summary>How the names were decoded; null unless this is a zip archive.</summary>
+    /// <summary>The decoder that was used for the file names; null unless this is a zip archive.</summary>
     public ZipNames? Names { get; private set; }
 
-    /// <summary>The first name that is absolute or contains <c>..</c>; null if there is none.</summary>
-    /// <remarks>Its file is listed without those parts.</remarks>
+    /// <summary>The first name that could lead outside the archive, because it is absolute or contains <c>..</c>; null if there is
+    /// none.</summary>
+    /// <remarks>Such a file is still listed, without its leading slash and <c>..</c> parts. A caller may choose to refuse the
+    /// archive.</remarks>
     public string? NameOutside { get; private set; }
 
-    public static bool IsArchive(ReadOnlySpan<char> name) => EndingOf(name) is not null;
+    /// <summary>Whether a file name has the extension of a supported archive.</summary>
+    public static bool IsArchive(ReadOnlySpan<char> name) => ExtensionOf(name) is not null;
 
     /// <summary>Returns an archive's name without its extension, or the whole name of any other file.</summary>
-    public static string NameOf(string name) => EndingOf(name) is { } ending ? name[..^ending.Length] : name;
+    public static string NameOf(string name) => ExtensionOf(name) is { } extension ? name[..^extension.Length] : name;
 
-    /// <summary>Opens an archive. Its first bytes determine the format.</summary>
-    /// <param name="limits">The limits; null for those of a submission.</param>
-    /// <param name="names">The encoding of names that are not UTF-8; null for none.</param>
-    /// <exception cref="InputException">The archive is damaged or too large, or its format is not supported.</exception>
+    /// <summary>Opens an archive. Its first bytes determine the format, whatever its extension.</summary>
+    /// <param name="limits">The limits; null for those of a student's submission.</param>
+    /// <param name="names">The encoding of zip entry names that are not UTF-8; null if the user has named none.</param>
+    /// <exception cref="InputException">The archive is damaged, encrypted or too large, or its format is not supported.</exception>
     public static Archive Open(SourceEntry file, ArchiveLimits? limits = null, Encoding? names = null) =>
         Open(file, new ArchiveBudget(limits ?? ArchiveLimits.Submission), names);
 
@@ -58,16 +67,20 @@ internal sealed class Archive : IDisposable
         catch (Exception error)
         {
             archive.Dispose();
+            // Pass on errors that already have a good message, and those that are the machine's fault, such as a failing disk or a library
+            // that can't be loaded. A premature end of the stream is the archive's fault.
             if (error is InputException or UnauthorizedAccessException or (IOException and not EndOfStreamException)) throw;
             if (LoadError.Is(error)) throw;
             if (error is SharpCompress.Common.CryptographicException)
                 throw new InputException($"{name} is encrypted; create the archive without a password");
-            // The readers report wrong headers with many kinds of exceptions, and even try to allocate the sizes in them.
+            // The libraries report bad headers with many kinds of exceptions, and may even run out of memory by trusting a size in a
+            // header. So everything else counts as damage.
             throw Damaged(name, error.Message);
         }
     }
 
-    /// <summary>Creates the error for an archive that a library can't read. Some valid archives are among these.</summary>
+    /// <summary>Creates the error for an archive that a library can't read. The message allows that the archive may be valid, because the
+    /// libraries don't support every variant.</summary>
     public static InputException Damaged(string name, string reason) =>
         new($"{name} is damaged, or packed in a way that is not supported ({reason}); create it again, as a plain zip archive");
 
@@ -75,21 +88,23 @@ internal sealed class Archive : IDisposable
     public void Dispose()
     {
         _stream.Dispose();
-        _unpacked?.Delete(recursive: true);
-        _unpacked = null;
+        _temporaryFolder?.Delete(recursive: true);
+        _temporaryFolder = null;
     }
 
-    private static string? EndingOf(ReadOnlySpan<char> name)
+    private static string? ExtensionOf(ReadOnlySpan<char> name)
     {
-        foreach (string ending in Endings)
-            if (name.EndsWith(ending, StringComparison.OrdinalIgnoreCase)) return ending;
+        foreach (string extension in Extensions)
+            if (name.EndsWith(extension, StringComparison.OrdinalIgnoreCase)) return extension;
         return null;
     }
 
-    // Some Windows archivers write backslashes, others './' before every name.
+    // Turns an entry's name into a relative path with slashes. Some Windows archivers write backslashes, and others put './' before every
+    // name.
     private string Normalize(string name)
     {
         string[] parts = name.Replace('\\', '/').Split('/');
+        // The pattern matches an absolute path: '/x' or 'C:/x'.
         if (parts is ["" or [_, ':'], _, ..] || parts.Contains("..")) NameOutside ??= name;
         return string.Join('/', parts.Where(part => part is not ("" or "." or "..")));
     }
@@ -99,29 +114,32 @@ internal sealed class Archive : IDisposable
         byte[] start = new byte[PackedFile.StartBytes];
         _ = _stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
         _stream.Position = 0;
+        // A zip archive starts with "PK", but so does a tar archive whose first file is called 'PKumar'.
         if (start.AsSpan().StartsWith("PK"u8) && !PackedFile.IsPlainTar(start)) return ListZip(names);
         return PackedFile.AllOf(start, _stream, bytes => _budget.AddUnpacked(_name, bytes)) is { } files
-            ? ListInOrder(files)
+            ? ListSequential(files)
             : throw new InputException($"{_name} is damaged, or not an archive; submit a zip archive");
     }
 
-    private List<SourceEntry> ListZip(Encoding? named)
+    private List<SourceEntry> ListZip(Encoding? userEncoding)
     {
+        // ZipArchive loads its whole table of contents before the entries can be counted. So limit the bytes that it reads for that, and
+        // then switch the meter off.
         var metered = new MeteredStream(_stream) { Meter = bytes => _budget.AddContents(_name, bytes) };
         var entries = new ZipArchive(metered, ZipArchiveMode.Read, leaveOpen: true, ZipNames.Undecided).Entries;
         metered.Meter = null;
         _budget.AddEntries(_name, entries.Count);
-        var names = new ZipNames(entries.Select(entry => entry.FullName), named);
+        var names = new ZipNames(entries.Select(entry => entry.FullName), userEncoding);
         Names = names;
         return
         [
             .. entries.Select(entry => (Entry: entry, Name: names.Decode(entry.FullName)))
                 .Where(file => file.Name is not [.., '/' or '\\'])
-                .Select(file => ZipFile(file.Entry, Normalize(file.Name))),
+                .Select(file => ToSourceEntry(file.Entry, Normalize(file.Name))),
         ];
     }
 
-    private SourceEntry ZipFile(ZipArchiveEntry entry, string path) => new(
+    private SourceEntry ToSourceEntry(ZipArchiveEntry entry, string path) => new(
         path,
         entry.Length,
         PackedFile.IsUnixLink(entry.ExternalAttributes),
@@ -132,19 +150,20 @@ internal sealed class Archive : IDisposable
                 Meter = bytes => _budget.AddKept(_name, bytes),
             });
 
-    // The files can't be opened later, so they are read on the way.
-    private List<SourceEntry> ListInOrder(IEnumerable<PackedFile> packed)
+    // Lists a tar, 7z or RAR archive. An entry's content is gone once the reader moves on, so it has to be saved right away.
+    private List<SourceEntry> ListSequential(IEnumerable<PackedFile> packed)
     {
         var files = new List<SourceEntry>();
-        var replacedPaths = new HashSet<string>();
+        var garbledPaths = new HashSet<string>();
         foreach (var entry in packed)
         {
             _budget.AddEntries(_name, 1);
             _budget.AddContents(_name, entry.Name.Length);
             if (entry.Content is not { } content) continue;
             string path = Normalize(entry.Name);
-            // TarReader replaces the bytes of a name in a code page, so two different files can get the same name.
-            if (path.Contains(Encodings.Invalid) && !replacedPaths.Add(path))
+            // TarReader turns the bytes of a name that is not UTF-8 into U+FFFD, so two different files can end up with the same path. Make
+            // the later path unique by inserting the file's number.
+            if (path.Contains(Encodings.Invalid) && !garbledPaths.Add(path))
                 path = path.Insert(path.LastIndexOf(Encodings.Invalid), $"{files.Count}");
             var open = _budget.AllowsAllFiles ? KeepOnDisk(entry.Name, content, files.Count) : KeepInMemory(path, content, entry.Length);
             files.Add(new SourceEntry(path, entry.Length, entry.IsLink, open));
@@ -153,7 +172,8 @@ internal sealed class Archive : IDisposable
         return files;
     }
 
-    // A file that doesn't fit is an error only if it is needed.
+    // Saves a C# file or an archive, and returns the function that opens it. If the file is too large, that function throws instead, so
+    // that a large file that nobody needs doesn't fail the submission.
     private Func<Stream> KeepInMemory(string path, Stream stream, long length)
     {
         if (!IsArchive(path) && !path.EndsWith(".cs", StringComparison.OrdinalIgnoreCase)) return () => Stream.Null;
@@ -166,13 +186,15 @@ internal sealed class Archive : IDisposable
         return () => new MemoryStream(content);
     }
 
+    // Saves a file under its number, since its name is untrusted, and returns the function that opens it.
     private Func<Stream> KeepOnDisk(string name, Stream content, int number)
     {
-        // TarReader replaces the bytes of other encodings, so two students could get the same name.
+        // In the archive of a class, names identify students. TarReader garbles names that are not UTF-8, so two students could be
+        // confused.
         if (name.Contains(Encodings.Invalid))
             throw new InputException($"{_name} has names that are not UTF-8, such as {name}; pack the class as a zip archive");
-        _unpacked ??= Folders.CreateTemporary("labs-class-");
-        string copy = Path.Combine(_unpacked.FullName, $"{number}");
+        _temporaryFolder ??= Folders.CreateTemporary("labs-class-");
+        string copy = Path.Combine(_temporaryFolder.FullName, $"{number}");
         using (var file = File.Create(copy)) content.CopyTo(file);
         return () => File.OpenRead(copy);
     }

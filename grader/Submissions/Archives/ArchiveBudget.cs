@@ -1,17 +1,21 @@
 namespace Labs.Grader.Submissions;
 
-/// <summary>Counts what an archive and those inside it have used, and refuses them when they pass a limit.</summary>
-/// <remarks>It counts the real bytes, because the sizes that an archive states may be wrong.</remarks>
+/// <summary>Guards against archive bombs: totals what an archive and the archives nested in it consume, and throws an
+/// <see cref="InputException"/> as soon as a total exceeds its limit.</summary>
+/// <remarks>Callers must report the bytes that they really read or allocate, because the sizes that an archive states may be wrong. Totals
+/// never decrease. The <c>archive</c> parameters are only names for the error message.</remarks>
 internal sealed class ArchiveBudget(ArchiveLimits limits)
 {
-    // The table of contents is in memory before its entries can be counted, so its size has a limit, too.
+    // A zip archive's table of contents is loaded into memory before its entries can be counted, so its size needs a limit, too. That limit
+    // is this average size times the permitted number of entries.
     private const int ContentsBytesPerEntry = 256;
 
     private long _entries;
-    private long _contentsBytes;
+    private long _tableOfContentsBytes;
     private long _unpackedBytes;
     private long _keptBytes;
 
+    /// <inheritdoc cref="ArchiveLimits.AllowsAllFiles"/>
     public bool AllowsAllFiles => limits.AllowsAllFiles;
 
     /// <summary>Counts files and folders.</summary>
@@ -21,25 +25,25 @@ internal sealed class ArchiveBudget(ArchiveLimits limits)
             throw Refusal($"{archive} has more than the limit of {limits.EntriesMax:N0} files and folders");
     }
 
-    /// <summary>Counts bytes of a table of contents.</summary>
+    /// <summary>Counts bytes of a table of contents or, for formats that are read sequentially, of entry names.</summary>
     public void AddContents(string archive, int bytes)
     {
         long bytesMax = (long)limits.EntriesMax * ContentsBytesPerEntry;
-        if ((_contentsBytes += bytes) > bytesMax)
+        if ((_tableOfContentsBytes += bytes) > bytesMax)
             throw Refusal($"{archive} has too many files: their list is longer than the limit of {bytesMax / ArchiveLimits.Megabyte} MB");
     }
 
-    /// <summary>Counts unpacked bytes of a tar, 7z or RAR archive.</summary>
+    /// <summary>Counts bytes that are unpacked from a tar, 7z or RAR archive, including those of files that are then discarded.</summary>
     public void AddUnpacked(string archive, int bytes)
     {
         if ((_unpackedBytes += bytes) > limits.UnpackedBytesMax)
             throw Refusal($"{archive} unpacks to more than the limit of {limits.UnpackedBytesMax / ArchiveLimits.Megabyte:N0} MB");
     }
 
-    /// <summary>Whether this many more bytes fit into memory.</summary>
+    /// <summary>Whether <see cref="AddKept"/> would accept this many more bytes. There is no limit if all files are allowed.</summary>
     public bool CanKeep(long bytes) => AllowsAllFiles || _keptBytes + bytes <= ArchiveLimits.KeptBytesMax;
 
-    /// <summary>Counts bytes that stay in memory.</summary>
+    /// <summary>Counts bytes of file contents that are unpacked into memory to be used.</summary>
     public void AddKept(string archive, long bytes)
     {
         if (!CanKeep(bytes)) throw TooMuchToKeep(archive);

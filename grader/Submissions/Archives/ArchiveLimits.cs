@@ -1,17 +1,22 @@
 namespace Labs.Grader.Submissions;
 
-/// <summary>The limits for an archive, together with all archives inside it.</summary>
-/// <param name="EntriesMax">The most files and folders.</param>
-/// <param name="UnpackedBytesMax">The most bytes that are unpacked from a tar, 7z or RAR archive, which has to be read as a whole.</param>
-/// <param name="Fix">What to do about an archive that is too large.</param>
+/// <summary>Limits that keep a huge or malicious archive from exhausting memory, disk or time. They apply to an archive together with all
+/// archives nested in it.</summary>
+/// <remarks><see cref="ArchiveBudget"/> tracks the totals. <c>grader/SUBMISSIONS.md</c> lists the limits for a submission, so update it
+/// when they change.</remarks>
+/// <param name="EntriesMax">The maximum number of files and folders.</param>
+/// <param name="UnpackedBytesMax">The maximum number of bytes unpacked from tar, 7z and RAR archives. Unlike zip archives, they are
+/// unpacked as a whole, including the files that nobody needs.</param>
+/// <param name="Fix">The advice that ends the error message when a limit is exceeded.</param>
 internal sealed record ArchiveLimits(int EntriesMax, long UnpackedBytesMax, string Fix)
 {
+    /// <summary>The maximum size of an archive inside another archive, which has to be held in memory.</summary>
     public const int InnerBytesMax = 64 * Megabyte;
 
-    /// <summary>The most bytes of a student's C# files and inner archives that are unpacked into memory.</summary>
+    /// <summary>The maximum total size of a student's C# files and nested archives that are unpacked into memory.</summary>
     public const int KeptBytesMax = 128 * Megabyte;
 
-    /// <summary>The most levels of archives inside the folder or archive that was handed in.</summary>
+    /// <summary>The maximum number of levels of archives inside the folder or archive that was handed in.</summary>
     public const int NestingMax = 2;
 
     public const int Megabyte = 1024 * 1024;
@@ -19,16 +24,18 @@ internal sealed record ArchiveLimits(int EntriesMax, long UnpackedBytesMax, stri
     /// <summary>The limits for one student's submission, of which only C# files and archives are read.</summary>
     public static ArchiveLimits Submission { get; } = new(100_000, 1024L * Megabyte, "submit only the lab's source files");
 
-    /// <summary>The limits for the download of a class, of which all files can be read.</summary>
+    /// <summary>The limits for the archive with the submissions of a whole class, as an instructor downloads it.</summary>
     public static ArchiveLimits Class { get; } = new(500_000, 16 * 1024L * Megabyte, "unpack it, and name the folder instead")
     {
         AllowsAllFiles = true,
     };
 
-    /// <summary>The limits for finding out from its names whether an archive is the download of a class.</summary>
+    /// <summary>The limits for listing an archive that may hold a whole class or one submission, to tell from its file names which it is.
+    /// The archive may be as large as a class, but is trusted no more than a submission.</summary>
     public static ArchiveLimits PossibleClass { get; } = Class with { AllowsAllFiles = false };
 
-    /// <summary>Whether all files can be read. Otherwise, only C# files and archives can.</summary>
+    /// <summary>Whether files of every type can be read, and <see cref="KeptBytesMax"/> doesn't apply. Otherwise, only C# files and
+    /// archives are sure to be readable.</summary>
     public bool AllowsAllFiles { get; init; }
 
     /// <summary>Creates the error for an inner archive that doesn't fit into memory.</summary>

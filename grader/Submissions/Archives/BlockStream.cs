@@ -1,12 +1,14 @@
 namespace Labs.Grader.Submissions;
 
-/// <summary>A stream whose bytes come from another process, one block at a time.</summary>
-/// <param name="fetch">Returns a block with the byte at an offset, and where it begins. A block without that byte ends the stream.</param>
+/// <summary>A read-only stream over data that another process holds, which fetches the data on demand, one block at a time.</summary>
+/// <remarks>Only the latest block is cached. Seeking just sets the position, and the next read fetches a block if it needs one.</remarks>
+/// <param name="fetch">Given an offset, returns a block that contains the byte there, and the offset at which that block starts. If the
+/// block doesn't contain the byte, the data is taken to have ended before <paramref name="length"/>.</param>
 internal sealed class BlockStream(long length, Func<long, (long Start, byte[] Bytes)> fetch) : Stream
 {
     private (long Start, byte[] Bytes) _block = (0, []);
 
-    /// <summary>Whether it must be read from start to end.</summary>
+    /// <summary>Whether readers should read from start to end. This only makes <see cref="CanSeek"/> false, and is not enforced.</summary>
     public bool IsSequential { get; init; }
 
     public override bool CanRead => true;
@@ -27,7 +29,7 @@ internal sealed class BlockStream(long length, Func<long, (long Start, byte[] By
 
     public override int Read(Span<byte> buffer)
     {
-        // Some readers take a short read for the end.
+        // Fill the buffer even across blocks, because some readers mistake a short read for the end of the stream.
         int total = 0;
         while (total < buffer.Length && Position < length)
         {

@@ -1,10 +1,12 @@
 namespace Labs.Grader.Submissions;
 
-/// <summary>A stream that reports how many bytes are read from another one.</summary>
-/// <param name="inner">The other stream, which is disposed with this one.</param>
+/// <summary>A read-only wrapper that reports how many bytes are read from a stream, so that a limit can be enforced while a library does
+/// the reading.</summary>
+/// <param name="inner">The wrapped stream, which is disposed with the wrapper.</param>
 internal sealed class MeteredStream(Stream inner) : Stream
 {
-    /// <summary>Gets the number of bytes after each read. It may throw to end the reading.</summary>
+    /// <summary>Called after each read with the number of bytes in that read. It may throw to abort the reading. Null turns metering
+    /// off.</summary>
     public Action<int>? Meter { get; set; }
 
     public override bool CanRead => true;

@@ -10,55 +10,67 @@ using SharpCompress.Readers.Rar;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>An entry of an archive that can only be read from start to end: tar, 7z or RAR.</summary>
-/// <param name="Name">The name, as the archive has it.</param>
-/// <param name="Length">The size that the archive states.</param>
-/// <param name="Content">The content, until the next entry is read; null for a folder.</param>
+/// <summary>An entry of an archive that is read from start to end: tar (plain, gzip, bzip2 or xz), 7z or RAR.</summary>
+/// <remarks><see cref="AllOf"/> hides the differences between .NET's tar reader and the SharpCompress library, and adds two guarantees.
+/// Every unpacked byte is counted, so that the caller can stop an archive bomb. And checksums that the libraries skip are verified, so that
+/// damage isn't mistaken for an error in the student's code. Both rely on the caller enumerating all entries.</remarks>
+/// <param name="Name">The name as the archive states it, which is not safe to use as a path.</param>
+/// <param name="Length">The unpacked size that the archive states.</param>
+/// <param name="Content">The content, which is valid only until the next entry is requested; null for a folder or for metadata.</param>
 internal sealed record PackedFile(string Name, long Length, Stream? Content, bool IsLink)
 {
-    /// <summary>The number of bytes at the start of an archive that show its format.</summary>
+    /// <summary>The number of bytes needed to detect an archive's format. They reach to the end of tar's magic string,
+    /// <c>ustar</c>.</summary>
     public const int StartBytes = TarMagicOffset + 5;
 
     private const int TarMagicOffset = 257;
     private const int TarHeaderBytes = 512;
+
+    // The length of the prefix in which the signatures of zip, 7z and RAR all have a control character.
     private const int SignatureBytesMax = 6;
 
     private static readonly Range TarChecksumField = 148..156;
 
-    /// <summary>Reads the entries of an archive; returns null if it has none of these formats.</summary>
-    /// <param name="start">The first bytes.</param>
-    /// <param name="meter">Gets the number of all bytes that are unpacked, including those of skipped files.</param>
+    /// <summary>Detects an archive's format by its signature, and reads its entries lazily; returns null if the format is
+    /// unknown.</summary>
+    /// <param name="start">The archive's first <see cref="StartBytes"/> bytes, padded with zeros if the archive is shorter.</param>
+    /// <param name="archive">A seekable stream, positioned at its start.</param>
+    /// <param name="meter">Called with the size of each chunk that is unpacked, including the chunks of files that the caller
+    /// skips.</param>
     /// <exception cref="SharpCompress.Common.CryptographicException">The archive has a password.</exception>
     public static IEnumerable<PackedFile>? AllOf(byte[] start, Stream archive, Action<int> meter) => start switch
     {
-        _ when IsPlainTar(start) => OfTar(archive, archive, meter),
-        [0x1F, 0x8B, ..] => OfTar(archive, new GZipStream(archive, CompressionMode.Decompress), meter),
-        [0xFD, (byte)'7', (byte)'z', (byte)'X', (byte)'Z', ..] => OfTar(archive, new XZStream(archive), meter),
-        [(byte)'B', (byte)'Z', (byte)'h', ..] => OfTar(
+        _ when IsPlainTar(start) => TarEntries(archive, archive, meter),
+        [0x1F, 0x8B, ..] => TarEntries(archive, new GZipStream(archive, CompressionMode.Decompress), meter),
+        [0xFD, (byte)'7', (byte)'z', (byte)'X', (byte)'Z', ..] => TarEntries(archive, new XZStream(archive), meter),
+        [(byte)'B', (byte)'Z', (byte)'h', ..] => TarEntries(
             archive,
             BZip2Stream.Create(archive, SharpCompress.Compressors.CompressionMode.Decompress, decompressConcatenated: true),
             meter),
-        [(byte)'7', (byte)'z', 0xBC, 0xAF, ..] => Of(SevenZipArchive.OpenArchive(archive).ExtractAllEntries(), meter),
-        [(byte)'R', (byte)'a', (byte)'r', (byte)'!', ..] => Of(RarReader.OpenReader(archive), meter),
+        [(byte)'7', (byte)'z', 0xBC, 0xAF, ..] => ReaderEntries(SevenZipArchive.OpenArchive(archive).ExtractAllEntries(), meter),
+        [(byte)'R', (byte)'a', (byte)'r', (byte)'!', ..] => ReaderEntries(RarReader.OpenReader(archive), meter),
         _ => null,
     };
 
     /// <summary>Whether the first bytes are those of a tar archive without compression.</summary>
-    /// <remarks>It begins with a name, and a name such as <c>PKumar</c> begins like another format. But zip, 7z and RAR, which may
-    /// hold any text without compression, have a control character among their first bytes.</remarks>
+    /// <remarks>A tar archive begins with a file name, and a name such as <c>PKumar</c> looks like the signature of another format. So tar
+    /// must be tested first. Its magic string alone is not enough, because zip, 7z and RAR can store any text uncompressed at that offset.
+    /// But their signatures contain a control character, which a file name normally doesn't.</remarks>
     public static bool IsPlainTar(ReadOnlySpan<byte> start) =>
         start[TarMagicOffset..].StartsWith("ustar"u8) && !start[..SignatureBytesMax].ContainsAnyInRange((byte)0x01, (byte)0x1F);
 
-    /// <summary>Whether a file's Unix attributes, in the upper 16 bits, are those of a symbolic link.</summary>
+    /// <summary>Whether an entry's attributes, which have the Unix file mode in their upper 16 bits, mark a symbolic link.</summary>
+    /// <remarks>The constants are <c>S_IFMT</c> and <c>S_IFLNK</c>.</remarks>
     public static bool IsUnixLink(int attributes) => ((attributes >> 16) & 0xF000) == 0xA000;
 
-    private static IEnumerable<PackedFile> OfTar(Stream archive, Stream unpacked, Action<int> meter)
+    // "unpacked" is the decompressor that reads from "archive". For a plain tar archive, both are the same stream.
+    private static IEnumerable<PackedFile> TarEntries(Stream archive, Stream unpacked, Action<int> meter)
     {
         var metered = new MeteredStream(unpacked) { Meter = meter };
         using var tar = new TarReader(metered);
         while (tar.GetNextEntry() is { } entry)
         {
-            if (unpacked == archive && entry.Length > 0) CheckHeader(archive, entry);
+            if (unpacked == archive && entry.Length > 0) VerifyTarHeader(archive, entry);
             yield return new PackedFile(
                 entry.Name,
                 entry.Length,
@@ -66,20 +78,22 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
                 entry.EntryType is TarEntryType.SymbolicLink or TarEntryType.HardLink);
         }
 
-        // A decompressor compares its checksum at the end of the data, which comes after the last entry.
+        // A decompressor verifies its checksum only at the end of the data, which comes after the last entry. So read to the end.
         try
         {
             metered.CopyTo(Stream.Null);
         }
         catch (SharpCompress.Common.InvalidFormatException) when (archive.ReadByte() == 0 && IsAllZeros(archive))
         {
-            // Some versions of tar add zeros after the compressed data. The library has compared all checksums before it stumbles on them.
+            // Some versions of tar pad the compressed data with zeros, which the library rejects. That is harmless, because the library has
+            // verified all checksums by then.
         }
     }
 
-    // Without compression, the only checksum of a tar archive is the sum of each header's bytes, which TarReader doesn't compare. The
-    // sum counts its own field as spaces, and some old programs add the bytes as signed numbers.
-    private static void CheckHeader(Stream archive, TarEntry entry)
+    // The only checksum in a plain tar archive is the sum of each header's bytes, and TarReader doesn't verify it. So reread the header,
+    // which directly precedes the entry's data. The sum counts its own field as spaces, and some old programs add the bytes as signed
+    // numbers.
+    private static void VerifyTarHeader(Stream archive, TarEntry entry)
     {
         long position = archive.Position;
         byte[] header = new byte[TarHeaderBytes];
@@ -87,7 +101,7 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
         archive.ReadExactly(header);
         archive.Position = position;
         header.AsSpan(TarChecksumField).Fill((byte)' ');
-        if (entry.Checksum != header.Sum(one => one) && entry.Checksum != header.Sum(one => (sbyte)one))
+        if (entry.Checksum != header.Sum(value => value) && entry.Checksum != header.Sum(value => (sbyte)value))
             throw new InvalidDataException($"the header of {entry.Name} doesn't match its checksum");
     }
 
@@ -99,7 +113,8 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
         return next < 0;
     }
 
-    private static IEnumerable<PackedFile> Of(IReader reader, Action<int> meter)
+    // Reads a 7z or RAR archive with SharpCompress.
+    private static IEnumerable<PackedFile> ReaderEntries(IReader reader, Action<int> meter)
     {
         using (reader)
         {
@@ -108,9 +123,11 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
                 var entry = reader.Entry;
                 if (entry.IsEncrypted && entry.Size > 0) throw new SharpCompress.Common.CryptographicException("encrypted");
                 if (entry.IsSplitAfter) throw new InvalidDataException("it is only one of several parts");
+                // RAR has the Unix file mode in the lower 16 bits of the attributes, and 7z in the upper 16 bits.
                 bool isLink =
                     entry is RarReaderEntry { IsRedir: true } || IsUnixLink((entry.Attrib ?? 0) << (entry is RarReaderEntry ? 16 : 0));
-                // The library would unpack a skipped file without counting it, and would do so too when the entry's stream is closed.
+                // The library would unpack the unread part of an entry behind the meter's back, when it moves on or when the entry's stream
+                // is closed. So always open the entry, and drain it through the meter once the caller is done with it.
                 var content = entry.IsDirectory ? null
                     : entry.Size == 0 ? Stream.Null
                     : new MeteredStream(OpenChecked(reader)) { Meter = meter };
@@ -121,7 +138,8 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
         }
     }
 
-    // The library compares the checksums of RAR itself. A 7z archive may have none, which the library shows as 0.
+    // The library verifies the checksums of RAR itself, but not those of 7z. A 7z entry may have no checksum, which the library reports as
+    // 0.
     private static Stream OpenChecked(IReader reader) => reader.Entry is SevenZipEntry { Crc: not 0 } entry
         ? new CheckedStream(reader.OpenEntryStream(), entry.Key ?? "", entry.Size, (uint)entry.Crc)
         : reader.OpenEntryStream();

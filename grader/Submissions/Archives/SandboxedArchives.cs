@@ -5,31 +5,38 @@ using Labs.Grader.Processes;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The archives of one submission, which a process in a sandbox unpacks. They share their limits.</summary>
-/// <remarks>A damaged archive can fill the memory, or mislead the library that reads it. The process can't open a file of any submission:
-/// it asks for the blocks of an archive through its pipe. So an order is a dialog: this class sends <c>Open</c> or <c>Read</c>; the process
-/// (<see cref="UnpackerMain"/>) replies <c>Needs</c> any number of times, and gets a <c>Block</c> each time; then it sends the answer.
-/// After <see cref="Dispose"/>, a healthy process waits for the next submission, which begins with a reset.</remarks>
+/// <summary>Unpacks the archives of one submission in a sandboxed child process, because a damaged or malicious archive can exhaust memory,
+/// or exploit the library that reads it.</summary>
+/// <remarks>
+/// <para>This class is the grader's side, and <see cref="UnpackerMain"/> is the child's. The child can't open any submission's files, so it
+/// gets an archive's bytes through its pipe. Messages to the child are <i>orders</i>, and messages from it are <i>reports</i>. This class
+/// sends the order <c>Open</c> (list an archive) or <c>Read</c> (unpack part of a file). The child then reports <c>Needs</c> any number of
+/// times, and gets a <c>Block</c> of the archive each time. Finally it reports the result.</para>
+/// <para>Only one such exchange can be in progress, so an instance is not thread-safe. All archives of an instance count towards the same
+/// limits. <see cref="Dispose"/> returns a healthy process to a pool, and the next instance that takes the process resets it.</para>
+/// </remarks>
 internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken cancel = default) : IDisposable
 {
-    // A file is fetched in growing parts, because some callers need only its first bytes.
+    // Some callers need only a file's first bytes. So the first part that is fetched is small, and later parts grow with the offset.
     private const int PartBytesMin = 32 * 1024;
 
     private static readonly ChildKind Kind = new(UnpackerMain.Verb, UnpackerJson.Default);
     private static readonly ConcurrentBag<ChildProcess<UnpackerReport>> IdleProcesses = [];
 
+    // The packed archives, from which blocks are served. An order refers to an archive by its index here.
     private readonly List<Stream> _archives = [];
     private ChildProcess<UnpackerReport>? _process;
     private ReportWaiter<UnpackerReport>? _waiter;
     private bool _isDisposed;
 
-    // An error in the middle of an order loses the process and all its archives, so each later order repeats that error.
+    // After an exception in the middle of an exchange, the process is dead or out of step, and its open archives are lost. So every later
+    // request rethrows that exception. An error that the child reports as its result doesn't set this field.
     private ExceptionDispatchInfo? _failure;
 
-    /// <summary>The limits of the process for all archives together.</summary>
+    /// <summary>The child process's limits on memory and time, for all archives together.</summary>
     public ProcessLimits ProcessLimits { get; init; } = ProcessLimits.Default;
 
-    // A process keeps the memory limit with which it has started.
+    // A process keeps the memory limit with which it was started, so only processes with the default limits are pooled.
     private bool IsReusable => ProcessLimits == ProcessLimits.Default;
 
     /// <summary>Lists the files of an archive, which can be read until this object is disposed.</summary>
@@ -38,6 +45,8 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
     public IReadOnlyList<SourceEntry> Open(SourceEntry file, Encoding? names = null)
     {
         var (number, name) = (_archives.Count, Path.GetFileName(file.Path));
+        // The files listed below can't seek, so OpenArchive copies a nested archive into memory. Serving a block of it therefore never
+        // needs a second exchange in the middle of the first.
         _archives.Add(file.OpenArchive());
         var order = new UnpackerOrder(number) { Open = new(name, _archives[number].Length, limits, names?.CodePage) };
         return
@@ -46,10 +55,10 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
                 listed.Path,
                 listed.Length,
                 listed.IsLink,
-                () => new BlockStream(listed.Length, offset => (offset, Read(index, offset))) { IsSequential = true })),
+                () => new BlockStream(listed.Length, offset => (offset, ReadPart(index, offset))) { IsSequential = true })),
         ];
 
-        byte[] Read(int index, long offset) => Ask(
+        byte[] ReadPart(int index, long offset) => Ask(
             name,
             new UnpackerOrder(number) { Read = new(index, offset, (int)Math.Clamp(offset, PartBytesMin, UnpackerMain.BlockBytes)) }).Bytes;
     }
@@ -64,6 +73,7 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
         _isDisposed = true;
     }
 
+    // Runs one exchange, and turns an error that the child reports into an exception. "name" is the archive's name, for messages.
     private UnpackerReport Ask(string name, UnpackerOrder order)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
@@ -88,13 +98,13 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
         process.Send(order);
         while (true)
         {
-            var report = Await(process, name);
+            var report = AwaitReport(process, name);
             if (report.Needs is not { } offset) return report;
-            process.Send(new UnpackerOrder(order.Archive) { Block = BlockOf(_archives[order.Archive], offset) });
+            process.Send(new UnpackerOrder(order.Archive) { Block = ReadBlock(_archives[order.Archive], offset) });
         }
     }
 
-    private static byte[] BlockOf(Stream archive, long offset)
+    private static byte[] ReadBlock(Stream archive, long offset)
     {
         byte[] block = new byte[Math.Clamp(archive.Length - offset, 0, UnpackerMain.BlockBytes)];
         archive.Position = offset;
@@ -122,7 +132,7 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
         return null;
     }
 
-    private UnpackerReport Await(ChildProcess<UnpackerReport> process, string name) => _waiter!.Await(cancel) switch
+    private UnpackerReport AwaitReport(ChildProcess<UnpackerReport> process, string name) => _waiter!.Await(cancel) switch
     {
         (WaitEnd.Report, { } report) => report,
         (WaitEnd.Death, _) => throw ErrorOf(process.Death(), name),
@@ -130,6 +140,7 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
         _ => throw new GraderException("the process that unpacks archives got no processor time; the machine may be overloaded"),
     };
 
+    // Decides who is to blame for the child's death. An InputException blames the submission, and a GraderException blames the machine.
     private Exception ErrorOf(ChildDeath death, string name)
     {
         if (!death.IsOfSubmission) return new GraderException(death.Explain("the process that unpacks archives"));

@@ -4,9 +4,15 @@ using Labs.Grader.Processes;
 
 namespace Labs.Grader.Submissions;
 
-/// <summary>The process of <see cref="SandboxedArchives"/> from the inside: it lists archives, and reads their files.</summary>
-/// <remarks>The process can't open an archive itself. While it works on an order, it asks the grader for <i>blocks</i> of the packed
-/// archive. What it returns of an unpacked file is a <i>part</i>.</remarks>
+/// <summary>The main loop of the sandboxed child process that lists and unpacks students' archives for <see cref="SandboxedArchives"/>, so
+/// that a malicious archive can't harm the grader.</summary>
+/// <remarks>
+/// <para>The grader sends an <see cref="UnpackerOrder"/>, either to list an archive or to unpack a <i>part</i> (a byte range) of one of its
+/// files. The process answers with an <see cref="UnpackerReport"/>. It can't open an archive itself, so before it answers, it asks the
+/// grader for each <i>block</i> of the packed archive that it needs.</para>
+/// <para>The process is reused for many submissions. An instance of this class holds the state for one submission, and a reset replaces the
+/// instance.</para>
+/// </remarks>
 internal sealed class UnpackerMain(OrderInbox<UnpackerOrder> inbox, FrameStream outgoing)
 {
     /// <summary>The hidden command that starts the process.</summary>
@@ -15,8 +21,12 @@ internal sealed class UnpackerMain(OrderInbox<UnpackerOrder> inbox, FrameStream 
     /// <summary>The most bytes of an archive or of a file in one message.</summary>
     public const int BlockBytes = 256 * 1024;
 
-    private readonly Dictionary<int, SourceEntry[]> _archives = [];
+    private readonly Dictionary<int, SourceEntry[]> _filesByArchive = [];
+
+    // Created from the limits of the first archive, and shared by all archives of the submission.
     private ArchiveBudget? _budget;
+
+    // The file of the last successful read, whose stream is still open at the end of that part.
     private OpenFile? _lastRead;
 
     /// <summary>Answers orders until the grader closes the pipe.</summary>
@@ -39,12 +49,14 @@ internal sealed class UnpackerMain(OrderInbox<UnpackerOrder> inbox, FrameStream 
         {
             return order.Open is { } open
                 ? new UnpackerReport { Files = List(order.Archive, open) }
-                : new UnpackerReport { Bytes = Read(_archives[order.Archive][order.Read!.File], order.Read) };
+                : new UnpackerReport { Bytes = Read(_filesByArchive[order.Archive][order.Read!.File], order.Read) };
         }
         catch (InputException error)
         {
             return new UnpackerReport { Refused = error.Message };
         }
+        // The libraries throw all kinds of exceptions for damaged data. A failure to load the grader's own code is not the archive's fault,
+        // so that error is left to end the process.
         catch (Exception error) when (!LoadError.Is(error))
         {
             return new UnpackerReport { Unreadable = error.Message };
@@ -55,11 +67,12 @@ internal sealed class UnpackerMain(OrderInbox<UnpackerOrder> inbox, FrameStream 
     {
         var file = new SourceEntry(open.Name, open.Length, IsLink: false, () => new BlockStream(open.Length, FetchBlock));
         var names = open.CodePage is { } page ? Encodings.Of(page) : null;
-        _archives[number] = [.. Archive.Open(file, _budget ??= new ArchiveBudget(open.Limits), names).Files];
-        return Array.ConvertAll(_archives[number], entry => new ListedFile(entry.Path, entry.Length, entry.IsLink));
+        _filesByArchive[number] = [.. Archive.Open(file, _budget ??= new ArchiveBudget(open.Limits), names).Files];
+        return Array.ConvertAll(_filesByArchive[number], entry => new ListedFile(entry.Path, entry.Length, entry.IsLink));
     }
 
-    // This runs in the middle of an order, whenever the library reads outside its current block. The next message is always the block.
+    // Runs in the middle of an order, whenever the library reads outside the cached block. The grader is waiting for the order's result, so
+    // its next message is always the block.
     private (long Start, byte[] Bytes) FetchBlock(long offset)
     {
         long start = offset - (offset % BlockBytes);
@@ -67,14 +80,15 @@ internal sealed class UnpackerMain(OrderInbox<UnpackerOrder> inbox, FrameStream 
         return (start, inbox.Take().Block!);
     }
 
-    // A packed file can only be read from its start, so the last one stays open.
+    // A packed file can only be unpacked from its start. Parts are usually requested in sequence, so continue with the last stream if it
+    // stands at the wanted offset. Otherwise, reopen the file and skip ahead.
     private byte[] Read(SourceEntry file, PartToRead wanted)
     {
         byte[] part = new byte[Math.Clamp(file.Length - wanted.Offset, 0, wanted.Count)];
         var open = _lastRead is { } last && ReferenceEquals(last.File, file) && last.Offset == wanted.Offset
             ? last
             : new OpenFile(file, file.Open(), Offset: 0);
-        // If reading fails, the stream's position is unknown.
+        // If reading throws, the stream's position is unknown, and the stream must not be reused.
         _lastRead = null;
         long offset = SkipTo(open, wanted.Offset, buffer: part);
         int count = open.Stream.ReadAtLeast(part, part.Length, throwOnEndOfStream: false);
@@ -82,7 +96,7 @@ internal sealed class UnpackerMain(OrderInbox<UnpackerOrder> inbox, FrameStream 
         return part[..count];
     }
 
-    // Returns the offset that it has reached, which is smaller if the file ends early.
+    // Reads and discards bytes up to the target offset. Returns the offset reached, which is smaller if the file ends early.
     private static long SkipTo(OpenFile open, long target, byte[] buffer)
     {
         long offset = open.Offset;
@@ -99,8 +113,9 @@ internal sealed class UnpackerMain(OrderInbox<UnpackerOrder> inbox, FrameStream 
     private readonly record struct OpenFile(SourceEntry File, Stream Stream, long Offset);
 }
 
-/// <summary>A message to the process that unpacks, in which exactly one of the other values is set.</summary>
-/// <param name="Archive">The archive's number in its submission.</param>
+/// <summary>A message from the grader to the unpacking process. Apart from <paramref name="Archive"/>, exactly one property is
+/// set.</summary>
+/// <param name="Archive">The number that the grader has given to the archive, unique within a submission.</param>
 internal sealed record UnpackerOrder(int Archive)
 {
     /// <summary>Whether to forget all archives, because the next submission begins. This order has no answer.</summary>
@@ -116,16 +131,17 @@ internal sealed record UnpackerOrder(int Archive)
     public byte[]? Block { get; init; }
 }
 
-/// <summary>An archive, with the code page of its names if the user has given one.</summary>
+/// <summary>An archive to list. <paramref name="CodePage"/> is the encoding of its file names; null if the user has named none.</summary>
 internal sealed record ArchiveToOpen(string Name, long Length, ArchiveLimits Limits, int? CodePage);
 
-/// <summary>A part of a file, which is named by its place in the archive's list.</summary>
+/// <summary>A byte range of an unpacked file. <paramref name="File"/> is an index into the archive's
+/// <see cref="UnpackerReport.Files"/>.</summary>
 internal sealed record PartToRead(int File, long Offset, int Count);
 
 /// <summary>A <see cref="SourceEntry"/> without its content.</summary>
 internal sealed record ListedFile(string Path, long Length, bool IsLink);
 
-/// <summary>A message from the process that unpacks, in which exactly one value is set.</summary>
+/// <summary>A message from the unpacking process to the grader, in which exactly one property is set.</summary>
 internal sealed class UnpackerReport
 {
     /// <summary>The offset of a block of the archive that the process needs before it can answer.</summary>
@@ -133,13 +149,13 @@ internal sealed class UnpackerReport
 
     public IReadOnlyList<ListedFile> Files { get; set; } = [];
 
-    /// <summary>The part of the file.</summary>
+    /// <summary>The requested part of the file, which is shorter than requested if the file ends first.</summary>
     public byte[] Bytes { get; set; } = [];
 
-    /// <summary>The message of an <see cref="InputException"/>.</summary>
+    /// <summary>The message of an <see cref="InputException"/>, such as an exceeded limit, which is shown to the user as it is.</summary>
     public string? Refused { get; set; }
 
-    /// <summary>The reason why the library can't read the archive or the file.</summary>
+    /// <summary>The message of any other exception, which the grader reports as damage to the archive.</summary>
     public string? Unreadable { get; set; }
 }
 
