@@ -1,28 +1,40 @@
 namespace Labs.Checking.Search;
 
-/// <summary>The states of a key with appends: one for each beginning of a value that a get returned, and one for all other
-/// texts.</summary>
-/// <remarks>No get can distinguish the other texts, whatever is appended to them. Texts are never concatenated: the values are sorted, so
-/// those with the same beginning are neighbours, and a state is a range of values and a length. For example, if gets returned "ab",
-/// "ac" and "b", then the state "a" is the first two values with the length 1.</remarks>
+/// <summary>Models a key with get, put and append for the linearizability search, with as few states as the history allows.</summary>
+/// <remarks>
+/// <para>Concurrent appends can build exponentially many texts, but a text matters only if it is a prefix of a value that some get
+/// returned. Each such prefix is a state. All other texts share one state, because no get can match them, whatever is appended to
+/// them.</para>
+/// <para>Texts are never concatenated. The values that gets returned are sorted, so those with a common prefix are adjacent, and a prefix
+/// is stored as a range of values and a length. For example, if gets returned "ab", "ac" and "b", then "a" is the first two values with the
+/// length 1. An append narrows the range by binary search.</para>
+/// <para>The search handles equal operations as one <i>class</i>. To let it see dead ends early (<see cref="LookAhead"/>), a get
+/// <i>demands</i> the value that it returned, and a put <i>produces</i> the demands that can be met after it without another put.</para>
+/// <para>This class must allow the same steps as <see cref="KvModel.Apply"/>, which replays operations to explain a violation.</para>
+/// </remarks>
 internal sealed class KvAutomaton : Automaton
 {
-    // State 0 is for all other texts. Then come the whole values (see StateOfValue), and then the shorter beginnings, as they are reached.
+    // State 0 stands for all texts that are not a prefix of any value. Next come the whole values (see StateOfValue), and then the shorter
+    // prefixes, which are numbered as they are reached.
     private const int OtherText = 0;
 
-    // Above these sizes, a shortcut would cost too much, so the search goes without it.
-    private const int ProducedMax = 1_000_000;
-    private const long SearchedLettersMax = 4_000_000;
+    // Above these sizes, the look-ahead and the detection of unobserved appends, respectively, cost too much and are skipped. Both are only
+    // optimizations.
+    private const int ProducedDemandsMax = 1_000_000;
+    private const long ScannedCharsMax = 4_000_000;
 
-    // The distinct values that gets returned, in ordinal order.
+    // The distinct values that gets returned, in ordinal order. An int named "value" in this file is an index into this array.
     private readonly string[] _values;
+
     private readonly List<Prefix> _states;
     private readonly Dictionary<Prefix, int> _partialStates = [];
+
+    // The distinct appended texts. The Detail of an append's class is an index into this list and into _isUnobservedAppend.
     private readonly List<string> _appends = [];
     private readonly Dictionary<string, int> _appendNumbers = [];
     private readonly bool[] _isUnobservedAppend;
 
-    // Each value is also a demand, but demands are numbered in another order.
+    // There is one demand for each value. Values are sorted by content but demands by length, so these arrays map between the two.
     private readonly int[] _valueOfDemand;
     private readonly int[] _demandOfValue;
 
@@ -30,12 +42,12 @@ internal sealed class KvAutomaton : Automaton
     {
         ClassOf = new int[operations.Count];
         _values = NumberValuesOfGets(operations, ClassOf);
-        // The default is the state OtherText: an empty range, so it leads to no value.
+        // The default Prefix represents OtherText: its range is empty, so it leads to no value.
         _states = [default, .. PrefixesOfWholeValues(_values)];
         Initial = After(EmptyPrefix, "");
         UnobservedState = OtherText;
 
-        // The gets must be numbered first, so that the class of a get is the index of its value.
+        // ClassOf already holds the index of each get's value. Register the classes of the gets first, so that these indexes are their ids.
         for (int value = 0; value < _values.Length; value++) Number(StepClass.Read(StateOfValue(value)));
         for (int i = 0; i < operations.Count; i++)
         {
@@ -43,14 +55,16 @@ internal sealed class KvAutomaton : Automaton
         }
 
         _isUnobservedAppend = FindUnobservedAppends();
-        // The shortest values come first, because with only appends, a legal history reaches the longer ones through them.
+        // The look-ahead checks the lowest demands first. Those should be the shortest values, because appends reach them before longer
+        // ones.
         _valueOfDemand = [.. Enumerable.Range(0, _values.Length)];
         Array.Sort(Array.ConvertAll(_values, value => value.Length), _valueOfDemand);
         _demandOfValue = new int[_values.Length];
         for (int demand = 0; demand < _valueOfDemand.Length; demand++) _demandOfValue[_valueOfDemand[demand]] = demand;
-        // Every put that the search tries updates a counter for each demand that it produces.
+        // Every put (StepRule.Always) that the search tries updates a counter for each demand that it produces. If there are too many such
+        // counters, declare no demands, which turns the look-ahead off.
         long produced = Classes.Where(step => step.Rule == StepRule.Always).Sum(step => (long)DemandsAfter(step.Next).Count);
-        DemandCount = produced <= ProducedMax ? _valueOfDemand.Length : 0;
+        DemandCount = produced <= ProducedDemandsMax ? _valueOfDemand.Length : 0;
     }
 
     private bool HasAppends => _appends.Count > 0;
@@ -60,6 +74,7 @@ internal sealed class KvAutomaton : Automaton
     public override bool IsUnobservedWrite(int classId) =>
         Classes[classId].Rule == StepRule.Computed ? _isUnobservedAppend[Classes[classId].Detail] : base.IsUnobservedWrite(classId);
 
+    /// <summary>Whether the demanded value starts with the state's text or, if the history has no appends, equals it.</summary>
     public override bool CanLeadTo(int state, int demand)
     {
         var (first, end, length) = _states[state];
@@ -76,7 +91,8 @@ internal sealed class KvAutomaton : Automaton
 
     private static int StateOfValue(int value) => value + 1;
 
-    /// <summary>Returns the distinct values in order, and writes the index of each get's value into <paramref name="classOf"/>.</summary>
+    /// <summary>Returns the distinct values that gets returned, in ordinal order, and stores the index of each get's value in
+    /// <paramref name="classOf"/>.</summary>
     private static string[] NumberValuesOfGets(IReadOnlyList<Operation> operations, int[] classOf)
     {
         int[] gets = [.. Enumerable.Range(0, operations.Count).Where(i => operations[i].IsRead)];
@@ -92,12 +108,12 @@ internal sealed class KvAutomaton : Automaton
         return [.. distinct];
     }
 
-    // Sorts the values in ordinal order, and their gets with them. Long values usually come from appends, so each is the beginning of the
-    // next one, and sorting by length is enough.
+    // Sorts the values in ordinal order, and their gets along with them. Comparing long values is slow, but they usually come from appends,
+    // so that each is a prefix of the next. So sort by length first, and sort by content only if the result is out of order.
     private static void Sort(string[] values, int[] gets)
     {
         int[] lengths = Array.ConvertAll(values, value => value.Length);
-        // Neither sort is stable, but equal arrays of keys are rearranged in the same way.
+        // Array.Sort is not stable, but it is deterministic: given equal key arrays, both calls apply the same permutation.
         Array.Sort((int[])lengths.Clone(), gets);
         Array.Sort(lengths, values);
         for (int i = 1; i < values.Length; i++)
@@ -108,11 +124,12 @@ internal sealed class KvAutomaton : Automaton
         }
     }
 
-    /// <summary>Returns the state of each value: the range of the value and the following ones that begin with it.</summary>
+    /// <summary>Returns the state of each whole value, whose range covers the value itself and the following values that start with
+    /// it.</summary>
     private static Prefix[] PrefixesOfWholeValues(string[] sorted)
     {
         var prefixes = new Prefix[sorted.Length];
-        // The values whose ranges have not ended yet. Each is a beginning of the one above it.
+        // The values whose ranges have not ended yet. Each is a prefix of the value above it. The extra last iteration ends all ranges.
         var open = new Stack<int>();
         for (int i = 0; i <= sorted.Length; i++)
         {
@@ -136,19 +153,21 @@ internal sealed class KvAutomaton : Automaton
         return StepClass.Compute(number, isRead: false);
     }
 
-    // Finds the appends whose text is not in any value that a get returned. It is enough to search the values that no other continues.
+    // An append is unobserved if its text occurs in no value that a get returned. It is enough to search the maximal values, which are not
+    // a prefix of another value, and whose range therefore holds only themselves.
     private bool[] FindUnobservedAppends()
     {
         bool[] isUnobserved = new bool[_appends.Count];
-        var longest = Enumerable.Range(0, _values.Length).Where(value => _states[StateOfValue(value)].End == value + 1);
-        if (longest.Sum(value => (long)_values[value].Length) * isUnobserved.Length > SearchedLettersMax) return isUnobserved;
+        var maximal = Enumerable.Range(0, _values.Length).Where(value => _states[StateOfValue(value)].End == value + 1);
+        if (maximal.Sum(value => (long)_values[value].Length) * isUnobserved.Length > ScannedCharsMax) return isUnobserved;
         // A match across the separator only makes an append count as observed, which is always safe.
-        string all = string.Join('\uFFFF', longest.Select(value => _values[value]));
+        string all = string.Join('\uFFFF', maximal.Select(value => _values[value]));
         for (int i = 0; i < isUnobserved.Length; i++) isUnobserved[i] = !all.Contains(_appends[i], StringComparison.Ordinal);
         return isUnobserved;
     }
 
-    // With appends, a state may lead to all values that begin with it. Without, it meets only the demand for its own text.
+    // Lists the demands that a state can meet without another put. With appends, these are all values that start with its text. Without
+    // appends, it is at most the value that equals its text, which sorts first in the range.
     private ArraySegment<int> DemandsAfter(int state)
     {
         var (first, end, length) = _states[state];
@@ -156,18 +175,20 @@ internal sealed class KvAutomaton : Automaton
         return new ArraySegment<int>(_demandOfValue, first, first < end && _values[first].Length == length ? 1 : 0);
     }
 
-    /// <summary>Returns the state after a text is appended to a beginning.</summary>
+    /// <summary>Returns the state that results from appending a text to a prefix.</summary>
     private int After(Prefix prefix, string text)
     {
         int length = prefix.Length + text.Length;
         int first = FindBound(prefix, text, skipsMatches: false);
         if (first == prefix.End || string.CompareOrdinal(_values[first], prefix.Length, text, 0, text.Length) != 0) return OtherText;
         if (_values[first].Length == length) return StateOfValue(first);
-        return StateOfPartial(new Prefix(first, FindBound(prefix with { First = first }, text, skipsMatches: true), length));
+        return InternPartialState(new Prefix(first, FindBound(prefix with { First = first }, text, skipsMatches: true), length));
     }
 
-    /// <summary>Finds the first value of a range whose text after the beginning is not less than the given text.</summary>
-    /// <param name="skipsMatches">Whether to go past the values that continue with that text.</param>
+    /// <summary>Finds, in the prefix's range, the lower bound of the values that continue with the text, or the upper bound if
+    /// <paramref name="skipsMatches"/> is true.</summary>
+    /// <returns>An index into the values. If no value continues with the text, it is the index at which such a value would be
+    /// inserted.</returns>
     private int FindBound(Prefix prefix, string text, bool skipsMatches)
     {
         int low = prefix.First;
@@ -183,7 +204,7 @@ internal sealed class KvAutomaton : Automaton
         return low;
     }
 
-    private int StateOfPartial(Prefix prefix)
+    private int InternPartialState(Prefix prefix)
     {
         if (_partialStates.TryGetValue(prefix, out int number)) return number;
         _partialStates.Add(prefix, number = _states.Count);
@@ -191,6 +212,6 @@ internal sealed class KvAutomaton : Automaton
         return number;
     }
 
-    /// <summary>The first <c>Length</c> letters of the values from index <c>First</c> to just before <c>End</c>.</summary>
+    /// <summary>The first <c>Length</c> characters of the values from index <c>First</c> up to, but not including, <c>End</c>.</summary>
     private readonly record struct Prefix(int First, int End, int Length);
 }

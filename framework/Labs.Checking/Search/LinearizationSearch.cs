@@ -1,32 +1,33 @@
 namespace Labs.Checking.Search;
 
-/// <summary>
-/// Looks for a legal order of one key's operations, in which each comes after those that returned before its call.
-/// </summary>
+/// <summary>Decides whether one key's history is linearizable, by searching for a sequential order of its operations that the model allows,
+/// and in which each operation comes after those that returned before it was called.</summary>
 /// <remarks>
-/// <para>
-/// This is the depth-first search of J. Wing and C. Gong, 'Testing and verifying concurrent objects', 1993: the next operation must have
-/// been called before any of the remaining ones returned. As in G. Lowe, 'Testing for linearizability', 2017, no configuration is entered
-/// twice. A configuration is the state, the <i>frontier</i>, and a bit for each operation that is done and still runs. The frontier is the
-/// number of operations that are done without a gap, in the order of their returns.
-/// </para>
-/// <para>
-/// For example, put(1) runs from time 0 to 9, and a get that returns 1 from 2 to 4. The get returns first, so it is <i>due</i>. It
-/// doesn't fit the initial state, but the put was called in time, so the search does the put, and then the get.
-/// </para>
-/// <para>
-/// Shortcuts keep the search small, and must never change the verdict; each is explained where it is taken. A <i>blind</i> write leads to
-/// the same state from every other, an <i>unobserved</i> write is one that no read will see, and an <i>optional</i> operation may not have
-/// happened. The order of the steps matters, because it decides the evidence, and the number of states that counts against the limit.
-/// </para>
+/// <para>This is the depth-first search of J. Wing and C. Gong, 'Testing and verifying concurrent objects', 1993. It builds the order one
+/// operation at a time; an operation in the order is <i>done</i>. Of the remaining operations, the first to return is <i>due</i>, and only
+/// operations that were called by the time it returned can be done next. For example, put(1) runs from time 0 to 9, and a get that returns
+/// 1 runs from 2 to 4. The get is due. It doesn't fit the initial state, but the put was called in time, so the search does the put, and
+/// then the get.</para>
+/// <para>As in G. Lowe, 'Testing for linearizability', 2017, no <i>configuration</i> is entered twice. A configuration is the model's state
+/// and the set of done operations. That set is stored as the <i>frontier</i>, which counts the operations that returned before the due one,
+/// and a bit for each other operation that is done.</para>
+/// <para>Pruning rules keep the search small, and must never change the verdict. Each is explained where it is applied, in these terms. A
+/// <i>blind</i> write, such as a put, always leads to the same state. An <i>unobserved</i> write is one whose effect no read has seen;
+/// it leads to the automaton's unobserved state. An <i>optional</i> operation may never have taken effect, so the search may <i>drop</i>
+/// it. A <i>dead end</i> is a state from which <see cref="LookAhead"/> can tell that a remaining operation will never fit.</para>
+/// <para>The order in which steps are tried matters, too. It decides which order is reported as the evidence of a violation, and how many
+/// configurations count against the limit.</para>
 /// </remarks>
 internal sealed class LinearizationSearch : IDisposable
 {
     private readonly Problem _problem;
+
+    // What each class of equal operations does to the state, indexed by Problem.Class.
     private readonly StepClass[] _classes;
+
     private readonly int _unobservedState;
     private readonly ConfigurationSet _seen;
-    private Configuration _now;
+    private Configuration _current;
     private SearchPath _path;
 
     /// <summary>Prepares a search that can enter at most <paramref name="statesMax"/> configurations.</summary>
@@ -35,7 +36,7 @@ internal sealed class LinearizationSearch : IDisposable
         _problem = problem;
         _classes = [.. problem.Automaton.Classes];
         _unobservedState = problem.Automaton.UnobservedState;
-        _now = new Configuration(problem, _classes);
+        _current = new Configuration(problem, _classes);
         _seen = new ConfigurationSet(problem.Words + 1, limit);
         _path = new SearchPath(_seen, problem.Words, limit, statesMax);
     }
@@ -43,37 +44,38 @@ internal sealed class LinearizationSearch : IDisposable
     /// <summary>The number of visited configurations.</summary>
     public int States => _seen.Count;
 
-    /// <summary>The number of returned operations in the longest legal order, after the search.</summary>
-    /// <remarks>They are counted in the order of their returns, up to the first gap.</remarks>
-    public int Reached => _now.Longest.Frontier;
+    /// <summary>After the search, the furthest frontier that it reached: the number of operations, in the order of their returns, that a
+    /// legal order covers without a gap.</summary>
+    public int Reached => _current.Longest.Frontier;
 
-    /// <summary>The longest legal order, after the search; if it is complete, it has all operations that must have happened.</summary>
-    public Operation[] Order => [.. _now.Longest.Operations.Select(operation => _problem.Operations[operation])];
+    /// <summary>After the search, the legal order that got furthest. If the search succeeded, this order has every operation that must have
+    /// taken effect.</summary>
+    public Operation[] Order => [.. _current.Longest.Operations.Select(operation => _problem.Operations[operation])];
 
-    /// <summary>Looks for an order.</summary>
-    /// <returns>Whether there is one.</returns>
+    /// <summary>Runs the search, and returns whether a legal order exists.</summary>
     /// <exception cref="SearchLimitException">The search reached a limit before it could decide.</exception>
     public bool Run()
     {
-        _now.At.State = _problem.Automaton.Initial;
+        _current.At.State = _problem.Automaton.Initial;
         DoAllThatKeepState();
-        bool isFound = _now.IsComplete || (_now.LookAhead.MayMeetDemands(_now.At.State) && Descend());
-        _now.Longest.KeepIfLonger(_now.At.Frontier, _now.At.Done);
+        bool isFound = _current.IsComplete || (_current.LookAhead.MayMeetDemands(_current.At.State) && Descend());
+        _current.Longest.KeepIfLonger(_current.At.Frontier, _current.At.Done);
         return isFound;
     }
 
     public void Dispose() => _seen.Dispose();
 
-    // The depth-first loop. A method that tries a step and returns false has left the last entered configuration in place.
+    // The depth-first loop, with _path as its stack. Invariant: at the start of each iteration, _current equals the configuration on top of
+    // the stack. So a method that tries a step must undo its changes before it returns false.
     private bool Descend()
     {
-        _path.TryEnter(_now);
+        _path.TryEnter(_current);
         while (!_path.IsEmpty)
         {
             if (TryNextStep())
             {
-                if (_now.IsComplete) return true;
-                if (!_path.TryEnter(_now)) Backtrack();
+                if (_current.IsComplete) return true;
+                if (!_path.TryEnter(_current)) Backtrack();
             }
             else
             {
@@ -85,20 +87,20 @@ internal sealed class LinearizationSearch : IDisposable
         return false;
     }
 
-    /// <summary>Takes the next untried step from the last entered configuration.</summary>
-    /// <returns>Whether there is one that isn't a dead end.</returns>
+    /// <summary>Takes the next untried step from the configuration on top of the stack, whose frame remembers where to resume.</summary>
+    /// <returns>False if all remaining steps are illegal or pruned.</returns>
     private bool TryNextStep()
     {
         ref var frame = ref _path.Last;
         if (frame.Phase == SearchPhase.Writes)
         {
-            if (TryRestOfRing(ref frame.Cursor, _now.WritesHead)) return true;
-            (frame.Phase, frame.Cursor) = (SearchPhase.OptionalOperations, _now.Next(_now.OptionalHead));
+            if (TryRestOfRing(ref frame.Cursor, _current.WritesHead)) return true;
+            (frame.Phase, frame.Cursor) = (SearchPhase.OptionalOperations, _current.Next(_current.OptionalHead));
         }
 
         if (frame.Phase == SearchPhase.OptionalOperations)
         {
-            if (TryRestOfRing(ref frame.Cursor, _now.OptionalHead)) return true;
+            if (TryRestOfRing(ref frame.Cursor, _current.OptionalHead)) return true;
             frame.Phase = SearchPhase.UnobservedWrites;
         }
 
@@ -114,13 +116,15 @@ internal sealed class LinearizationSearch : IDisposable
         return TryDropDue();
     }
 
+    // The remaining operations are kept in circular lists (rings), one for each kind, and sorted by call time. This tries a ring's
+    // operations from the cursor on, until one can be done, or the rest were called too late to be next.
     private bool TryRestOfRing(ref int cursor, int head)
     {
-        long dueReturn = _problem.Return[_now.Due];
+        long dueReturn = _problem.Return[_current.Due];
         while (cursor != head && _problem.Call[cursor] <= dueReturn)
         {
             int operation = cursor;
-            cursor = _now.Next(operation);
+            cursor = _current.Next(operation);
             if (TryDo(operation)) return true;
         }
 
@@ -133,51 +137,54 @@ internal sealed class LinearizationSearch : IDisposable
         int classId = _problem.Class[operation];
         bool isBlind = _classes[classId].Rule == StepRule.Always;
 
-        // If nobody reads an optional write before it is overwritten, the order without it is legal, too.
-        if (isBlind && _now.At.HasUnreadOptionalWrite) return false;
+        // Don't overwrite an optional write that no read has seen. If that order is legal, so is the order without the optional write.
+        if (isBlind && _current.At.HasUnreadOptionalWrite) return false;
         int next = StateAfter(operation);
         if (next == Automaton.Illegal) return false;
         bool isOptional = _problem.IsOptional[operation];
         if (isOptional && HelpsNoRead(classId, next)) return false;
-        if (_now.LookAhead.IsDeadEnd(next, classId)) return false;
+        if (_current.LookAhead.IsDeadEnd(next, classId)) return false;
 
-        // Unobserved writes do no harm just before they are overwritten. They may complete the order, if this write never returned.
+        // Unobserved writes are harmless just before a blind write overwrites them, so do them here. They may already complete the order,
+        // if the blind write never returned and so need not be in it.
         if (isBlind) DoUnobservedWrites();
-        if (_now.IsComplete) return true;
-        _now.MarkDone(operation);
+        if (_current.IsComplete) return true;
+        _current.MarkDone(operation);
         return TryMoveTo(next, hasUnreadOptionalWrite: isOptional);
     }
 
-    // An operation's twin is an equal one that was called and returned no later. If a legal order has the twin second, the two can be
-    // swapped. So it is enough to try the twin first.
-    private bool WaitsForTwin(int operation) => _problem.Twin[operation] is >= 0 and int twin && !_now.IsDone(twin);
+    // An operation's twin is an equal operation that was called no later and returned no later. If a legal order has the twin second, the
+    // two can be swapped. So it is enough to try the orders that have the twin first.
+    private bool WaitsForTwin(int operation) => _problem.Twin[operation] is >= 0 and int twin && !_current.IsDone(twin);
 
-    // An optional operation that keeps the state, or that no read will see, can as well be dropped.
-    private bool HelpsNoRead(int classId, int next) => next == _now.At.State || _problem.Automaton.IsUnobservedWrite(classId);
+    // An optional operation that leaves the state unchanged, or that no read has seen, may as well be left out.
+    private bool HelpsNoRead(int classId, int next) => next == _current.At.State || _problem.Automaton.IsUnobservedWrite(classId);
 
-    // Unobserved writes are also tried as a separate step, because there may be no blind write to put them before.
+    // Does all unobserved writes that can be next, as a single step. TryDo does them before a blind write, but there may be none.
     private bool TryUnobservedWrites()
     {
-        int first = _now.Next(_now.UnobservedHead);
-        if (first == _now.UnobservedHead || !CanBeNext(first)) return false;
-        if (_now.At.HasUnreadOptionalWrite || !_now.LookAhead.MayMeetDemands(_unobservedState)) return false;
+        int first = _current.Next(_current.UnobservedHead);
+        if (first == _current.UnobservedHead || !CanBeNext(first)) return false;
+        // As in TryDo, don't overwrite an optional write that no read has seen.
+        if (_current.At.HasUnreadOptionalWrite || !_current.LookAhead.MayMeetDemands(_unobservedState)) return false;
         DoUnobservedWrites();
         return TryMoveTo(_unobservedState, hasUnreadOptionalWrite: false);
     }
 
-    // An optional operation is dropped only when the others can't wait for it any longer.
+    // An optional operation is dropped only when it is due, because only then does it hold up other operations.
     private bool TryDropDue()
     {
-        if (!_problem.IsOptional[_now.Due]) return false;
-        _now.MarkDone(_now.Due, isDropped: true);
-        return TryMoveTo(_now.At.State, _now.At.HasUnreadOptionalWrite);
+        if (!_problem.IsOptional[_current.Due]) return false;
+        _current.MarkDone(_current.Due, isDropped: true);
+        return TryMoveTo(_current.At.State, _current.At.HasUnreadOptionalWrite);
     }
 
-    /// <summary>Completes a step with the reads that fit its state, or takes the step back if that state is a dead end.</summary>
+    /// <summary>Finishes a step whose operations are already marked as done: sets the new state and does the reads that fit it, or undoes
+    /// the step if that state is a dead end.</summary>
     private bool TryMoveTo(int state, bool hasUnreadOptionalWrite)
     {
-        (_now.At.State, _now.At.HasUnreadOptionalWrite) = (state, hasUnreadOptionalWrite);
-        if (_now.LookAhead.MayMeetDemands(state))
+        (_current.At.State, _current.At.HasUnreadOptionalWrite) = (state, hasUnreadOptionalWrite);
+        if (_current.LookAhead.MayMeetDemands(state))
         {
             DoAllThatKeepState();
             return true;
@@ -187,23 +194,24 @@ internal sealed class LinearizationSearch : IDisposable
         return false;
     }
 
-    // A read that fits the state is done immediately, because any order that has it later can also have it here. The same goes for
-    // unobserved writes that don't change the state.
+    // A read that can be next and fits the state is done immediately, without branching, because any legal order that has it later can also
+    // have it here. The same goes for unobserved writes, if the state is the unobserved state already.
     private void DoAllThatKeepState()
     {
-        if (_now.At.State == _unobservedState) DoUnobservedWrites();
-        if (_now.IsComplete) return;
-        long dueReturn = _problem.Return[_now.Due];
-        int operation = _now.Next(_now.ReadsHead);
-        while (operation != _now.ReadsHead && _problem.Call[operation] <= dueReturn)
+        if (_current.At.State == _unobservedState) DoUnobservedWrites();
+        if (_current.IsComplete) return;
+        long dueReturn = _problem.Return[_current.Due];
+        int operation = _current.Next(_current.ReadsHead);
+        while (operation != _current.ReadsHead && _problem.Call[operation] <= dueReturn)
         {
-            int following = _now.Next(operation);
+            int following = _current.Next(operation);
             if (StateAfter(operation) != Automaton.Illegal)
             {
-                _now.MarkDone(operation);
-                _now.At.HasUnreadOptionalWrite = false;
-                if (_now.IsComplete) return;
-                dueReturn = _problem.Return[_now.Due];
+                _current.MarkDone(operation);
+                _current.At.HasUnreadOptionalWrite = false;
+                if (_current.IsComplete) return;
+                // If this read was due, a later operation is due instead, which may let more reads be next.
+                dueReturn = _problem.Return[_current.Due];
             }
 
             operation = following;
@@ -212,18 +220,19 @@ internal sealed class LinearizationSearch : IDisposable
 
     private void DoUnobservedWrites()
     {
-        int operation = _now.Next(_now.UnobservedHead);
-        while (operation != _now.UnobservedHead && !_now.IsComplete && CanBeNext(operation))
+        int operation = _current.Next(_current.UnobservedHead);
+        while (operation != _current.UnobservedHead && !_current.IsComplete && CanBeNext(operation))
         {
-            int following = _now.Next(operation);
-            _now.MarkDone(operation);
+            int following = _current.Next(operation);
+            _current.MarkDone(operation);
             operation = following;
         }
     }
 
-    // No operation can come before one that had returned before its call.
-    private bool CanBeNext(int operation) => _problem.Call[operation] <= _problem.Return[_now.Due];
+    // An operation can't be next while one that returned before its call remains. Equal times count as concurrent.
+    private bool CanBeNext(int operation) => _problem.Call[operation] <= _problem.Return[_current.Due];
 
+    // Returns Automaton.Illegal if the operation can't have had its result in the current state.
     private int StateAfter(int operation)
     {
         int classId = _problem.Class[operation];
@@ -231,12 +240,12 @@ internal sealed class LinearizationSearch : IDisposable
         return step.Rule switch
         {
             StepRule.Always => step.Next,
-            StepRule.If => _now.At.State == step.Needs ? step.Next : Automaton.Illegal,
-            StepRule.Unless => _now.At.State != step.Needs ? _now.At.State : Automaton.Illegal,
-            _ => _problem.Automaton.Step(_now.At.State, classId),
+            StepRule.If => _current.At.State == step.Needs ? step.Next : Automaton.Illegal,
+            StepRule.Unless => _current.At.State != step.Needs ? _current.At.State : Automaton.Illegal,
+            _ => _problem.Automaton.Step(_current.At.State, classId),
         };
     }
 
-    /// <summary>Returns to the last configuration that was entered.</summary>
-    private void Backtrack() => _now.ReturnTo(_path.Last.At, _path.LastMask);
+    /// <summary>Restores the configuration on top of the stack.</summary>
+    private void Backtrack() => _current.ReturnTo(_path.Last.At, _path.LastMask);
 }

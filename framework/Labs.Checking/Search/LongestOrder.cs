@@ -1,7 +1,10 @@
 namespace Labs.Checking.Search;
 
-/// <summary>The longest legal order that a search has found so far. If the history is illegal, this is the evidence.</summary>
-/// <param name="trail">The search's present order, which the search keeps changing.</param>
+/// <summary>Keeps a copy of the legal order of operations with which a linearizability search has got furthest.</summary>
+/// <remarks>If the history is not linearizable, the report shows this order and the operation that can't follow it. The search keeps
+/// extending and undoing its current order, the <i>trail</i>, so each new record copies only the part that has changed since the
+/// last.</remarks>
+/// <param name="trail">The search's own array, which it changes in place.</param>
 internal sealed class LongestOrder(TrailEntry[] trail)
 {
     private readonly TrailEntry[] _entries = new TrailEntry[trail.Length];
@@ -10,10 +13,11 @@ internal sealed class LongestOrder(TrailEntry[] trail)
     // The number of entries at the start that still equal those of the trail, and so need not be copied again.
     private int _sharedLength;
 
-    /// <summary>The order's <see cref="Position.Frontier"/>, by which orders are compared.</summary>
+    /// <summary>How far the order got: the number of operations, in the order of their returns, that it covers without a gap. Orders are
+    /// compared by this <see cref="Position.Frontier"/>, and not by their lengths.</summary>
     public int Frontier { get; private set; }
 
-    /// <summary>The numbers of its operations, without the dropped ones.</summary>
+    /// <summary>The order, as indexes into <see cref="Problem.Operations"/>, without the dropped operations.</summary>
     public IEnumerable<int> Operations => _entries.Take(_length).Where(entry => !entry.IsDropped).Select(entry => entry.Operation);
 
     public void KeepIfLonger(int frontier, int trailLength)
@@ -24,9 +28,9 @@ internal sealed class LongestOrder(TrailEntry[] trail)
         _length = _sharedLength = trailLength;
     }
 
-    /// <summary>Must be called whenever the search has taken back operations.</summary>
+    /// <summary>Must be called whenever the search has backtracked, or the next copy would keep stale entries.</summary>
     public void TrailWasCutTo(int trailLength) => _sharedLength = Math.Min(_sharedLength, trailLength);
 }
 
-/// <summary>An operation that the search has done, or has dropped because it may not have happened.</summary>
+/// <summary>An operation that the search has put in its order, or has <i>dropped</i> by assuming that it never took effect.</summary>
 internal readonly record struct TrailEntry(int Operation, bool IsDropped);

@@ -2,21 +2,29 @@ using System.Numerics;
 
 namespace Labs.Checking.Search;
 
-/// <summary>Recognizes a dead end long before the search reaches the operation that can't be done.</summary>
-/// <remarks>For example, a remaining get has returned "a", so it <i>demands</i> that value. Once the last put that <i>produces</i> "a" is
-/// done, the demand is <i>unsupplied</i>: only the present state can still lead to it. So a put of "b" before that get is a dead
-/// end.</remarks>
+/// <summary>Prunes the linearizability search, by recognizing a dead end long before the search reaches the operation that won't
+/// fit.</summary>
+/// <remarks>
+/// <para>Suppose that a get that is not yet in the search's order returned "a". That get <i>demands</i> the value "a", and each put of "a"
+/// <i>produces</i> it. Once the last such put is in the order, the demand is <i>unsupplied</i>: only the current state can still lead to
+/// it. So doing a put of "b" before that get is a dead end.</para>
+/// <para>The <see cref="Automaton"/> defines and numbers the demands, and this class counts their remaining demanders and producers.
+/// Missing a dead end only costs time, but a false dead end could reject a correct history.</para>
+/// </remarks>
 internal sealed class LookAhead
 {
-    // If each demand is a state, no state meets two. Otherwise, the automaton gives the first numbers to those that must be met soonest.
-    // Checking too few can only miss a dead end.
+    // Checking two unsupplied demands is a cheap approximation of checking all. It is exact if each demand is a single state, as for a
+    // register, because no state meets two. Other automata give the lowest numbers to the demands that must be met soonest.
     private const int CheckedDemandsMax = 2;
 
     private readonly Automaton _automaton;
+
+    // For each class of equal operations, its demand (or NoDemand), and the demands that it produces.
     private readonly int[] _demandOf;
     private readonly ArraySegment<int>[] _producedBy;
 
-    // For each demand, the number of remaining operations that have it and are not optional, and the number of those that produce it.
+    // For each demand, how many remaining operations have it, and how many produce it. An optional operation may never have taken effect,
+    // so it counts as a producer, but not as a demander.
     private readonly int[] _demanders;
     private readonly int[] _producers;
 
@@ -41,21 +49,24 @@ internal sealed class LookAhead
         for (int demand = 0; demand < _demanders.Length; demand++) UpdateUnsupplied(demand);
     }
 
-    /// <summary>Removes an operation that was done, or can no longer be done.</summary>
-    public void Remove(int classId, bool isOptional) => Change(classId, isOptional, -1);
+    /// <summary>Stops counting an operation that the search has put in its order, or has dropped.</summary>
+    public void Remove(int classId, bool isOptional) => AdjustCounts(classId, isOptional, -1);
 
-    public void Restore(int classId, bool isOptional) => Change(classId, isOptional, 1);
+    /// <summary>Undoes <see cref="Remove"/> when the search backtracks.</summary>
+    public void Restore(int classId, bool isOptional) => AdjustCounts(classId, isOptional, 1);
 
-    /// <summary>Whether a step that has not been removed yet would lead to a dead end.</summary>
-    /// <remarks>A step with a demand is not judged: its own demand still counts here, although the step meets it.</remarks>
+    /// <summary>Whether doing an operation of the given class, which leads to <paramref name="state"/>, would be a dead end.</summary>
+    /// <remarks>This is asked before <see cref="Remove"/>. So the answer is always false for an operation that has a demand: its own demand
+    /// is still counted, and might look impossible to meet from the state after it.</remarks>
     public bool IsDeadEnd(int state, int classId) => _demandOf[classId] == Automaton.NoDemand && !MayMeetDemands(state);
 
-    /// <summary>Whether a state may lead to the unsupplied demands; false only if it certainly does not.</summary>
+    /// <summary>Whether all unsupplied demands might still be met from a state. False is certain, but true is not.</summary>
     public bool MayMeetDemands(int state)
     {
         int checkedCount = 0;
         for (int word = 0; word < _unsupplied.Length; word++)
         {
+            // Visit the set bits from the lowest up. "rest &= rest - 1" clears the lowest.
             for (ulong rest = _unsupplied[word]; rest != 0; rest &= rest - 1)
             {
                 if (!_automaton.CanLeadTo(state, (word * 64) + BitOperations.TrailingZeroCount(rest))) return false;
@@ -67,24 +78,25 @@ internal sealed class LookAhead
         return true;
     }
 
-    private void Change(int classId, bool isOptional, int by)
+    private void AdjustCounts(int classId, bool isOptional, int delta)
     {
         int demanded = isOptional ? Automaton.NoDemand : _demandOf[classId];
         if (demanded != Automaton.NoDemand)
         {
-            _demanders[demanded] += by;
+            _demanders[demanded] += delta;
             UpdateUnsupplied(demanded);
         }
 
         foreach (int demand in _producedBy[classId].AsSpan())
         {
-            _producers[demand] += by;
+            _producers[demand] += delta;
             UpdateUnsupplied(demand);
         }
     }
 
     private void UpdateUnsupplied(int demand)
     {
+        // A shift of a ulong uses only the low 6 bits of its count, so this is bit (demand % 64) of word (demand / 64).
         ulong bit = 1UL << demand;
         if (_demanders[demand] > 0 && _producers[demand] == 0) _unsupplied[demand >> 6] |= bit;
         else _unsupplied[demand >> 6] &= ~bit;

@@ -1,6 +1,9 @@
 namespace Labs.Checking.Search;
 
-/// <summary>One key's operations in the form that the search needs: arrays of numbers, in the order of the calls.</summary>
+/// <summary>The input of a <see cref="LinearizationSearch"/>: one key's operations, with what the search needs to know about them
+/// precomputed in flat arrays.</summary>
+/// <remarks>An operation is identified by its index in <see cref="Operations"/>, which is sorted by call time. The other arrays use the
+/// same index, except for <see cref="ByReturn"/>, which lists such indexes.</remarks>
 internal sealed class Problem
 {
     /// <summary>The return time of an operation that never returned.</summary>
@@ -12,7 +15,7 @@ internal sealed class Problem
     {
         // A read that never returned has no result to check.
         Operations = [.. operations.Where(operation => operation.Return is not null || !operation.IsRead)];
-        if (!IsInOrder(Operations)) Operations = [.. Operations.OrderBy(operation => operation.Call)];
+        if (!IsSortedByCall(Operations)) Operations = [.. Operations.OrderBy(operation => operation.Call)];
         Count = Operations.Length;
         Automaton = model.Compile(Operations, limit);
         Call = new long[Count];
@@ -20,66 +23,77 @@ internal sealed class Problem
         IsOptional = new bool[Count];
         for (int i = 0; i < Count; i++)
             (Call[i], Return[i], IsOptional[i]) = (Operations[i].Call, Operations[i].Return ?? Never, Operations[i].IsUncertain);
-        ByReturn = InOrder(Return, [.. Enumerable.Range(0, Count).Where(i => Operations[i].Return is not null)]);
+        ByReturn = SortByTime(Return, [.. Enumerable.Range(0, Count).Where(i => Operations[i].Return is not null)]);
         (Slot, Words) = AssignSlots();
-        Twin = Twins();
+        Twin = FindTwins();
     }
 
-    private Problem(Problem original, int returned)
+    // Builds a Prefix. The history is cut off at the last included return: operations called later are left out, and those still running
+    // become optional operations that never returned.
+    private Problem(Problem original, int returnCount)
     {
-        long end = original.Return[original.ByReturn[returned - 1]];
+        long cutoff = original.Return[original.ByReturn[returnCount - 1]];
         (Operations, Automaton, Call) = (original.Operations, original.Automaton, original.Call);
-        int called = Array.FindIndex(Call, call => call > end);
-        Count = called < 0 ? original.Count : called;
-        ByReturn = original.ByReturn[..returned];
+        int firstExcluded = Array.FindIndex(Call, call => call > cutoff);
+        Count = firstExcluded < 0 ? original.Count : firstExcluded;
+        ByReturn = original.ByReturn[..returnCount];
         Return = new long[Count];
         IsOptional = new bool[Count];
         Array.Fill(Return, Never);
         Array.Fill(IsOptional, true);
         foreach (int i in ByReturn) (Return[i], IsOptional[i]) = (original.Return[i], original.IsOptional[i]);
         (Slot, Words) = AssignSlots();
-        Twin = Twins();
+        Twin = FindTwins();
     }
 
     /// <summary>The operations, in the order of their calls.</summary>
     public Operation[] Operations { get; }
 
+    /// <summary>The number of operations. Use this instead of an array's length, because a <see cref="Prefix"/> shares some longer arrays
+    /// with the whole history.</summary>
     public int Count { get; }
 
     /// <summary>The model, compiled for the operations.</summary>
     public Automaton Automaton { get; }
 
-    /// <summary>Each operation's class.</summary>
+    /// <summary>Each operation's index in <see cref="Automaton.Classes"/>. Operations of one class act on the model in the same way, such
+    /// as all gets that returned "a".</summary>
     public int[] Class => Automaton.ClassOf;
 
+    /// <summary>The time of each operation's call.</summary>
     public long[] Call { get; }
 
     /// <summary>The time of each operation's return, or <see cref="Never"/>.</summary>
     public long[] Return { get; }
 
-    /// <summary>Whether each operation is optional, because it may not have happened.</summary>
+    /// <summary>Whether each operation may never have taken effect, so that the search may leave it out.</summary>
     public bool[] IsOptional { get; }
 
     /// <summary>The operations that returned, in the order of their returns.</summary>
     public int[] ByReturn { get; }
 
-    /// <summary>A number for each operation, which differs from those of all concurrent operations.</summary>
+    /// <summary>Each operation's bit in the mask with which the search records which of the running operations it has put in its
+    /// order.</summary>
+    /// <remarks>Concurrent operations have different slots, but slots are reused after a return. So the mask grows with the concurrency,
+    /// and not with the length of the history.</remarks>
     public int[] Slot { get; }
 
-    /// <summary>The number of words that have a bit for each slot.</summary>
+    /// <summary>The number of 64-bit words in a mask with a bit for each slot.</summary>
     public int Words { get; }
 
-    /// <summary>For each operation, an equal one that can always go first; -1 if there is none.</summary>
-    /// <remarks>If a legal order has the two in reverse, they can be swapped.</remarks>
+    /// <summary>For each operation, an earlier operation of the same class that can always be ordered before it; -1 if none was
+    /// found.</summary>
+    /// <remarks>If a legal order has the two in reverse, they can be swapped. So the search need not try both orders.</remarks>
     public int[] Twin { get; }
 
-    /// <summary>Returns the history up to the return of an operation.</summary>
-    /// <remarks>An operation that was still running may have taken effect or not. If it did, it had the result that it returned
-    /// later.</remarks>
-    /// <param name="returned">The number of operations that have returned, from 1.</param>
+    /// <summary>Returns the history up to the return of an operation, which helps to find the first operation that makes it
+    /// illegal.</summary>
+    /// <remarks>An operation that was still running at that time may or may not have taken effect. If it did, it had the result that it
+    /// returned later.</remarks>
+    /// <param name="returned">How many operations of <see cref="ByReturn"/> to include; at least 1.</param>
     public Problem Prefix(int returned) => new(this, returned);
 
-    private static bool IsInOrder(Operation[] operations)
+    private static bool IsSortedByCall(Operation[] operations)
     {
         for (int i = 1; i < operations.Length; i++)
         {
@@ -89,8 +103,9 @@ internal sealed class Problem
         return true;
     }
 
-    // If two operations returned at the same time, the one that was called first comes first.
-    private static int[] InOrder(long[] times, int[] operations)
+    // Sorts the operations in place by the given times. Array.Sort is not stable, so each run of equal times is then sorted by index, which
+    // puts the operation that was called first in front.
+    private static int[] SortByTime(long[] times, int[] operations)
     {
         long[] keys = Array.ConvertAll(operations, i => times[i]);
         Array.Sort(keys, operations);
@@ -103,33 +118,37 @@ internal sealed class Problem
         return operations;
     }
 
+    // Greedy interval colouring: each operation reuses the slot of an operation that returned strictly before its call, if one is free.
     private (int[] Slot, int Words) AssignSlots()
     {
         int[] slot = new int[Count];
-        int[] free = new int[Count];
-        int frees = 0;
+        int[] freeSlots = new int[Count];
+        int freeCount = 0;
         int returned = 0;
-        int slots = 0;
+        int slotCount = 0;
         for (int i = 0; i < Count; i++)
         {
-            for (; returned < ByReturn.Length && Return[ByReturn[returned]] < Call[i]; returned++) free[frees++] = slot[ByReturn[returned]];
-            slot[i] = frees > 0 ? free[--frees] : slots++;
+            for (; returned < ByReturn.Length && Return[ByReturn[returned]] < Call[i]; returned++)
+                freeSlots[freeCount++] = slot[ByReturn[returned]];
+            slot[i] = freeCount > 0 ? freeSlots[--freeCount] : slotCount++;
         }
 
-        return (slot, Math.Max(1, (slots + 63) / 64));
+        return (slot, Math.Max(1, (slotCount + 63) / 64));
     }
 
-    private int[] Twins()
+    private int[] FindTwins()
     {
         int[] twin = new int[Count];
-        int[] last = new int[Automaton.Classes.Count];
-        Array.Fill(last, -1);
+        int[] lastOfClass = new int[Automaton.Classes.Count];
+        Array.Fill(lastOfClass, -1);
         for (int i = 0; i < Count; i++)
         {
-            int before = last[Class[i]];
-            bool goesFirst = before >= 0 && Return[before] <= Return[i] && (!IsOptional[before] || IsOptional[i]);
-            twin[i] = goesFirst ? before : -1;
-            last[Class[i]] = i;
+            int previous = lastOfClass[Class[i]];
+            // The only candidate is the previous operation of the same class. It must also return no later. And a mandatory operation must
+            // not wait for an optional one, which the search may leave out.
+            bool goesFirst = previous >= 0 && Return[previous] <= Return[i] && (!IsOptional[previous] || IsOptional[i]);
+            twin[i] = goesFirst ? previous : -1;
+            lastOfClass[Class[i]] = i;
         }
 
         return twin;

@@ -1,48 +1,59 @@
 namespace Labs.Checking.Search;
 
-/// <summary>A register's states: one for each value that is read or expected, and one for all others.</summary>
+/// <summary>Models a register with read, write and compare-and-set for the linearizability search, with as few states as the history
+/// allows.</summary>
+/// <remarks>Each value that a read returned or a compare-and-set expected is a state. No operation can tell the other values apart, so they
+/// share one more state, which has the highest number. This class must allow the same steps as <see cref="RegisterModel.Apply"/>, which
+/// replays operations to explain a violation.</remarks>
 internal sealed class RegisterAutomaton : Automaton
 {
-    private readonly Dictionary<(bool IsNull, string Text), int> _values = [];
-    private readonly int[] _states;
+    // A register can hold null, but a dictionary key can't be null, hence the pair.
+    private readonly Dictionary<(bool IsNull, string Text), int> _stateOfValue = [];
+
+    // An operation that is legal in only one state "demands" that state (see LookAhead), and a demand has the same number as its state.
+    // This array holds 0, 1, 2, ..., so that Produces can return a slice of it without allocating.
+    private readonly int[] _demands;
 
     public RegisterAutomaton(IReadOnlyList<Operation> operations)
     {
         foreach (var operation in operations)
         {
-            if (operation.Kind == OperationKind.Read) _values.TryAdd(Key(operation.Value), _values.Count);
-            if (operation.Kind == OperationKind.Cas) _values.TryAdd(Key(operation.Expected), _values.Count);
+            if (operation.Kind == OperationKind.Read) _stateOfValue.TryAdd(Key(operation.Value), _stateOfValue.Count);
+            if (operation.Kind == OperationKind.Cas) _stateOfValue.TryAdd(Key(operation.Expected), _stateOfValue.Count);
         }
 
         Initial = State(null);
-        DemandCount = _values.Count;
-        _states = [.. Enumerable.Range(0, _values.Count)];
-        // A refused compare-and-set is legal with every value except the expected one. So the state for all other values allows more than
-        // that one, and can't be the UnobservedState.
+        DemandCount = _stateOfValue.Count;
+        _demands = [.. Enumerable.Range(0, _stateOfValue.Count)];
+        // The UnobservedState must allow only what every other state allows, too. The state for all other values usually qualifies. But it
+        // allows a refused compare-and-set, which the state of the expected value does not. Then there is no such state (-1).
         bool hasRefusals = operations.Any(IsRefused);
-        UnobservedState = hasRefusals ? -1 : _values.Count;
-        ClassOf = [.. operations.Select(operation => Number(Class(operation)))];
+        UnobservedState = hasRefusals ? -1 : _stateOfValue.Count;
+        ClassOf = [.. operations.Select(operation => Number(ToStepClass(operation)))];
     }
 
     public override bool CanLeadTo(int state, int demand) => state == demand;
 
     protected override int Demand(int classId) => Classes[classId].Rule == StepRule.If ? Classes[classId].Needs : -1;
 
+    /// <summary>A write or compare-and-set produces the state that it leads to, except the state for all other values, which nothing
+    /// demands.</summary>
     protected override ArraySegment<int> Produces(int classId) =>
-        Classes[classId] is { IsRead: false } set && set.Next < DemandCount ? new ArraySegment<int>(_states, set.Next, 1) : [];
+        Classes[classId] is { IsRead: false } set && set.Next < DemandCount ? new ArraySegment<int>(_demands, set.Next, 1) : [];
 
     private static (bool IsNull, string Text) Key(string? value) => (value is null, value ?? "");
 
     private static bool IsRefused(Operation operation) =>
         operation is { Kind: OperationKind.Cas, Return: not null, Result: OperationResult.Refused };
 
-    private int State(string? value) => _values.GetValueOrDefault(Key(value), _values.Count);
+    private int State(string? value) => _stateOfValue.GetValueOrDefault(Key(value), _stateOfValue.Count);
 
-    private StepClass Class(Operation operation) => operation.Kind switch
+    private StepClass ToStepClass(Operation operation) => operation.Kind switch
     {
         OperationKind.Write => StepClass.Set(State(operation.Value)),
         OperationKind.Read => StepClass.Read(State(operation.Value)),
         _ when IsRefused(operation) => StepClass.ReadUnless(State(operation.Expected)),
+        // A compare-and-set that succeeded or never returned. In the second case, the search may also leave it out.
         _ => StepClass.Swap(State(operation.Expected), State(operation.Value)),
     };
 }

@@ -1,33 +1,48 @@
 namespace Labs.Checking.Search;
 
-/// <summary>The states of a versioned key: each is a version with a value that a get returned for it, or with any other value.</summary>
-/// <remarks>It must allow the same steps as <see cref="VersionedKvModel.Apply"/>, which replays the evidence. A get of "a" with version 3
-/// demands exactly that state. A put with version 3 that was not refused demands any state of that version.</remarks>
+/// <summary>Models a versioned key, with get and conditional put, for the linearizability search.</summary>
+/// <remarks>
+/// <para>A put succeeds only if it names the key's current version, and then increments the version. A state is a version together with a
+/// value that a get returned for that version. No operation can tell the other values of a version apart, so they share one state.</para>
+/// <para>To let the search see dead ends early (<see cref="LookAhead"/>), operations declare <i>demands</i>. A get that returned "a" with
+/// version 3 demands exactly that state. A put that names version 3 and was not refused demands any state with that version. Versions only
+/// grow, so a state with version 4 can meet neither demand.</para>
+/// <para>This class must allow the same steps as <see cref="VersionedKvModel.Apply"/>, which replays operations to explain a
+/// violation.</para>
+/// </remarks>
 internal sealed class VersionedKvAutomaton : Automaton
 {
+    // The state of a key that doesn't exist yet. Its version is 0.
     private const int Missing = 0;
+
+    // Takes the place of the state in a demand that only asks for a version.
     private const int AnyStateOfVersion = -1;
 
     private readonly Dictionary<(long Version, string? Value), int> _states = [];
     private readonly List<long> _versionOfState = [0];
+
+    // The distinct puts. The Detail of a put's StepClass, which Compute receives, is an index into this list.
     private readonly List<PutStep> _puts = [];
     private readonly Dictionary<PutStep, int> _putNumbers = [];
+
+    // The distinct demands in ascending order, and for each class of equal operations, the index of its demand, or NoDemand.
     private readonly List<(long Version, int State)> _demands;
     private readonly int[] _demandOf;
 
     public VersionedKvAutomaton(IReadOnlyList<Operation> operations)
     {
+        // Create the states that gets have seen first, so that the puts can look up whether they lead to one of them.
         foreach (var operation in operations.Where(IsGetOfValue))
         {
             if (_states.TryAdd((operation.Version, operation.Value), _versionOfState.Count)) _versionOfState.Add(operation.Version);
         }
 
         Initial = Missing;
-        ClassOf = [.. operations.Select(operation => Number(Class(operation)))];
+        ClassOf = [.. operations.Select(operation => Number(ToStepClass(operation)))];
         var demands = Classes.Select(FindDemand).ToArray();
-        // Versions only grow, so a state passes the lowest demand first.
+        // The look-ahead checks the lowest-numbered demands first. Sort by version, because the lowest version is the first to be passed.
         _demands = [.. demands.Where(demand => demand is { Version: >= 0 }).Select(demand => demand!.Value).Distinct().Order()];
-        _demandOf = [.. demands.Select(NumberOf)];
+        _demandOf = [.. demands.Select(IndexOfDemand)];
         DemandCount = _demands.Count;
     }
 
@@ -45,7 +60,8 @@ internal sealed class VersionedKvAutomaton : Automaton
         bool hasRightVersion = _versionOfState[state] == put.Version;
         if (put.Result == OperationResult.Ok) return hasRightVersion ? put.Next : Illegal;
 
-        // A refusal says either that the key has another version, or that it doesn't exist.
+        // The put was refused, so the key must have another version than the put named. The result also tells whether the key existed
+        // (Version) or not (NoKey).
         bool exists = state != Missing;
         bool claimsToExist = put.Result == OperationResult.Version;
         return !hasRightVersion && exists == claimsToExist ? state : Illegal;
@@ -54,7 +70,7 @@ internal sealed class VersionedKvAutomaton : Automaton
     private static bool IsGetOfValue(Operation operation) =>
         operation is { Kind: OperationKind.Get, Result: not OperationResult.NoKey };
 
-    // A refused put and a get of a missing key don't need a particular version.
+    // Returns null for a refused put and for a get of a missing key, which declare no demand.
     private (long Version, int State)? FindDemand(StepClass step)
     {
         bool isGet = step.Rule == StepRule.If;
@@ -63,14 +79,17 @@ internal sealed class VersionedKvAutomaton : Automaton
         return isRefusedPut ? null : (_puts[step.Detail].Version, AnyStateOfVersion);
     }
 
-    private int NumberOf((long Version, int State)? demand) => demand is { Version: >= 0 } known ? _demands.BinarySearch(known) : NoDemand;
+    private int IndexOfDemand((long Version, int State)? demand) =>
+        demand is { Version: >= 0 } known ? _demands.BinarySearch(known) : NoDemand;
 
-    private StepClass Class(Operation operation)
+    private StepClass ToStepClass(Operation operation)
     {
         if (operation.Kind == OperationKind.Get)
             return StepClass.Read(IsGetOfValue(operation) ? State(operation.Version, operation.Value) : Missing);
-        bool isDone = operation.IsUncertain || operation.Result == OperationResult.Ok;
-        var put = isDone
+        // A put with an unknown outcome is modelled as a success, since the search also tries leaving it out. A refused put changes
+        // nothing, so it counts as a read.
+        bool isApplied = operation.IsUncertain || operation.Result == OperationResult.Ok;
+        var put = isApplied
             ? new PutStep(operation.Version, OperationResult.Ok, State(operation.Version + 1, operation.Value))
             : new PutStep(operation.Version, operation.Result, Next: Illegal);
         if (!_putNumbers.TryGetValue(put, out int number))
@@ -79,10 +98,11 @@ internal sealed class VersionedKvAutomaton : Automaton
             _puts.Add(put);
         }
 
-        return StepClass.Compute(number, isRead: !isDone);
+        return StepClass.Compute(number, isRead: !isApplied);
     }
 
-    // Null stands for all values that no get returned with this version.
+    // Returns the state for a version and a value. All values that no get returned with this version share the entry (version, null), which
+    // is created on first use.
     private int State(long version, string? value)
     {
         if (_states.TryGetValue((version, value), out int state) || _states.TryGetValue((version, null), out state)) return state;

@@ -1,76 +1,91 @@
 namespace Labs.Checking.Transactions;
 
-/// <summary>Looks for a short cycle in a graph of transactions and auxiliary vertices.</summary>
+/// <summary>Finds a cycle in the graph of which transactions must precede which, and prefers a short cycle, because a person has to read it
+/// as the proof that no serial order exists.</summary>
+/// <remarks>
+/// <para>The search first finds any cycle, in linear time. It then runs a breadth-first search from the transactions on that cycle, and
+/// keeps the shortest cycle through any of them. That need not be the shortest cycle of the whole graph.</para>
+/// <para>Besides transactions, the graph has <i>auxiliary</i> vertices, which only bundle many edges into few (see
+/// <see cref="OrderGraph"/>). They don't count towards a cycle's length, and must not form a cycle among themselves.</para>
+/// </remarks>
 /// <param name="edges">The edges that leave each vertex.</param>
-/// <param name="transactions">The number of transactions, which come before the auxiliary vertices.</param>
+/// <param name="transactions">The number of transactions. Vertices from this number on are auxiliary.</param>
 internal sealed class CycleSearch(IReadOnlyList<IReadOnlyList<Edge>> edges, int transactions)
 {
+    // Each breadth-first search may visit the whole graph, so on a long cycle, only this many transactions serve as starting points.
     private const int StartsMax = 100;
 
-    /// <summary>Finds a short cycle.</summary>
-    /// <returns>For each transaction of the cycle, the edge that leaves it; null if there is no cycle.</returns>
+    /// <summary>Finds a short cycle, or returns null if the graph is acyclic.</summary>
+    /// <returns>For each transaction of the cycle, in order, the edge that leaves it. That edge may end at an auxiliary vertex, so the next
+    /// transaction is the <c>From</c> of the next edge.</returns>
     public IReadOnlyList<Edge>? Find()
     {
         if (AnyCycle() is not { } found) return null;
-        return found.Where(i => i < transactions).Take(StartsMax).Select(Shortest).MinBy(cycle => cycle.Count);
+        return found.Where(i => i < transactions).Take(StartsMax).Select(ShortestCycleThrough).MinBy(cycle => cycle.Count);
     }
 
-    // A vertex without a predecessor is not in a cycle. After such vertices are removed, again and again, each of the remaining ones has a
-    // predecessor. So a walk backwards must reach one of them twice.
+    // Returns the vertices of some cycle, in reverse order, or null if there is no cycle.
     private List<int>? AnyCycle()
     {
-        int[] before = new int[edges.Count];
-        foreach (var edge in edges.SelectMany(leaving => leaving)) before[edge.To]++;
-        var free = new Stack<int>(Enumerable.Range(0, edges.Count).Where(i => before[i] == 0));
-        int left = edges.Count;
-        while (free.TryPop(out int i))
+        // Kahn's algorithm: a vertex without a predecessor is on no cycle, so remove such vertices until there are no more.
+        int[] inDegree = new int[edges.Count];
+        foreach (var edge in edges.SelectMany(leaving => leaving)) inDegree[edge.To]++;
+        var removable = new Stack<int>(Enumerable.Range(0, edges.Count).Where(i => inDegree[i] == 0));
+        int remaining = edges.Count;
+        while (removable.TryPop(out int i))
         {
-            left--;
+            remaining--;
             foreach (var edge in edges[i])
             {
-                if (--before[edge.To] == 0) free.Push(edge.To);
+                if (--inDegree[edge.To] == 0) removable.Push(edge.To);
             }
         }
 
-        if (left == 0) return null;
-        int[] previous = new int[edges.Count];
+        if (remaining == 0) return null;
+
+        // Every remaining vertex (inDegree > 0) has a remaining predecessor. So a walk backwards must eventually repeat a vertex, and the
+        // part of the walk from that vertex on is a cycle.
+        int[] predecessor = new int[edges.Count];
         foreach (var edge in edges.SelectMany(leaving => leaving))
         {
-            if (before[edge.From] > 0) previous[edge.To] = edge.From;
+            if (inDegree[edge.From] > 0) predecessor[edge.To] = edge.From;
         }
 
         var walk = new List<int>();
-        var places = new Dictionary<int, int>();
-        for (int i = Array.FindIndex(before, count => count > 0); places.TryAdd(i, walk.Count); i = previous[i]) walk.Add(i);
-        return walk[places[previous[walk[^1]]]..];
+        var indexInWalk = new Dictionary<int, int>();
+        for (int i = Array.FindIndex(inDegree, count => count > 0); indexInWalk.TryAdd(i, walk.Count); i = predecessor[i])
+            walk.Add(i);
+        return walk[indexInWalk[predecessor[walk[^1]]]..];
     }
 
-    // Searches breadth-first. A step to an auxiliary vertex doesn't count.
-    private List<Edge> Shortest(int start)
+    // A breadth-first search in which a step to an auxiliary vertex is free: such a vertex joins the current level instead of the next. The
+    // start must be on a cycle, or the loop never ends.
+    private List<Edge> ShortestCycleThrough(int start)
     {
-        var arrival = new Edge?[edges.Count];
+        var reachedBy = new Edge?[edges.Count];
         for (List<int> level = [start], next = []; ; (level, next) = (next, []))
         {
             for (int i = 0; i < level.Count; i++)
             {
                 foreach (var edge in edges[level[i]])
                 {
-                    if (arrival[edge.To] is not null) continue;
-                    arrival[edge.To] = edge;
-                    if (edge.To == start) return Path(arrival, start);
+                    if (reachedBy[edge.To] is not null) continue;
+                    reachedBy[edge.To] = edge;
+                    if (edge.To == start) return Path(reachedBy, start);
                     (edge.To < transactions ? next : level).Add(edge.To);
                 }
             }
         }
     }
 
-    private List<Edge> Path(Edge?[] arrival, int start)
+    // Follows the recorded edges backwards around the cycle, and keeps those that leave a transaction.
+    private List<Edge> Path(Edge?[] reachedBy, int start)
     {
         var path = new List<Edge>();
         int i = start;
         do
         {
-            var edge = arrival[i]!;
+            var edge = reachedBy[i]!;
             if (edge.From < transactions) path.Add(edge);
             i = edge.From;
         }

@@ -1,33 +1,38 @@
 namespace Labs.Checking.Transactions;
 
-/// <summary>The steps of one transaction on one key.</summary>
-/// <param name="transaction">The transaction's place in the history.</param>
+/// <summary>Sums up what one transaction appended to and read from one key's list, and checks that its reads agree with its own earlier
+/// steps.</summary>
+/// <remarks>A transaction takes effect atomically. So each of its reads must show the same values from other transactions, followed by its
+/// own appends so far. For example, after it reads [1, 2] and appends 7, it can only read [1, 2, 7]. This is why it is enough to keep the
+/// last read.</remarks>
+/// <param name="transaction">The transaction's index in the history.</param>
 internal sealed class KeyAccess(int transaction)
 {
     private readonly List<long> _appended = [];
-    private int _ownInList;
+    private int _appendsBeforeLastRead;
 
     public int Transaction => transaction;
 
-    /// <summary>The values that it appended, in their order.</summary>
+    /// <summary>The values that the transaction appended, in order.</summary>
     public IReadOnlyList<long> Appended => _appended;
 
-    /// <summary>The list that it read last; null if it read none.</summary>
+    /// <summary>The result of the transaction's last read; null if no read with a result was added.</summary>
     public IReadOnlyList<long>? List { get; private set; }
 
-    /// <summary>The number of values in <see cref="List"/> that come from other transactions.</summary>
-    public int Foreign => List!.Count - _ownInList;
+    /// <summary>The number of values at the start of <see cref="List"/> that come from other transactions. The list must not be
+    /// null.</summary>
+    public int Foreign => List!.Count - _appendsBeforeLastRead;
 
-    /// <summary>Adds the next step.</summary>
-    /// <returns>Whether a read fits the steps before it: the same list as before, with the transaction's own values at its end.</returns>
+    /// <summary>Adds the transaction's next step on this key.</summary>
+    /// <returns>False if the step is a read that contradicts the transaction's earlier steps.</returns>
     public bool Add(ListStep step)
     {
         if (step.Appended is { } value) _appended.Add(value);
         if (step.List is not { } list) return true;
         int foreign = list.Count - _appended.Count;
-        bool isRight = foreign >= 0 && _appended.SequenceEqual(list.Skip(foreign))
+        bool isConsistent = foreign >= 0 && _appended.SequenceEqual(list.Skip(foreign))
             && (List is null || (foreign == Foreign && List.Take(foreign).SequenceEqual(list.Take(foreign))));
-        (List, _ownInList) = (list, _appended.Count);
-        return isRight;
+        (List, _appendsBeforeLastRead) = (list, _appended.Count);
+        return isConsistent;
     }
 }

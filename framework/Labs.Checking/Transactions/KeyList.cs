@@ -1,6 +1,10 @@
 namespace Labs.Checking.Transactions;
 
-/// <summary>The steps of all transactions on one key, and the order of its values that follows from the reads.</summary>
+/// <summary>Collects what all transactions did to one key's list, and infers from their reads the order in which its values were
+/// appended.</summary>
+/// <remarks>A list only grows at its end, so the longest list that was read gives the order of all values that anyone saw. Add all
+/// transactions first, and then call <see cref="Order"/> once. Only after that are <see cref="Longest"/>, <see cref="Reader"/> and
+/// <see cref="Position"/> valid.</remarks>
 internal sealed class KeyList(string name)
 {
     private readonly List<KeyAccess> _accesses = [];
@@ -9,17 +13,17 @@ internal sealed class KeyList(string name)
 
     public string Name => name;
 
-    /// <summary>The steps of each transaction on the key.</summary>
+    /// <summary>One entry for each transaction that used the key, in the order of the history.</summary>
     public IReadOnlyList<KeyAccess> Accesses => _accesses;
 
-    /// <summary>The longest list that was read.</summary>
-    /// <remarks>Every other list must be a beginning of it, because values are only added at the end.</remarks>
+    /// <summary>The longest list that was read. In a correct history, every other list that was read is a prefix of it.</summary>
     public IReadOnlyList<long> Longest { get; private set; } = [];
 
-    /// <summary>The transaction that read <see cref="Longest"/>.</summary>
+    /// <summary>The index of the transaction that read <see cref="Longest"/>; meaningless if that list is empty.</summary>
     public int Reader { get; private set; }
 
-    /// <summary>Returns the steps of the transaction that is being added.</summary>
+    /// <summary>Returns a transaction's entry, and creates it if necessary. Only the last entry is looked at, so all steps of one
+    /// transaction must be added before those of the next.</summary>
     public KeyAccess Access(int transaction)
     {
         if (_accesses.Count == 0 || _accesses[^1].Transaction != transaction) _accesses.Add(new KeyAccess(transaction));
@@ -30,14 +34,15 @@ internal sealed class KeyList(string name)
     /// <returns>False if another step appended it already.</returns>
     public bool AddWriter(long value, KeyAccess writer) => _writers.TryAdd(value, writer);
 
-    /// <summary>Returns the transaction that appended a value; null if there is none.</summary>
+    /// <summary>Returns the entry of the transaction that appended a value; null if no transaction did.</summary>
     public KeyAccess? Writer(long value) => _writers.GetValueOrDefault(value);
 
-    /// <summary>Returns a value's place in <see cref="Longest"/>; <see cref="int.MaxValue"/> if no read has shown it.</summary>
+    /// <summary>Returns a value's index in <see cref="Longest"/>. A value that is not in that list gets <see cref="int.MaxValue"/>, so that
+    /// it compares as later than all values that are.</summary>
     public int Position(long value) => _positions.GetValueOrDefault(value, int.MaxValue);
 
-    /// <summary>Finds the longest list.</summary>
-    /// <returns>A value that it has twice; null if there is none.</returns>
+    /// <summary>Finds the longest list that was read, and records the position of each of its values.</summary>
+    /// <returns>Normally null. If the list holds a value twice, which is an anomaly, that value.</returns>
     public long? Order()
     {
         foreach (var access in Accesses)

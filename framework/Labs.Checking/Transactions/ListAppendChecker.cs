@@ -1,13 +1,14 @@
 namespace Labs.Checking.Transactions;
 
-/// <summary>
-/// Checks transactions that append unique values to lists and read whole lists for strict serializability: whether each can have taken
-/// effect at one instant between its call and its return.
-/// </summary>
+/// <summary>Checks transactions that append unique values to lists and read whole lists for strict serializability: whether each can have
+/// taken effect at one instant between its call and its return.</summary>
 /// <remarks>
-/// A read shows the order of the appends before it. That order and the times show which transactions must come before others, and a cycle
-/// is a violation. The time for a check is proportional to the length of the history. The idea is Elle's (Kingsbury and Alvaro, <i>Elle:
-/// Inferring Isolation Anomalies from Experimental Observations</i>, VLDB 2020).
+/// <para>No search through possible orders is needed, because a read reveals the order of all appends before it. The idea is Elle's
+/// (Kingsbury and Alvaro, <i>Elle: Inferring Isolation Anomalies from Experimental Observations</i>, VLDB 2020). A check takes time roughly
+/// proportional to the length of the history.</para>
+/// <para>First, <see cref="ListHistory"/> infers the order of each key's values, and finds reads that no order of the transactions could
+/// explain. Then <see cref="OrderGraph"/> uses the values' order and the times to work out which transactions must precede which. A cycle
+/// in that graph is a violation.</para>
 /// </remarks>
 public static class ListAppendChecker
 {

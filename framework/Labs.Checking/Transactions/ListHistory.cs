@@ -1,26 +1,33 @@
 namespace Labs.Checking.Transactions;
 
-/// <summary>A history of transactions, with the steps of each key and the order of its values.</summary>
-/// <remarks>The longest list that was read from a key gives that order. For example, after a read of [1, 2, 3], another read may show
-/// [1, 2], but not [1, 3]. The order of the checks decides which anomaly is reported.</remarks>
+/// <summary>The first stage of <see cref="ListAppendChecker"/>: infers the order of each key's values, and finds reads that are wrong
+/// however the transactions are ordered.</summary>
+/// <remarks>
+/// <para>Transactions append unique values to lists, and read whole lists. A list only grows at its end, so the longest list that was read
+/// from a key gives the order of its values. For example, if one read shows [1, 2, 3], another may show [1, 2], but not [1, 3].</para>
+/// <para>Only the first anomaly is reported, so the order of the checks decides which one the user sees. Later checks also assume that the
+/// earlier ones have passed. Transactions are identified by their indexes in <see cref="Transactions"/>.</para>
+/// </remarks>
 internal sealed class ListHistory
 {
     private readonly Dictionary<string, KeyList> _keys = [];
     private readonly bool[] _happened;
+
+    // The first read that contradicts the earlier steps of its own transaction.
     private TransactionAnomaly? _inconsistentRead;
 
-    /// <summary>Sorts the steps of a history by key, orders the values of each key, and checks the reads.</summary>
+    /// <summary>Groups the steps of a history by key, orders the values of each key, and checks the reads.</summary>
     /// <exception cref="HistoryException">Two steps append the same value to a key, or a transaction returned before its call.</exception>
     public ListHistory(IReadOnlyList<Transaction> transactions)
     {
         Transactions = transactions;
         _happened = [.. transactions.Select(transaction => transaction.IsCommitted)];
         for (int i = 0; i < transactions.Count; i++) Add(i);
-        WrongRead = _inconsistentRead ?? OrderValuesOfKeys();
+        WrongRead = _inconsistentRead ?? OrderAndCheckKeys();
     }
 
     /// <summary>The first read that is wrong in every order of the transactions; null if there is none.</summary>
-    /// <remarks>The work stops at such a read. So <see cref="Keys"/> and <see cref="Happened"/> are complete only if this is
+    /// <remarks>The analysis stops at such a read, so <see cref="Keys"/> and <see cref="Happened"/> are complete only if this is
     /// null.</remarks>
     public TransactionAnomaly? WrongRead { get; }
 
@@ -30,10 +37,11 @@ internal sealed class ListHistory
     /// <summary>The keys, in the order of their first use.</summary>
     public IEnumerable<KeyList> Keys => _keys.Values;
 
-    /// <summary>Whether a transaction certainly took effect, because it was confirmed, or because another one read its value.</summary>
+    /// <summary>Whether a transaction certainly took effect: either it committed, or a committed transaction read a value that it
+    /// appended.</summary>
     public bool Happened(int transaction) => _happened[transaction];
 
-    private TransactionAnomaly? OrderValuesOfKeys()
+    private TransactionAnomaly? OrderAndCheckKeys()
     {
         foreach (var key in Keys)
         {
@@ -59,7 +67,7 @@ internal sealed class ListHistory
                 throw new HistoryException(twice, i, key.Writer(value)?.Transaction);
             }
 
-            // Only the reads of a committed transaction count.
+            // Only the reads of committed transactions are checked. Appends are always recorded, since others may have read their values.
             if (step.List is not null && !transaction.IsCommitted) continue;
             bool fitsEarlierSteps = access.Add(step);
             if (!fitsEarlierSteps)
@@ -67,7 +75,8 @@ internal sealed class ListHistory
         }
     }
 
-    // Takes the order from the longest list, and notes that the writers of its values have happened.
+    // Takes the order from the longest list, and checks that each of its values occurs once, and was appended by a transaction that did not
+    // abort. That writer has then taken effect, even if it never returned.
     private TransactionAnomaly? OrderValues(KeyList key)
     {
         string name = OperationText.Quote(key.Name);
@@ -98,6 +107,8 @@ internal sealed class ListHistory
         return null;
     }
 
+    // A transaction's values must be in the list in the order in which it appended them. The position of a value that no read shows is
+    // int.MaxValue, so this also catches a list that has the second value without the first.
     private TransactionAnomaly? ReorderedAppends(KeyList key, KeyAccess access, string name)
     {
         for (int i = 1; i < access.Appended.Count; i++)
@@ -113,6 +124,7 @@ internal sealed class ListHistory
         return null;
     }
 
+    // Every list that was read must be a prefix of the longest list.
     private TransactionAnomaly? IncompatibleOrder(KeyList key, KeyAccess access, string name)
     {
         if (access.List is not { } list) return null;
@@ -127,7 +139,7 @@ internal sealed class ListHistory
         return null;
     }
 
-    // A list that was read begins with the values of other transactions, of which there are access.Foreign.
+    // The first access.Foreign values of a read were there before the transaction began to append, so none of them can be its own.
     private TransactionAnomaly? FutureRead(KeyList key, KeyAccess access, string name)
     {
         if (access.List is null) return null;
@@ -139,7 +151,8 @@ internal sealed class ListHistory
         return null;
     }
 
-    // The last value from another transaction must be the last one that it appended.
+    // A reader must see all of another transaction's appends to the key, or none. So the last value that it read from others must be the
+    // final value that its writer appended to the key.
     private TransactionAnomaly? IntermediateRead(KeyList key, KeyAccess access, string name)
     {
         if (access.List is not { } list || access.Foreign == 0) return null;
@@ -150,7 +163,7 @@ internal sealed class ListHistory
         return Wrong($"T1 reads only a part of what T2 appended to {name}: {seen} without {last}", access.Transaction, writer.Transaction);
     }
 
-    // The summary calls the given transactions T1 and T2.
+    // In the summary, T1 and T2 stand for the first and second of the given transactions.
     private TransactionAnomaly Wrong(string summary, params int[] transactions) =>
         new(summary, [.. transactions.Select(i => Transactions[i])], []);
 }

@@ -1,8 +1,15 @@
 namespace Labs.Checking.Transactions;
 
-/// <summary>The transactions that took effect, with an edge from each one to those that must come after it.</summary>
-/// <remarks>The first vertices are the transactions, by their places in the history. <i>Auxiliary</i> vertices follow. Each replaces many
-/// edges at once, so that the size of the graph is linear in the history.</remarks>
+/// <summary>The dependency graph of the transactions that took effect, in which a cycle proves that the history is not strictly
+/// serializable.</summary>
+/// <remarks>
+/// <para>Transactions append unique values to lists, and read whole lists. An edge from A to B means that A must come before B in any
+/// serial order, either because of the values in a list, or because A returned before B was called.</para>
+/// <para>The first vertices are the transactions, numbered by their indexes in the history. <i>Auxiliary</i> vertices follow, which keep
+/// the graph's size linear in the history. For example, if n transactions all precede m others, a vertex between the two groups needs n + m
+/// edges instead of n * m. A path through auxiliary vertices must never lead from a transaction to itself, or it would be reported as a
+/// cycle.</para>
+/// </remarks>
 internal sealed class OrderGraph
 {
     private readonly ListHistory _lists;
@@ -14,18 +21,18 @@ internal sealed class OrderGraph
     {
         _lists = lists;
         foreach (var _ in lists.Transactions) AddVertex();
-        foreach (var key in lists.Keys) AddKey(key);
-        AddTimes();
+        foreach (var key in lists.Keys) AddDependencyEdges(key);
+        AddRealTimeEdges();
     }
 
-    /// <summary>Finds a cycle.</summary>
-    /// <returns>Null if there is none.</returns>
+    /// <summary>Finds a cycle and explains each of its edges, or returns null if there is no cycle.</summary>
     public TransactionAnomaly? Cycle()
     {
         if (new CycleSearch(_edges, _lists.Transactions.Count).Find() is not { } cycle) return null;
         var reasons = new List<string>();
         for (int i = 0; i < cycle.Count; i++)
         {
+            // An edge may end at an auxiliary vertex, so the next transaction is where the next edge starts.
             int next = (i + 1) % cycle.Count;
             string reason = Reason(cycle[i], cycle[next].From, $"T{i + 1}", $"T{next + 1}");
             reasons.Add($"T{i + 1} comes before T{next + 1}: {reason}.");
@@ -36,9 +43,9 @@ internal sealed class OrderGraph
     }
 
     /// <summary>Says why one transaction comes before another, in a sentence without a full stop.</summary>
-    /// <param name="edge">The edge that leaves the first one.</param>
-    /// <param name="to">The second one.</param>
-    /// <param name="first">The name of the first transaction.</param>
+    /// <param name="edge">The edge that leaves the first transaction.</param>
+    /// <param name="to">The index of the second transaction.</param>
+    /// <param name="first">The name of the first transaction, such as "T1".</param>
     /// <param name="second">The name of the second transaction.</param>
     private static string Reason(Edge edge, int to, string first, string second)
     {
@@ -52,6 +59,7 @@ internal sealed class OrderGraph
             case OrderKind.NotRead:
                 return $"it reads {name} without the {after.Appended.First(value => key.Position(value) >= from.Foreign)} that {second} appended";
             default:
+                // AppendedBefore. A value that no read shows has the position int.MaxValue, so it counts as later than all others.
                 long later = after.Appended[^1];
                 long earlier = from.Appended.Last(value => key.Position(value) < key.Position(later));
                 bool wasRead = key.Position(later) < key.Longest.Count;
@@ -74,59 +82,64 @@ internal sealed class OrderGraph
         if (from != to) _edges[from].Add(new Edge(from, to, kind, key));
     }
 
-    // Adds Elle's three kinds of dependencies. The longest list that was read gives the order of the key's values.
-    private void AddKey(KeyList key)
+    // Adds Elle's three kinds of dependencies (see ListAppendChecker) for one key. The longest list that was read gives the order of the
+    // key's values, and Writer(i) is the transaction that appended the value at index i of that list.
+    private void AddDependencyEdges(KeyList key)
     {
         var longest = key.Longest;
         int Writer(int i) => key.Writer(longest[i])!.Transaction;
 
-        // Write-write: each value's writer comes before that of the next, and the last one before the appends that nobody has read.
+        // Write-write: each value's writer precedes the next value's writer, and the last of them precedes the writers of unread values.
         for (int i = 1; i < longest.Count; i++) Add(Writer(i - 1), Writer(i), OrderKind.AppendedBefore, key);
         var unread = new UnreadAppends(key, _lists.Happened, AddVertex, (from, to) => Add(from, to));
-        if (longest.Count > 0) AddUnread(Writer(longest.Count - 1), OrderKind.AppendedBefore);
+        if (longest.Count > 0) AddEdgesToUnread(Writer(longest.Count - 1), OrderKind.AppendedBefore);
         foreach (var access in key.Accesses)
         {
             if (access.List is null) continue;
 
-            // Write-read: a reader comes after the writer of the last value that it read from others. Foreign counts those values.
+            // Write-read: a reader follows the writer of the last value that it read from other transactions. The list that it read starts
+            // with access.Foreign such values, and ends with its own appends.
             if (access.Foreign > 0) Add(Writer(access.Foreign - 1), access.Transaction, OrderKind.Read, key);
 
-            // Read-write: a reader comes before the next other writer, whose value it did not see.
+            // Read-write: a reader precedes the next writer other than itself, because it did not see that writer's value. If the longest
+            // list has no such value, the reader precedes all writers of unread values.
             int next = access.Foreign;
             while (next < longest.Count && Writer(next) == access.Transaction) next++;
             if (next < longest.Count) Add(access.Transaction, Writer(next), OrderKind.NotRead, key);
-            else AddUnread(access.Transaction, OrderKind.NotRead);
+            else AddEdgesToUnread(access.Transaction, OrderKind.NotRead);
         }
 
-        void AddUnread(int from, OrderKind kind)
+        void AddEdgesToUnread(int from, OrderKind kind)
         {
             foreach (int vertex in unread.VerticesAfter(from)) Add(from, vertex, kind, key);
         }
     }
 
-    // Adds a chain of auxiliary vertices, one for each time at which a transaction returned. A transaction comes before the vertex of its
-    // return, and after the last vertex whose time is before its call.
-    private void AddTimes()
+    // A transaction precedes all that were called after it returned. Instead of an edge for each such pair, add a chain of auxiliary
+    // vertices, one for each return time. A transaction has an edge to the vertex of its return, and an edge from the last vertex whose
+    // time is strictly before its call.
+    private void AddRealTimeEdges()
     {
         var transactions = _lists.Transactions;
         int[] happened = [.. Enumerable.Range(0, transactions.Count).Where(_lists.Happened)];
         long[] times = [.. happened.Select(i => transactions[i].Return).OfType<long>().Distinct().Order()];
-        int first = _edges.Count;
+        int chainStart = _edges.Count;
         foreach (long _ in times) AddVertex();
-        for (int i = 1; i < times.Length; i++) Add(first + i - 1, first + i);
+        for (int i = 1; i < times.Length; i++) Add(chainStart + i - 1, chainStart + i);
         foreach (int i in happened)
         {
-            if (transactions[i].Return is { } returned) Add(i, first + Array.BinarySearch(times, returned), OrderKind.Returned);
+            if (transactions[i].Return is { } returned) Add(i, chainStart + Array.BinarySearch(times, returned), OrderKind.Returned);
             int found = Array.BinarySearch(times, transactions[i].Call);
+            // If the time is absent, BinarySearch returns the complement of the index at which it would be inserted.
             int timesBeforeCall = found < 0 ? ~found : found;
-            if (timesBeforeCall > 0) Add(first + timesBeforeCall - 1, i);
+            if (timesBeforeCall > 0) Add(chainStart + timesBeforeCall - 1, i);
         }
     }
 }
 
 /// <summary>An edge from a vertex to one that must come later.</summary>
-/// <param name="From">The first one's number.</param>
-/// <param name="To">The second one's number.</param>
+/// <param name="From">The number of the earlier vertex.</param>
+/// <param name="To">The number of the later vertex.</param>
 /// <param name="Kind">The reason. It has no meaning if the edge begins at an auxiliary vertex.</param>
 /// <param name="Key">The key whose values prove the order; null if the times prove it.</param>
 internal sealed record Edge(int From, int To, OrderKind Kind, KeyList? Key);

@@ -1,7 +1,7 @@
 namespace Labs.Checking.Transactions;
 
 /// <summary>A transaction as its client saw it: several steps that take effect at once, or not at all.</summary>
-/// <param name="Client">The client's number; any.</param>
+/// <param name="Client">The client's number, which is only used to describe the transaction in a report.</param>
 /// <param name="Steps">The steps, in their order.</param>
 /// <param name="Call">The time of the call, in any unit.</param>
 /// <param name="Return">

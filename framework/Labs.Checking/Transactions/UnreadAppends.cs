@@ -1,38 +1,50 @@
 namespace Labs.Checking.Transactions;
 
-/// <summary>The transactions whose last append to a key was never read.</summary>
-/// <remarks>They come after all others that read the key. Two chains of auxiliary vertices lead to all of them, one forwards and one
-/// backwards, so that one of them can skip itself.</remarks>
+/// <summary>Lets the <see cref="OrderGraph"/> say, with at most two edges, that a transaction precedes all of a key's <i>unread
+/// writers</i>: the transactions that took effect, but whose last append to the key appears in no read.</summary>
+/// <remarks>
+/// <para>Every other transaction that read the key missed those values, so it must come before their writers. An edge for each such pair
+/// would make the graph quadratic, so the edges go through auxiliary vertices.</para>
+/// <para>A single auxiliary vertex is not enough, because a reader may be an unread writer itself, and a path to itself would be a false
+/// cycle. So there are two chains of vertices, which lead to each suffix and to each prefix of the list of writers. Writer i skips itself
+/// by linking to the suffix that starts at i + 1, and to the prefix that ends at i - 1.</para>
+/// </remarks>
 internal sealed class UnreadAppends
 {
-    private readonly Dictionary<int, int> _places = [];
-    private readonly int[] _up;
-    private readonly int[] _down;
+    private readonly Dictionary<int, int> _indexOfWriter = [];
 
-    public UnreadAppends(KeyList key, Func<int, bool> happened, Func<int> addVertex, Action<int, int> add)
+    // _suffixVertices[i] leads to writer i and all later writers, and _prefixVertices[i] leads to writer i and all earlier writers.
+    private readonly int[] _suffixVertices;
+    private readonly int[] _prefixVertices;
+
+    /// <summary>Finds the key's unread writers, and adds both chains to the graph.</summary>
+    /// <param name="happened">Tells whether the transaction with a given index certainly took effect.</param>
+    /// <param name="addVertex">Adds an auxiliary vertex, and returns its number.</param>
+    public UnreadAppends(KeyList key, Func<int, bool> happened, Func<int> addVertex, Action<int, int> addEdge)
     {
+        // The position of a value that appears in no read is int.MaxValue.
         int[] writers = [.. key.Accesses
             .Where(access => happened(access.Transaction) && access.Appended.Count > 0 && key.Position(access.Appended[^1]) == int.MaxValue)
             .Select(access => access.Transaction)];
-        foreach (var (i, writer) in writers.Index()) _places.Add(writer, i);
-        _up = [.. writers.Select(_ => addVertex())];
-        _down = [.. writers.Select(_ => addVertex())];
+        foreach (var (i, writer) in writers.Index()) _indexOfWriter.Add(writer, i);
+        _suffixVertices = [.. writers.Select(_ => addVertex())];
+        _prefixVertices = [.. writers.Select(_ => addVertex())];
         for (int i = 0; i < writers.Length; i++)
         {
-            add(_up[i], writers[i]);
-            add(_down[i], writers[i]);
+            addEdge(_suffixVertices[i], writers[i]);
+            addEdge(_prefixVertices[i], writers[i]);
             if (i == 0) continue;
-            add(_up[i - 1], _up[i]);
-            add(_down[i], _down[i - 1]);
+            addEdge(_suffixVertices[i - 1], _suffixVertices[i]);
+            addEdge(_prefixVertices[i], _prefixVertices[i - 1]);
         }
     }
 
-    /// <summary>Returns the vertices that lead to all of these transactions except the given one.</summary>
+    /// <summary>Returns the vertices that together lead to all unread writers except the given transaction.</summary>
     public IEnumerable<int> VerticesAfter(int transaction)
     {
-        bool isOneOfThem = _places.TryGetValue(transaction, out int place);
-        int next = isOneOfThem ? place + 1 : 0;
-        if (next < _up.Length) yield return _up[next];
-        if (isOneOfThem && place > 0) yield return _down[place - 1];
+        bool isUnreadWriter = _indexOfWriter.TryGetValue(transaction, out int index);
+        int next = isUnreadWriter ? index + 1 : 0;
+        if (next < _suffixVertices.Length) yield return _suffixVertices[next];
+        if (isUnreadWriter && index > 0) yield return _prefixVertices[index - 1];
     }
 }
