@@ -1,7 +1,6 @@
 namespace Labs.Grader;
 
-/// <summary>The exit statuses of <c>labs</c>.</summary>
-/// <remarks>Scripts depend on them.</remarks>
+/// <summary>The exit statuses of the <c>labs</c> command. Users' scripts depend on the numbers, so they must not change.</summary>
 internal static class ExitStatus
 {
     /// <summary>The submission has all points, the replayed trial passed, or the history is legal.</summary>
@@ -16,7 +15,9 @@ internal static class ExitStatus
     /// <summary>The grader itself failed.</summary>
     public const int GraderFailed = 3;
 
-    /// <summary>A check, a search or a real run ended without a verdict, or a trial was recorded by a release with other trials.</summary>
+    /// <summary>There is no verdict: for example, a check gave up, or a replay passed but may not be the run that once failed.</summary>
+    /// <remarks>With <c>--detailed-status</c>, the grading of a class also uses this status for cases that the instructor must still
+    /// decide.</remarks>
     public const int Undecided = 4;
 
     /// <summary>Ctrl-C ended the command: 128 plus the signal's number, as in shells.</summary>

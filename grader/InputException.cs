@@ -1,13 +1,16 @@
 namespace Labs.Grader;
 
-/// <summary>An error in the submission, an input file or the command line.</summary>
+/// <summary>An error that the user can fix, in the submission, an input file or the command line.</summary>
+/// <remarks>The command prints the message without a stack trace, and exits with <see cref="ExitStatus.WrongInput"/>.</remarks>
 /// <param name="message">What is wrong, and how to fix it.</param>
 internal sealed class InputException(string message) : Exception(message)
 {
-    /// <summary>Whether a file could not be decoded. Such a file is not damaged, so it must not be skipped or replaced.</summary>
+    /// <summary>Whether the error is that a file's text could not be decoded.</summary>
+    /// <remarks>Such a file is intact, and only needs the right encoding. Code that skips or replaces damaged files must let this error
+    /// through.</remarks>
     public bool IsAboutEncoding { get; init; }
 
-    /// <summary>Does some work with the user's files, and reports an error of the file system as the user's error.</summary>
+    /// <summary>Runs code that accesses the user's files, and rethrows its I/O errors as an <see cref="InputException"/>.</summary>
     /// <param name="problem">The words before the system's message, such as <c>FILE can't be read</c>.</param>
     public static T OnFileError<T>(string problem, Func<T> work)
     {
@@ -28,9 +31,9 @@ internal sealed class InputException(string message) : Exception(message)
         return true;
     });
 
-    /// <summary>Parses the user's input, and reports a <see cref="FormatException"/> as the user's error.</summary>
+    /// <summary>Runs a parser on the user's input, and rethrows its <see cref="FormatException"/> as an
+    /// <see cref="InputException"/>.</summary>
     /// <param name="prefix">The text before the parser's message, such as the file's name and a comma.</param>
-    /// <param name="parse">The parser.</param>
     public static T OnFormatError<T>(string prefix, Func<T> parse)
     {
         try

@@ -2,37 +2,40 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader;
 
-/// <summary>Reads the files that the user names on the command line.</summary>
+/// <summary>Reads the files that the user names, and reports any problem as an <see cref="InputException"/> with the path as it was
+/// typed.</summary>
+/// <remarks>A file is read into memory whole. Its size is limited, because the user may have named a huge file or an endless device by
+/// mistake.</remarks>
 internal static class InputFile
 {
-    /// <summary>The largest size of a file, unless its reader sets another limit.</summary>
+    /// <summary>The default limit on the size of a file.</summary>
     public const int BytesMax = 64 * Megabyte;
 
     private const int Megabyte = 1024 * 1024;
 
-    /// <summary>Reads a text file that is Unicode, or has the path's <see cref="UserPath.Encoding"/>.</summary>
+    /// <summary>Reads a text file: as Unicode if it has a byte order mark or is UTF-8, and otherwise in the path's
+    /// <see cref="UserPath.Encoding"/>.</summary>
     /// <exception cref="InputException">The file does not exist, can't be read, is too large, or has another encoding.</exception>
     public static string ReadText(UserPath path, int bytesMax = BytesMax) =>
         TextDecoder.Decode(Read(path, bytesMax), path.Encoding).RequireIntact(path.Shown, hasOption: path.Encoding is not null);
 
     /// <summary>Reads a whole file.</summary>
-    /// <param name="path">The path, as given by the user.</param>
-    /// <param name="bytesMax">The largest size, in whole megabytes.</param>
-    /// <param name="fix">What to do about a larger file.</param>
+    /// <param name="bytesMax">The size limit in bytes. Use a multiple of a megabyte, because the message shows whole megabytes.</param>
+    /// <param name="fix">The advice that ends the error message if the file is too large.</param>
     /// <exception cref="InputException">The file does not exist, can't be read, or is too large.</exception>
     public static byte[] Read(UserPath path, int bytesMax = BytesMax, string fix = "check that it is the right file")
     {
         Check(path);
         return InputException.OnFileError($"{path} can't be read", () =>
         {
-            // A spreadsheet on Windows keeps its file open for writing.
+            // On Windows, a spreadsheet program keeps its file open for writing, so the file can be read only if we allow writers.
             using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             return ReadAtMost(file, bytesMax) ?? throw new InputException(
                 $"{path} is larger than the limit of {bytesMax / Megabyte:N0} MB; {fix}");
         });
     }
 
-    /// <summary>Reads a stream to its end, which a pipe or a device may never reach.</summary>
+    /// <summary>Reads a stream to its end, but gives up at a limit, because a pipe or a device may never end.</summary>
     /// <returns>Null if the stream has more bytes than the limit.</returns>
     public static byte[]? ReadAtMost(Stream stream, int bytesMax)
     {
@@ -45,11 +48,11 @@ internal static class InputFile
             content.Write(buffer[..count]);
         }
 
+        // If the length was known in advance, the buffer is exactly full and need not be copied.
         return content.Length == content.Capacity ? content.GetBuffer() : content.ToArray();
     }
 
     /// <summary>Checks that a file exists.</summary>
-    /// <param name="path">The path, as given by the user.</param>
     /// <exception cref="InputException">The file does not exist, or is a folder.</exception>
     public static void Check(UserPath path)
     {

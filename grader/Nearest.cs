@@ -5,10 +5,9 @@ namespace Labs.Grader;
 /// <summary>Suggests a valid name in place of a misspelled one.</summary>
 internal static class Nearest
 {
-    /// <summary>Ends an error message with the most similar valid name, or with all of them if none is similar.</summary>
-    /// <param name="wrong">The wrong name.</param>
-    /// <param name="valid">The valid names.</param>
-    /// <param name="all">A hint at where to find the valid names, if there are too many to list.</param>
+    /// <summary>Returns the end of an error message about an unknown name: the most similar valid name, or a list of the valid names if
+    /// none is similar.</summary>
+    /// <param name="all">The text to return instead of a list that would be too long. It should say where to find the names.</param>
     public static string Hint(string wrong, IEnumerable<string> valid, string all = "'labs list LAB' shows them all")
     {
         string[] names = [.. valid];

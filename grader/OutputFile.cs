@@ -3,18 +3,20 @@ using Labs.Testing;
 
 namespace Labs.Grader;
 
-/// <summary>Writes the files that the user names on the command line.</summary>
-/// <remarks>Readers see the old file or the new one, never a part.</remarks>
+/// <summary>Writes the files that the user asks for, without leaving a half-written file behind if that can be avoided.</summary>
+/// <remarks>The content normally goes into a temporary file, which is then renamed over the target, so readers see either the old file or
+/// the new one. <c>Write</c> overwrites the target in place only if a rename is impossible or would do harm: it would replace a symbolic
+/// link, a pipe or a device with an ordinary file.</remarks>
 internal static class OutputFile
 {
-    /// <summary>Checks that a file can be written, before any work begins.</summary>
+    /// <summary>Checks that a file can be written, so that a command can fail before it does any lengthy work.</summary>
     /// <exception cref="InputException">The folder does not exist, the path is a folder, or writing there is not permitted.</exception>
     public static void Check(UserPath path)
     {
         string full = Path.GetFullPath(path);
         if (Directory.Exists(full)) throw new InputException($"{path} can't be written: it is a folder");
         if (!Directory.Exists(Path.GetDirectoryName(full))) throw new InputException($"{path} can't be written: its folder does not exist");
-        InputException.OnFileError($"{path} can't be written", () => Try(full));
+        InputException.OnFileError($"{path} can't be written", () => ProbeWriteAccess(full));
     }
 
     /// <summary>Creates a folder for new files, if it does not exist.</summary>
@@ -31,8 +33,8 @@ internal static class OutputFile
         }
     }
 
-    /// <summary>Writes a file.</summary>
-    /// <remarks>On an error, the old content stays.</remarks>
+    /// <summary>Writes a file into an existing folder.</summary>
+    /// <remarks>The content is collected in memory first, so the old file is untouched if <paramref name="write"/> throws.</remarks>
     /// <exception cref="InputException">The file can't be written.</exception>
     public static void Write(UserPath path, Action<Stream> write)
     {
@@ -57,15 +59,17 @@ internal static class OutputFile
         }
     }
 
-    /// <summary>Writes a file as <see cref="WholeFile.Replace"/> does, but waits if a virus scanner has the old file open.</summary>
+    /// <summary>Replaces a file atomically, and retries while a virus scanner has the old file open. I/O errors are passed on to the
+    /// caller.</summary>
+    /// <param name="ending">The suffix that is appended to the path to name the temporary file; null for a random suffix.</param>
     public static void Replace(string path, Action<FileStream> write, string? ending = null) =>
-        WholeFile.Replace(path, write, ending, rename: part => Move(part, path));
+        WholeFile.Replace(path, write, ending, rename: temporaryPath => Rename(temporaryPath, path));
 
-    private static void Move(string part, string path)
+    private static void Rename(string temporaryPath, string path)
     {
         try
         {
-            BusyFile.Move(part, path);
+            BusyFile.Move(temporaryPath, path);
         }
         catch (UnauthorizedAccessException error) when (OperatingSystem.IsWindows())
         {
@@ -85,23 +89,25 @@ internal static class OutputFile
         }
         catch (UnauthorizedAccessException) when (File.Exists(path))
         {
-            // The folder doesn't allow new files, but the old one may be writable.
+            // The folder may forbid creating the temporary file, while the existing file can still be overwritten.
         }
 
         File.WriteAllBytes(path, content);
     }
 
-    // Symbolic links are kept. A file without a length may be a pipe or a device, and has no content to lose.
+    // Whether it is safe to rename another file over this path. Pipes and devices are recognized by their length of zero. That includes
+    // ordinary empty files, but those have no content that overwriting could lose.
     private static bool IsReplaceable(string path)
     {
         var file = new FileInfo(path);
         return !file.Exists || (file.LinkTarget is null && file.Length > 0);
     }
 
-    private static void Try(string path)
+    // Throws if the file can't be opened for writing. An existing file keeps its content, and a new file is deleted again.
+    private static void ProbeWriteAccess(string path)
     {
         bool exists = File.Exists(path);
-        // Opening a pipe would block until there is a reader.
+        // Don't probe what may be a pipe: opening it would block until there is a reader.
         if (exists && !IsReplaceable(path)) return;
         new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite).Dispose();
         if (!exists) File.Delete(path);

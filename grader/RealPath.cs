@@ -1,34 +1,41 @@
 namespace Labs.Grader;
 
-/// <summary>Compares paths after following their symbolic links.</summary>
+/// <summary>Resolves the symbolic links in paths, like <c>realpath</c> on Unix, so that different paths to the same place compare
+/// equal.</summary>
 internal static class RealPath
 {
+    // Stops cycles of links. At this depth, a link is left unresolved.
     private const int LinksMax = 40;
 
-    /// <summary>Returns a path without symbolic links and <c>..</c>. Parts that don't exist yet stay unchanged.</summary>
+    /// <summary>Returns the absolute path without symbolic links and <c>..</c>. Components that don't exist yet stay unchanged.</summary>
     public static string Of(string path) => Follow(Path.GetFullPath(path), LinksMax);
 
-    /// <summary>Returns a path in the form that is nearest to a working directory.</summary>
-    /// <remarks>On Linux and macOS, that has no links, even if the user has entered it through one. On Windows, it keeps them.</remarks>
+    /// <summary>Resolves the links in <paramref name="path"/> only if the working directory <paramref name="here"/> has no links either, so
+    /// that the relative path between the two takes no detour.</summary>
+    /// <remarks>Linux and macOS report the working directory with its links resolved, even if the user entered it through a link. Windows
+    /// keeps the links.</remarks>
     public static string Like(string here, string path) => Of(here) == Path.TrimEndingDirectorySeparator(here) ? Of(path) : path;
 
     /// <summary>Whether two paths lead to the same place. On Windows, neither case nor the kind of slash matters.</summary>
     public static bool AreSame(string one, string other) => Path.GetRelativePath(Of(one), Of(other)) == ".";
 
-    /// <summary>Whether a path leads to a place, or to something inside it. Neither has to exist.</summary>
+    /// <summary>Whether <paramref name="path"/> leads to <paramref name="place"/> or to something inside it. Neither has to
+    /// exist.</summary>
     public static bool IsIn(string path, string place)
     {
         string relative = Path.GetRelativePath(Of(place), Of(path));
+        // The result is absolute if the paths have different roots, such as two drives on Windows.
         return !Path.IsPathRooted(relative) && relative.Split(Path.DirectorySeparatorChar)[0] != "..";
     }
 
+    // Resolves the parent folder first, and then the last component. A link's target may contain further links, so it is resolved again.
     private static string Follow(string path, int linksLeft)
     {
         path = Path.TrimEndingDirectorySeparator(path);
-        if (Path.GetDirectoryName(path) is not { } above) return path;
-        string folder = Follow(above, linksLeft), entry = Path.Combine(folder, Path.GetFileName(path));
+        if (Path.GetDirectoryName(path) is not { } parent) return path;
+        string realParent = Follow(parent, linksLeft), entry = Path.Combine(realParent, Path.GetFileName(path));
         return linksLeft > 0 && Path.Exists(entry) && new FileInfo(entry).LinkTarget is { } target
-            ? Follow(Path.GetFullPath(target, folder), linksLeft - 1)
+            ? Follow(Path.GetFullPath(target, realParent), linksLeft - 1)
             : entry;
     }
 }

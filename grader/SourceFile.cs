@@ -3,29 +3,29 @@ using Labs.Grader.Files;
 
 namespace Labs.Grader;
 
-/// <summary>A file of a submission, a handout or a package.</summary>
-/// <param name="Path">The path relative to their root, with slashes.</param>
-/// <param name="Content">The file's bytes.</param>
+/// <summary>A file of a submission, a handout or a package, held in memory.</summary>
+/// <param name="Path">The path relative to the root of that set of files, with forward slashes on all systems.</param>
 internal sealed record SourceFile(string Path, byte[] Content)
 {
-    /// <summary>Creates a text file that ends with a line break, with the same bytes on all systems.</summary>
+    /// <summary>Creates a text file with the same bytes on all systems: UTF-8, Unix line endings, and exactly one final line
+    /// break.</summary>
     public static SourceFile OfText(string path, string text) =>
         new(path, Encoding.UTF8.GetBytes(text.ReplaceLineEndings("\n").TrimEnd('\n') + "\n"));
 
     /// <summary>Whether the file is an executable script.</summary>
     public bool IsProgram() => Content.AsSpan().StartsWith("#!"u8);
 
-    /// <summary>Returns the content as a text, in which the bytes that are not valid Unicode are replaced.</summary>
+    /// <summary>Decodes the content. Invalid bytes become the replacement character U+FFFD, and cause no error.</summary>
     public string Text() => TextDecoder.Decode(Content).Text;
 
-    /// <summary>Returns the file with a changed version of its <see cref="Text"/>, in the form of <see cref="OfText"/>.</summary>
-    /// <exception cref="InputException">The file is not valid Unicode, so the text has lost some of its characters.</exception>
+    /// <summary>Returns a copy whose content is an edited version of <see cref="Text"/>, normalized as by <see cref="OfText"/>.</summary>
+    /// <exception cref="InputException">The original is not valid Unicode, so the edited text would have lost characters.</exception>
     public SourceFile WithText(string text)
     {
         _ = TextDecoder.Decode(Content).RequireIntact(Path);
         return OfText(Path, text);
     }
 
-    /// <summary>Returns the same file in a folder.</summary>
+    /// <summary>Returns a copy whose path has a folder prepended.</summary>
     public SourceFile In(string folder) => this with { Path = $"{folder}/{Path}" };
 }

@@ -4,18 +4,22 @@ using System.Text;
 
 namespace Labs.Grader;
 
-/// <summary>Calculates a hash of a set of files from their paths and contents.</summary>
-/// <remarks>Neither their order nor their line ends matter, so a clone on Windows has the same hash.</remarks>
+/// <summary>Hashes the paths and contents of a set of files, to tell whether a stored result or build belongs to the same
+/// sources.</summary>
+/// <remarks>The files are sorted and their line endings normalized, so a Git checkout on Windows has the same hash as one on Linux. Hashes
+/// are stored with results, so any change to the calculation makes the stored hashes stop matching.</remarks>
 internal static class SourceHash
 {
     /// <summary>Returns the SHA-256 hash in hexadecimal.</summary>
     public static string Of(IEnumerable<SourceFile> files) => Of(files, WithUnixLineEnds);
 
-    /// <summary>Returns a file's content as it is hashed.</summary>
+    /// <summary>Returns a file's content as it is hashed, with each CRLF or lone CR replaced by LF.</summary>
     public static byte[] WithUnixLineEnds(byte[] content) => content.AsSpan().Contains((byte)'\r') ? WithLineEnds(content, "\n") : content;
 
-    /// <summary>Returns the other hashes that a release before 1.2.0, which hashed line ends, may have stored for these files.</summary>
-    /// <remarks>It saw the files as they are, or as Git checks them out on Windows.</remarks>
+    /// <summary>Returns the hashes that a release before 1.2.0 may have stored for these files, so that its results are still
+    /// recognized.</summary>
+    /// <remarks>Those releases did not normalize line endings. They hashed the files either as they are here, or with the CRLF endings of a
+    /// checkout on Windows.</remarks>
     public static IReadOnlyList<string> Former(IReadOnlyCollection<SourceFile> files) =>
         [Of(files, content => content), Of(files, content => WithLineEnds(content, "\r\n"))];
 
@@ -31,9 +35,10 @@ internal static class SourceHash
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
 
-    private static byte[] WithLineEnds(byte[] content, string end)
+    private static byte[] WithLineEnds(byte[] content, string lineEnd)
     {
-        // Latin-1 keeps each byte, and no code page uses the bytes of CR and LF within other characters.
+        // UTF-16 is recognized by its byte order mark. Everything else can be treated as Latin-1, which maps each byte to one character and
+        // back. That is safe because neither UTF-8 nor a code page uses the bytes of CR and LF inside other characters.
         var encoding = content switch
         {
             [0xFF, 0xFE, ..] => Encoding.Unicode,
@@ -42,11 +47,11 @@ internal static class SourceHash
         };
         string text = encoding.GetString(content);
         string converted = text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n')
-            .Replace("\n", end, StringComparison.Ordinal);
+            .Replace("\n", lineEnd, StringComparison.Ordinal);
         return converted == text ? content : encoding.GetBytes(converted);
     }
 
-    // The length makes sure that different files can't be combined into the same bytes.
+    // The length prefix keeps the boundaries unambiguous. Without it, "ab" followed by "c" would hash like "a" followed by "bc".
     private static void Append(IncrementalHash hash, byte[] bytes)
     {
         Span<byte> length = stackalloc byte[sizeof(long)];

@@ -3,13 +3,16 @@ using System.Text;
 
 namespace Labs.Grader;
 
-/// <summary>A path that the user has given. A message shows it as it was given, and as a <see cref="string"/> it is absolute.</summary>
-/// <param name="Shown">The path as it was given, for messages and commands.</param>
-/// <param name="Full">The path for the file system.</param>
+/// <summary>A path in two forms: as the user typed it, for messages, and absolute, for the file system.</summary>
+/// <remarks>Which form you get depends on the conversion. <see cref="ToString"/>, and so <c>$"{path}"</c>, gives <see cref="Shown"/>. The
+/// implicit conversion to a string, as in <c>File.Exists(path)</c>, gives <see cref="Full"/>.</remarks>
+/// <param name="Shown">The path as it was typed, for messages and suggested commands.</param>
+/// <param name="Full">The absolute path.</param>
 internal sealed record UserPath(string Shown, string Full)
 {
-    /// <summary>The encoding of a text at this path that is not Unicode; null if the command has no option <c>--encoding</c>.</summary>
-    /// <remarks>A path that is derived from this one keeps the value, so the value reaches each file in a folder.</remarks>
+    /// <summary>The encoding to assume if the file is not Unicode, from <c>--encoding</c>; null if the command offers no such
+    /// option.</summary>
+    /// <remarks>Derived paths inherit the value, so a folder's encoding applies to all files in it.</remarks>
     public Encoding? Encoding { get; init; }
 
     [return: NotNullIfNotNull(nameof(path))]
@@ -25,13 +28,14 @@ internal sealed record UserPath(string Shown, string Full)
     /// <summary>Returns the folder that contains this file.</summary>
     public UserPath Folder() => Change(path => Path.GetDirectoryName(path) ?? "");
 
-    /// <summary>Returns the way from a folder to this path, in a form that can be stored and is the same on all systems.</summary>
+    /// <summary>Returns this path relative to a folder, with forward slashes, so that it can be stored and used on any system.</summary>
     public string RelativeTo(UserPath folder) => Path.GetRelativePath(folder.Full, Full).Replace('\\', '/').TrimEnd('/');
 
-    /// <summary>Follows a result of <see cref="RelativeTo"/> from this folder. The path is shown without detours.</summary>
+    /// <summary>Reverses <see cref="RelativeTo"/>: appends a relative path to this folder, and simplifies <c>a/../b</c> to
+    /// <c>b</c>.</summary>
     public UserPath Resolve(string relative)
     {
-        // Making a path relative to the current folder only removes the steps that cancel out.
+        // GetRelativePath(".", path) serves only to simplify a relative path without making it absolute.
         return Combine(relative).Change(path => Path.IsPathRooted(path) ? Path.GetFullPath(path) : Path.GetRelativePath(".", path));
     }
 

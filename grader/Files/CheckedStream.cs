@@ -2,11 +2,13 @@ using System.IO.Hashing;
 
 namespace Labs.Grader.Files;
 
-/// <summary>Reads a file in an archive, and compares it with the CRC-32 that the archive states.</summary>
-/// <remarks>The readers of zip and 7z archives don't compare it. A damaged byte would then look like a student's own mistake.</remarks>
-/// <param name="inner">The unpacked file, which is disposed with this stream.</param>
-/// <param name="name">The file's name, for the message.</param>
-/// <param name="length">The size that the archive states.</param>
+/// <summary>Wraps the stream of a file in an archive, and verifies the CRC-32 that the archive states once the whole file has been
+/// read.</summary>
+/// <remarks>The libraries that read zip and 7z archives don't verify it, so a corrupted byte would look like a student's own
+/// mistake.</remarks>
+/// <param name="inner">The unpacked content, which is disposed with this stream.</param>
+/// <param name="name">The file's name, for the error message.</param>
+/// <param name="length">The unpacked size that the archive states.</param>
 internal sealed class CheckedStream(Stream inner, string name, long length, uint checksum) : Stream
 {
     private readonly Crc32 _crc = new();
@@ -33,7 +35,7 @@ internal sealed class CheckedStream(Stream inner, string name, long length, uint
         _crc.Append(buffer[..count]);
         _position += count;
 
-        // A caller that knows the size stops at the last byte, and never makes the read that would return 0.
+        // Don't wait for a read that returns 0: a caller that knows the size stops at the last byte, and never makes that read.
         bool hasEnded = _position >= length || (count == 0 && !buffer.IsEmpty);
         if (hasEnded && _crc.GetCurrentHashAsUInt32() != checksum) throw new InvalidDataException($"{name} doesn't match its checksum");
         return count;

@@ -1,6 +1,9 @@
 namespace Labs.Grader.Files;
 
-/// <summary>A user's text file of which Labs changes a part. The file keeps its encoding and its byte order mark.</summary>
+/// <summary>Lets Labs edit part of a user's text file, such as a README, while preserving the file's encoding and byte order
+/// mark.</summary>
+/// <remarks>Read the file, derive the new text from <see cref="Text"/>, and pass it to <see cref="Write"/>. Line endings are not converted,
+/// so added lines should use <see cref="LineBreakOf"/>.</remarks>
 internal sealed class EditedText
 {
     private readonly UserPath _path;
@@ -15,10 +18,11 @@ internal sealed class EditedText
     /// <exception cref="InputException">The file can't be read.</exception>
     public static EditedText Read(UserPath path) => new(path, File.Exists(path) ? InputFile.Read(path) : []);
 
-    /// <summary>Returns the line break that lines need if they are added to a text.</summary>
+    /// <summary>Returns the line ending to use for lines that are added to a text: CRLF if the text contains any, and otherwise
+    /// LF.</summary>
     public static string LineBreakOf(string text) => text.Contains("\r\n", StringComparison.Ordinal) ? "\r\n" : "\n";
 
-    /// <summary>Returns the bytes of a new text for this file.</summary>
+    /// <summary>Encodes a new text in this file's encoding, without writing it.</summary>
     /// <exception cref="InputException">The file is not valid Unicode, so some of its characters would be lost.</exception>
     public byte[] Encode(string text)
     {
@@ -27,7 +31,7 @@ internal sealed class EditedText
     }
 
     /// <summary>Replaces the file's text. If the text is the same, the file is not touched.</summary>
-    /// <exception cref="InputException">The file can't be written, or a character would be damaged.</exception>
+    /// <exception cref="InputException">The file can't be written, or was not valid Unicode when it was read.</exception>
     public void Write(string text)
     {
         if (text != Text) OutputFile.Write(_path, Encode(text));

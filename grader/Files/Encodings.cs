@@ -3,27 +3,32 @@ using System.Text;
 
 namespace Labs.Grader.Files;
 
-/// <summary>Finds encodings by their names and numbers. Their tables come with .NET, so they are the same on every machine.</summary>
+/// <summary>Translates between text encodings and the names that users know them by, for <c>--encoding</c> and for messages.</summary>
+/// <remarks>The conversion tables come with .NET and not from the operating system, so a file is decoded in the same way on every
+/// machine.</remarks>
 internal static class Encodings
 {
-    /// <summary>The number of GB18030, which includes GBK and GB2312.</summary>
+    /// <summary>The code page of the Chinese encoding GB18030, which is a superset of GBK and GB2312.</summary>
     public const int Gb18030 = 54936;
 
-    /// <summary>The character that stands for a byte which is invalid in its encoding.</summary>
+    /// <summary>Unicode's replacement character, which decoding puts in place of invalid bytes.</summary>
     public const char Invalid = '\uFFFD';
 
+    /// <summary>Returns the encoding of a code page, set up to decode invalid bytes as <see cref="Invalid"/>.</summary>
     public static Encoding Of(int codePage)
     {
-        var decoding = new DecoderReplacementFallback(Invalid.ToString());
-        return CodePagesEncodingProvider.Instance.GetEncoding(codePage, EncoderFallback.ReplacementFallback, decoding)
-            ?? Encoding.GetEncoding(codePage, EncoderFallback.ReplacementFallback, decoding);
+        var decoderFallback = new DecoderReplacementFallback(Invalid.ToString());
+        // The provider has the legacy code pages, and returns null for those that are built into .NET, such as UTF-8.
+        return CodePagesEncodingProvider.Instance.GetEncoding(codePage, EncoderFallback.ReplacementFallback, decoderFallback)
+            ?? Encoding.GetEncoding(codePage, EncoderFallback.ReplacementFallback, decoderFallback);
     }
 
     /// <summary>Returns the encoding that a user names, such as 'gbk', 'Shift-JIS', 'cp850' or '1252'.</summary>
     /// <exception cref="InputException">There is no such encoding.</exception>
     public static Encoding Named(string name)
     {
-        string plain = name.Trim().ToLowerInvariant() switch
+        // Accept common spellings that .NET doesn't know.
+        string normalized = name.Trim().ToLowerInvariant() switch
         {
             "utf8" or "utf-8-sig" => "utf-8",
             "utf16" => "utf-16",
@@ -32,10 +37,11 @@ internal static class Encodings
         };
         try
         {
-            string digits = plain.StartsWith("cp", StringComparison.Ordinal) ? plain[2..] : plain;
+            string digits = normalized.StartsWith("cp", StringComparison.Ordinal) ? normalized[2..] : normalized;
             int codePage = int.TryParse(digits, CultureInfo.InvariantCulture, out int number) && number > 0
                 ? number
-                : (CodePagesEncodingProvider.Instance.GetEncoding(plain) ?? Encoding.GetEncoding(plain)).CodePage;
+                : (CodePagesEncodingProvider.Instance.GetEncoding(normalized) ?? Encoding.GetEncoding(normalized)).CodePage;
+            // Code page 936 is GBK and GB2312. Their superset decodes these files too, as well as those with rarer characters.
             return Of(codePage == 936 ? Gb18030 : codePage);
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)

@@ -2,21 +2,21 @@ using System.Text;
 
 namespace Labs.Grader.Files;
 
-/// <summary>A table from a text file or a workbook, such as a roster or a gradebook.</summary>
+/// <summary>The cells of a CSV file or an Excel sheet, such as a roster or a gradebook, as plain text.</summary>
 /// <remarks>
-/// <para>This folder reads the files that people really have. The content decides how a file is read, and not its name:
-/// <see cref="Workbook"/> reads Excel files, and <see cref="TextTable"/> finds the separator of a text file.</para>
-/// <para>A change must preserve this: the same bytes give the same table on every machine, whatever its language settings.</para>
+/// <para>Instructors export tables from many programs, so the content decides how a file is read, and its extension is ignored.
+/// <see cref="Workbook"/> reads Excel files. <see cref="TextTable"/> reads everything else, and detects the separator.</para>
+/// <para>The same bytes must give the same table on every machine, so nothing here may depend on the machine's locale.</para>
 /// </remarks>
 /// <param name="Rows">All rows, including titles, the header and blank rows.</param>
-/// <param name="Form">How the file was read, for people: its encoding and separator, or its sheet.</param>
+/// <param name="Form">Tells the user how the file was read, such as "UTF-8, separated by commas" or "workbook, sheet 'Grades'".</param>
 internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
 {
     public const int BytesMax = 20 * 1024 * 1024;
 
     public const int RowsMax = 100_000;
 
-    /// <summary>The most cells, including empty ones.</summary>
+    /// <summary>The limit on the number of cells, including empty ones.</summary>
     public const int CellsMax = 3_000_000;
 
     /// <summary>The file's text and encoding; null for a workbook.</summary>
@@ -31,18 +31,19 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
     /// <summary>The names of the workbook's other sheets that are visible and not empty.</summary>
     public IReadOnlyList<string> OtherSheets { get; init; } = [];
 
-    /// <summary>Reads a table. The content determines the format, not the name.</summary>
+    /// <summary>Reads a table from a file.</summary>
     /// <param name="path">The file. Its <see cref="UserPath.Encoding"/> applies if it is a text that is not Unicode.</param>
     /// <param name="sheet">The name of a workbook's sheet; null for the first that is visible and not empty.</param>
     /// <exception cref="InputException">The file can't be read, is not a table, or is too large.</exception>
     public static Table Read(UserPath path, string? sheet = null) =>
         Parse(path.Shown, InputFile.Read(path, BytesMax), path.Encoding, sheet);
 
-    /// <summary>Reads a table from memory, like <see cref="Read"/>.</summary>
+    /// <summary>Like <see cref="Read"/>, for content that is already in memory. The name is used only in error messages.</summary>
     public static Table Parse(string name, byte[] content, Encoding? encoding = null, string? sheet = null) =>
         Workbook.IsWorkbook(content) ? Workbook.Read(name, content, sheet) : TextTable.Read(name, content, encoding);
 
-    /// <summary>Refuses a table that is too large, before its cells are in memory.</summary>
+    /// <summary>Enforces the limits on rows and cells. Call it before building the rows, so that a huge table can't exhaust
+    /// memory.</summary>
     /// <exception cref="InputException">The table is too large.</exception>
     public static void CheckSize(string name, long rows, long cells)
     {
@@ -53,7 +54,7 @@ internal sealed record Table(IReadOnlyList<TableRow> Rows, string Form)
 }
 
 /// <summary>A row of a table.</summary>
-/// <param name="Line">The number that an editor or a spreadsheet shows beside the row, from 1.</param>
+/// <param name="Line">The 1-based line or row number that an editor or a spreadsheet shows, for use in messages.</param>
 internal sealed record TableRow(int Line, IReadOnlyList<string> Cells)
 {
     public bool IsBlank => Cells.All(string.IsNullOrWhiteSpace);

@@ -3,30 +3,36 @@ using System.Text.Unicode;
 
 namespace Labs.Grader.Files;
 
-/// <summary>Turns a file's bytes into text: by its byte order mark, as UTF-8, or in the encoding that the user has named.</summary>
-/// <remarks>A file in a code page, such as Windows-1252, doesn't say which one it has, and a wrong guess would garble it unnoticed. So
-/// nothing is guessed. Invalid bytes become <see cref="Encodings.Invalid"/>, which is good enough to search a text or to show it. Code that
-/// takes values from a text, or writes it back, calls <see cref="DecodedText.RequireIntact"/>.</remarks>
+/// <summary>Decodes a user's text file without ever guessing its encoding.</summary>
+/// <remarks>
+/// <para>A byte order mark decides first. Without a mark, the file is read as UTF-8, unless it is not UTF-8 and the user has named an
+/// encoding. A file in a legacy code page, such as Windows-1252, doesn't say which code page it uses, and a wrong guess would silently
+/// garble it.</para>
+/// <para>Decoding never throws. Invalid bytes become <see cref="Encodings.Invalid"/>, which is good enough to search or display the text.
+/// Code that takes values from the text, or writes it back, must call <see cref="DecodedText.RequireIntact"/>.</para>
+/// </remarks>
 internal static class TextDecoder
 {
-    /// <summary>Decodes a text.</summary>
-    /// <param name="named">The value of <c>--encoding</c>. One value serves all files of a command, so it applies only to a file that has
-    /// no byte order mark, and is not UTF-8.</param>
+    /// <summary>Decodes a file, and notes the first line with invalid bytes, if any.</summary>
+    /// <param name="named">The value of <c>--encoding</c>, or null. The option covers all files of a command, which may differ in encoding,
+    /// so it is ignored for a file that has a byte order mark or is UTF-8.</param>
     public static DecodedText Decode(byte[] content, Encoding? named = null)
     {
+        // StreamReader switches to another encoding by itself if it finds a byte order mark.
         using var reader = new StreamReader(new MemoryStream(content), named is null || IsUtf8(content) ? Encoding.UTF8 : named);
         string text = reader.ReadToEnd();
         var encoding = reader.CurrentEncoding;
         bool hasMark = !encoding.Preamble.IsEmpty && content.AsSpan().StartsWith(encoding.Preamble);
         var decoded = new DecodedText(text, encoding, hasMark);
 
-        // A valid text may contain the replacement character itself. Then it converts back to the same bytes.
-        int invalid = text.IndexOf(Encodings.Invalid);
-        bool isIntact = invalid < 0 || decoded.BytesOf(text).AsSpan().SequenceEqual(content);
-        return isIntact ? decoded : decoded with { InvalidLine = decoded.LineAt(invalid) };
+        // A valid file may contain the replacement character itself. In that case, encoding the text again gives the original bytes.
+        int firstInvalid = text.IndexOf(Encodings.Invalid);
+        bool isIntact = firstInvalid < 0 || decoded.BytesOf(text).AsSpan().SequenceEqual(content);
+        return isIntact ? decoded : decoded with { InvalidLine = decoded.LineAt(firstInvalid) };
     }
 
-    /// <summary>Whether some bytes are a text in UTF-8. Zero bytes would be valid, but only UTF-16 and binary files contain them.</summary>
+    /// <summary>Whether the bytes are UTF-8 text. Zero bytes are legal in UTF-8, but are rejected as a sign of UTF-16 or binary
+    /// data.</summary>
     public static bool IsUtf8(ReadOnlySpan<byte> content) => Utf8.IsValid(content) && !content.Contains((byte)0);
 }
 
@@ -40,23 +46,24 @@ internal sealed record DecodedText(string Text, Encoding Encoding, bool HasMark)
     /// <summary>The number of the first line with bytes that are invalid in the encoding; null if there are none.</summary>
     public int? InvalidLine { get; init; }
 
-    /// <summary>Returns the text, unless decoding has lost some of its characters.</summary>
+    /// <summary>Returns the text, or throws if decoding had to replace invalid bytes.</summary>
     /// <param name="name">The file's name, for the message.</param>
-    /// <param name="fix">How to save the file instead.</param>
-    /// <param name="hasOption">Whether the command has the option <c>--encoding</c>.</param>
+    /// <param name="fix">The advice in the error message on how to save the file instead.</param>
+    /// <param name="hasOption">Whether the command offers <c>--encoding</c>, so that the message may suggest it.</param>
     /// <exception cref="InputException">Some bytes are invalid.</exception>
     public string RequireIntact(string name, string fix = "save the file as UTF-8", bool hasOption = false)
     {
         if (InvalidLine is not { } line) return Text;
-        // The byte order mark wins over the option, so the option can't help such a file.
-        string cures = HasMark ? $"correct the line, and {fix}" : hasOption ? $"{fix}, or {OptionFix}" : fix;
-        throw new InputException($"{name}, line {line}: the text is not valid {Encodings.NameOf(Encoding)}; {cures}")
+        // A byte order mark overrides --encoding, so don't suggest the option for a file that has a mark.
+        string advice = HasMark ? $"correct the line, and {fix}" : hasOption ? $"{fix}, or {OptionFix}" : fix;
+        throw new InputException($"{name}, line {line}: the text is not valid {Encodings.NameOf(Encoding)}; {advice}")
         {
             IsAboutEncoding = true,
         };
     }
 
-    /// <summary>Returns the number of the line that contains a character of the text. Old Macs end a line with only CR.</summary>
+    /// <summary>Returns the 1-based number of the line that contains the character at an index. Lines may end with LF, CRLF or
+    /// CR.</summary>
     public int LineAt(int index) => 1 + Math.Max(Text.AsSpan(0, index).Count('\n'), Text.AsSpan(0, index).Count('\r'));
 
     /// <summary>Encodes another text in the same way, with the same byte order mark.</summary>

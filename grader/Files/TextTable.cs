@@ -3,13 +3,16 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Files;
 
-/// <summary>Reads a table from a text file, and finds its separator.</summary>
+/// <summary>Reads a CSV file or a similar text table, whose separator is not known in advance.</summary>
+/// <remarks>Programs separate cells with commas, semicolons, tabs or bars, depending on the program and the country. A first line such as
+/// <c>sep=;</c>, a convention of Excel, declares the separator. Otherwise, each candidate is scored on the first lines, and the best score
+/// wins. The header alone can't decide, because there may be a title above it.</remarks>
 internal static class TextTable
 {
     private const int SampleLinesMax = 100;
     private const int SampleCharsMax = 256 * 1024;
 
-    // If two fit equally well, the first wins, because it is less likely to be part of a cell's text.
+    // The candidates, with their names for messages. A tie goes to the earlier candidate, which is less likely to occur in a cell's text.
     private static readonly OrderedDictionary<char, string> Separators = new()
     {
         ['\t'] = "tabs",
@@ -18,17 +21,18 @@ internal static class TextTable
         [','] = "commas",
     };
 
-    /// <summary>Reads a table.</summary>
+    /// <summary>Reads a table. The name is used only in error messages, and the encoding only if the content is not Unicode.</summary>
     /// <exception cref="InputException">The content is not a table, or is too large.</exception>
     public static Table Read(string name, byte[] content, Encoding? encoding)
     {
         var source = TextDecoder.Decode(content, encoding);
-        CheckText(name, source);
+        RejectBinaryOrDamaged(name, source);
         // DOS programs end a file with Ctrl-Z.
         string text = source.Text.TrimEnd('\u001A');
-        var (declared, line) = SeparatorLine(text);
-        text = text[line.Length..];
-        char separator = declared ?? Guess(text);
+        var (declared, declarationLine) = ReadSeparatorDeclaration(text);
+        text = text[declarationLine.Length..];
+        char separator = declared ?? GuessSeparator(text);
+        // Estimate the size without parsing. Lines may end with LF, CRLF or CR, and each cell ends at a separator or a line break.
         int lines = Math.Max(text.AsSpan().Count('\n'), text.AsSpan().Count('\r'));
         Table.CheckSize(name, lines, lines + text.AsSpan().Count(separator));
         try
@@ -41,13 +45,14 @@ internal static class TextTable
                 Separator = separator,
             };
         }
+        // A quoted cell is never closed.
         catch (FormatException error)
         {
             throw new InputException($"{name} can't be read: {error.Message}; add the closing mark, or remove the opening one");
         }
     }
 
-    private static void CheckText(string name, DecodedText source)
+    private static void RejectBinaryOrDamaged(string name, DecodedText source)
     {
         const string Fix = "save the file as \"CSV UTF-8\" or as an Excel workbook (.xlsx)";
         if (source.Text.StartsWith("%PDF-", StringComparison.Ordinal)) throw new InputException($"{name} is not a table; {Fix}");
@@ -58,7 +63,9 @@ internal static class TextTable
         _ = source.RequireIntact(name, Fix, hasOption: true);
     }
 
-    private static (char? Separator, string Line) SeparatorLine(string text)
+    // Recognizes a first line such as sep=; which may be quoted, or padded with spaces and more separators. Returns the separator and the
+    // whole line including its line break, or (null, "") if there is no such line.
+    private static (char? Separator, string Line) ReadSeparatorDeclaration(string text)
     {
         int end = text.AsSpan().IndexOfAny('\r', '\n');
         if (end < 0 || text.AsSpan(0, end).Trim('"') is not ['s' or 'S', 'e' or 'E', 'p' or 'P', '=', var separator, .. var rest])
@@ -67,31 +74,34 @@ internal static class TextTable
         return (separator, text[..(end + (text.AsSpan(end).StartsWith("\r\n") ? 2 : 1))]);
     }
 
-    private static char Guess(string text)
+    private static char GuessSeparator(string text)
     {
-        string start = text[..Math.Min(text.Length, SampleCharsMax)];
-        string[] lines = [.. start.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Take(SampleLinesMax)];
-        // A header such as "a","b" leaves no doubt, even if a later cell has several lines with other separators.
+        string sample = text[..Math.Min(text.Length, SampleCharsMax)];
+        string[] lines = [.. sample.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries).Take(SampleLinesMax)];
+        // A first line such as "a","b" settles the question, even if a later multi-line cell is full of other separators.
         if (lines is [['"', .., '"'] head, ..] && head.Contains("\",\"", StringComparison.Ordinal) && !head.AsSpan().ContainsAny("\t;|"))
             return ',';
-        var (best, fit) = Separators.Keys.Select(separator => (separator, Fit: Fit(lines, separator))).MaxBy(guess => guess.Fit);
-        // A character that splits only a few lines is part of their text, in a table with one column.
-        return fit >= Math.Max(lines.Length, 1) ? best : ',';
+        var (best, score) = Separators.Keys.Select(separator => (separator, Score: Score(lines, separator))).MaxBy(guess => guess.Score);
+        // A character that splits fewer than about a third of the lines is just text in a one-column table. Fall back to the comma then.
+        return score >= Math.Max(lines.Length, 1) ? best : ',';
     }
 
-    // The right separator splits most lines, into the same number of cells. In prose, a space follows it.
-    private static int Fit(string[] lines, char separator)
+    // The right separator splits most lines, and into the same number of cells. So a line earns 2 points if it is split at all, and 1 more
+    // if it has the most common number of cells. It loses 1 if a space follows every separator, as in "Doe, Jane", because that looks like
+    // punctuation. Tabs are never punctuation.
+    private static int Score(string[] lines, char separator)
     {
-        var split = lines.Select(line => Cells(line, separator)).Where(cells => cells.Count > 1).ToList();
-        if (split.Count == 0) return 0;
-        return (2 * split.Count)
-            + split.CountBy(cells => cells.Count).Max(width => width.Value)
-            - split.Count(cells => separator != '\t' && cells.Skip(1).All(cell => cell.StartsWith(' ')));
+        var splitLines = lines.Select(line => SplitLine(line, separator)).Where(cells => cells.Count > 1).ToList();
+        if (splitLines.Count == 0) return 0;
+        return (2 * splitLines.Count)
+            + splitLines.CountBy(cells => cells.Count).Max(width => width.Value)
+            - splitLines.Count(cells => separator != '\t' && cells.Skip(1).All(cell => cell.StartsWith(' ')));
     }
 
-    private static IReadOnlyList<string> Cells(string line, char separator)
+    // Returns the cells of one line, or no cells if it can't be parsed. The sample was cut at every line break, so the line may end inside
+    // a quoted cell. The missing quotation mark is then added.
+    private static IReadOnlyList<string> SplitLine(string line, char separator)
     {
-        // The line may end inside a quoted cell.
         try
         {
             return CsvTable.Read(line.AsSpan().Count('"') % 2 == 0 ? line : line + '"', separator).Row(0);

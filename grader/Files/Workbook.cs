@@ -5,26 +5,28 @@ using ExcelDataReader.Exceptions;
 
 namespace Labs.Grader.Files;
 
-/// <summary>Reads a sheet of an Excel workbook.</summary>
+/// <summary>Reads one sheet of an Excel workbook (.xlsx or .xls) into a <see cref="Table"/>.</summary>
+/// <remarks>The library ExcelDataReader does the parsing. This class chooses the sheet, guards against files that are corrupted or would
+/// exhaust memory, and turns the library's exceptions into advice for the user.</remarks>
 internal static class Workbook
 {
-    /// <summary>The largest size of a workbook's parts when they are unpacked.</summary>
+    /// <summary>An .xlsx file is a zip archive. This limits its total unpacked size, as a guard against zip bombs.</summary>
     public const int UnpackedBytesMax = 100 * 1024 * 1024;
 
     private const string Fix = "save it as an Excel workbook (.xlsx) or as CSV UTF-8";
 
-    /// <summary>Whether a file begins like a workbook of the new or the old format.</summary>
+    /// <summary>Whether the content begins with the signature of a zip archive (.xlsx) or of an OLE compound file (.xls).</summary>
     public static bool IsWorkbook(byte[] content) => IsZip(content) || content is [0xD0, 0xCF, 0x11, 0xE0, ..];
 
-    /// <summary>Reads the named sheet, or the first that is visible and not empty.</summary>
+    /// <summary>Reads the given sheet or, if <paramref name="sheet"/> is null, the first sheet that is visible and not empty.</summary>
     /// <exception cref="InputException">The workbook is damaged or too large, or has no such sheet.</exception>
     public static Table Read(string name, byte[] content, string? sheet)
     {
-        // The library asks for Windows-1252 by its number.
+        // The library asks for Windows-1252, which .NET supplies only after this registration.
         Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
         try
         {
-            if (IsZip(content)) CheckParts(name, content);
+            if (IsZip(content)) CheckArchive(name, content);
             using var reader = ExcelReaderFactory.CreateReader(new MemoryStream(content));
             return Read(name, reader, sheet);
         }
@@ -41,11 +43,11 @@ internal static class Workbook
 
     private static bool IsZip(byte[] content) => content is [(byte)'P', (byte)'K', 3, 4, ..];
 
-    private static void CheckParts(string name, byte[] content)
+    private static void CheckArchive(string name, byte[] content)
     {
         using var zip = new ZipArchive(new MemoryStream(content), ZipArchiveMode.Read);
         if (zip.GetEntry("content.xml") is not null) throw new InputException($"{name} is an OpenDocument file; {Fix}");
-        // ZipArchive never unpacks more than the stated length.
+        // The stated lengths can be trusted, because ZipArchive never unpacks more. Checking each first keeps the sum from overflowing.
         if (zip.Entries.Any(entry => entry.Length is < 0 or > UnpackedBytesMax)
             || zip.Entries.Sum(entry => entry.Length) > UnpackedBytesMax)
         {
@@ -53,7 +55,7 @@ internal static class Workbook
                 $"{name} unpacks to more than the limit of {UnpackedBytesMax / (1024 * 1024)} MB; save only the sheet that is needed, as CSV UTF-8");
         }
 
-        // The library would read a damaged part as long as it is valid XML.
+        // Verify the checksums. The library would accept a corrupted entry as long as it is still valid XML.
         foreach (var entry in zip.Entries)
         {
             using var part = new CheckedStream(entry.Open(), entry.FullName, entry.Length, entry.Crc32);
@@ -61,30 +63,32 @@ internal static class Workbook
         }
     }
 
+    // The reader visits the sheets in order. Go through all of them, so that the user can be told which sheets were not read.
     private static Table Read(string name, IExcelDataReader reader, string? sheet)
     {
         (string Name, List<TableRow> Rows)? chosen = null;
         var others = new List<string>();
         do
         {
-            bool isShown = reader.VisibleState is null or "visible" && reader.FieldCount > 0;
-            bool isWanted = sheet is null ? isShown : string.Equals(reader.Name, sheet, StringComparison.OrdinalIgnoreCase);
+            bool isVisibleAndNonEmpty = reader.VisibleState is null or "visible" && reader.FieldCount > 0;
+            bool isWanted = sheet is null ? isVisibleAndNonEmpty : string.Equals(reader.Name, sheet, StringComparison.OrdinalIgnoreCase);
             if (chosen is null && isWanted) chosen = (reader.Name, Rows(name, reader));
-            else if (isShown) others.Add(reader.Name);
+            else if (isVisibleAndNonEmpty) others.Add(reader.Name);
         }
         while (reader.NextResult());
 
-        string rest = string.Join(", ", others.Select(other => $"'{other}'"));
+        string otherNames = string.Join(", ", others.Select(other => $"'{other}'"));
         if (chosen is not var (title, rows))
-            throw new InputException(others.Count == 0 ? $"{name} is empty" : $"{name} has no sheet '{sheet}'; choose one of {rest}");
-        return new Table(rows, $"workbook, sheet '{title}'{(others.Count == 0 ? "" : $" (not read: {rest})")}")
+            throw new InputException(others.Count == 0 ? $"{name} is empty" : $"{name} has no sheet '{sheet}'; choose one of {otherNames}");
+        return new Table(rows, $"workbook, sheet '{title}'{(others.Count == 0 ? "" : $" (not read: {otherNames})")}")
         {
             Sheet = title,
             OtherSheets = others,
         };
     }
 
-    // Formats can reach far below the last value, so blank rows at the end are dropped, and don't count.
+    // A sheet can have formatted but empty rows far below its last value. These trailing rows are dropped, and don't count toward the
+    // table's limits. Scanning them still takes time, so the loop gives up at ten times the limit on cells.
     private static List<TableRow> Rows(string name, IExcelDataReader reader)
     {
         var rows = new List<TableRow>();
@@ -94,10 +98,12 @@ internal static class Workbook
             if (!reader.Read()) return rows;
             if (Enumerable.Range(0, width).All(column => reader.IsDBNull(column) && reader.GetCellError(column) is null)) continue;
             Table.CheckSize(name, line, (long)line * width);
+            // This row has a value, so the blank rows that were skipped before it belong to the table after all.
             while (rows.Count < line - 1) rows.Add(new TableRow(rows.Count + 1, []));
             rows.Add(new TableRow(line, [.. Enumerable.Range(0, width).Select(column => WorkbookCell.Text(reader, column))]));
         }
 
+        // The loop gave up, so report the sheet as too large.
         Table.CheckSize(name, reader.RowCount, (long)reader.RowCount * width);
         return rows;
     }

@@ -4,11 +4,14 @@ using ExcelDataReader;
 
 namespace Labs.Grader.Files;
 
-/// <summary>Turns a workbook's cell into the text that people see in it, in a spelling that is the same in all countries.</summary>
+/// <summary>Converts a workbook's cell to text, so that the rest of the grader can treat it like a cell of a CSV file.</summary>
+/// <remarks>Excel stores a raw value and a display format. The text keeps the parts of the format that carry meaning, such as leading
+/// zeros, percentages and units. But it never depends on a locale: dates are written as yyyy-MM-dd, and numbers with a decimal
+/// point.</remarks>
 internal static partial class WorkbookCell
 {
-    // Above this number, a double no longer has all digits.
-    private const double WholeMax = 9_007_199_254_740_992;
+    // 2^53. Above this, a double can't represent every integer, so its last digits can't be trusted.
+    private const double ExactIntegerMax = 9_007_199_254_740_992;
 
     /// <summary>Returns the text of a cell in the reader's current row.</summary>
     public static string Text(IExcelDataReader reader, int column)
@@ -16,10 +19,11 @@ internal static partial class WorkbookCell
         string format = reader.GetNumberFormatString(column) ?? "";
         return reader.GetValue(column) switch
         {
-            null => reader.GetCellError(column) is { } error ? Failure(error) : "",
+            null => reader.GetCellError(column) is { } error ? ErrorText(error) : "",
             bool truth => truth ? "TRUE" : "FALSE",
             DateTime time => Time(time, format),
-            // The library doesn't know the built-in formats for Chinese, Japanese and Korean dates.
+            // The library doesn't recognize Excel's built-in formats for Chinese, Japanese and Korean dates, which have these indexes. It
+            // returns the raw number of days instead. The range check keeps FromOADate from throwing.
             double days when reader.GetNumberFormatIndex(column) is (>= 27 and <= 36) or (>= 50 and <= 58) && days is > 0 and < 1e6 =>
                 Time(DateTime.FromOADate(days), ""),
             double number => WithUnit(number, format),
@@ -28,8 +32,9 @@ internal static partial class WorkbookCell
         };
     }
 
-    // The library gives no value for a formula that has failed. It gets the same text as in a CSV file, so that it can't pass for empty.
-    private static string Failure(CellError error) => error switch
+    // The library returns null for a formula that has failed. Use the text that a CSV export would contain, so that the cell is not
+    // mistaken for an empty one.
+    private static string ErrorText(CellError error) => error switch
     {
         CellError.NULL => "#NULL!",
         CellError.DIV0 => "#DIV/0!",
@@ -46,24 +51,26 @@ internal static partial class WorkbookCell
 
     private static string Time(DateTime time, string format)
     {
-        // A time is stored as a fraction of a day, which is not exact.
+        // Excel stores a time as an inexact fraction of a day. Adding half a second rounds it, because the formats below truncate.
         time = time.AddMilliseconds(500);
-        bool isDay = time is { Hour: 0, Minute: 0, Second: 0 } && !format.Contains(':');
+        bool isDateOnly = time is { Hour: 0, Minute: 0, Second: 0 } && !format.Contains(':');
         string clock = time.Second == 0 ? "HH:mm" : "HH:mm:ss";
-        return time.ToString(time.Year < 1900 ? clock : isDay ? "yyyy-MM-dd" : $"yyyy-MM-dd {clock}", CultureInfo.InvariantCulture);
+        // Excel's calendar begins in 1900. A time of day without a date arrives with a date just before that.
+        return time.ToString(time.Year < 1900 ? clock : isDateOnly ? "yyyy-MM-dd" : $"yyyy-MM-dd {clock}", CultureInfo.InvariantCulture);
     }
 
     private static string Number(double number, string format)
     {
-        if (Math.Abs(number) > WholeMax) return number.ToString("0.0##############E+0", CultureInfo.InvariantCulture);
-        if (Digits().Match(format) is { Success: true } digits)
+        if (Math.Abs(number) > ExactIntegerMax) return number.ToString("0.0##############E+0", CultureInfo.InvariantCulture);
+        if (PreservedFormat().Match(format) is { Success: true } digits)
             return number.ToString(digits.Groups["digits"].Value, CultureInfo.InvariantCulture);
         return double.IsInteger(number)
             ? ((long)number).ToString(CultureInfo.InvariantCulture)
             : number.ToString("0.###############", CultureInfo.InvariantCulture);
     }
 
-    // Leading zeros, a fixed number of decimals, or a percentage.
+    // The number formats that are applied: leading zeros (00000), a fixed number of decimals (0.00), and percentages (0% or 0.0%). A prefix
+    // for thousands separators, as in #,##0.00, is left out of the group. Any other format is ignored.
     [GeneratedRegex(@"^[#,]*(?<digits>00+|0+\.0+%?|0%)$", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
-    private static partial Regex Digits();
+    private static partial Regex PreservedFormat();
 }

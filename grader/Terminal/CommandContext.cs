@@ -3,13 +3,12 @@ using System.Text;
 
 namespace Labs.Grader.Terminal;
 
-/// <summary>The console, the working directory and the environment of one command.</summary>
+/// <summary>The console, the working directory and the environment variables of one command.</summary>
 /// <remarks>
-/// <para>The grader's tests run many commands in parallel in one process, each with its own context. The rest of this folder is the output
-/// code that all reports share. It fits lines to a terminal's window, and leaves them whole for files and pipes.</para>
-/// <para>A change must preserve this: a command gets all these things from its context, and never from <c>Console</c> or
-/// <c>Environment</c>; <c>TidyTests</c> checks that. A path from the command line goes through <see cref="PathOf"/>, so that messages can
-/// show it as the user typed it.</para>
+/// <para>The grader's tests run many commands in parallel in one process, so commands can't share the process's global state. A command
+/// must get these things from its context, and never from <c>Console</c> or <c>Environment</c>. <c>TidyTests</c> enforces that.</para>
+/// <para>For the same reason, a path from the command line must go through <see cref="PathOf"/>, which also lets messages show the path as
+/// the user typed it.</para>
 /// </remarks>
 /// <param name="Output">The standard output, to which any thread may write.</param>
 /// <param name="Error">The standard error, to which any thread may write.</param>
@@ -20,15 +19,15 @@ internal sealed record CommandContext(TextReader Input, TextWriter Output, TextW
     /// <summary>The token that Ctrl-C cancels.</summary>
     public CancellationToken Cancel { get; init; }
 
-    /// <summary>Waits for a key, without showing it; null unless the input is a terminal.</summary>
+    /// <summary>Waits for a key press, without echoing it. The property is null if the input is not a terminal.</summary>
     public Func<ConsoleKeyInfo>? ReadKey { get; init; }
 
-    /// <summary>Returns the width of the window; null unless the output is a terminal.</summary>
+    /// <summary>Returns the window's current width in columns. The property is null if the output is not a terminal.</summary>
     public Func<int>? WindowWidth { get; init; }
 
     public bool IsErrorOnTerminal { get; init; }
 
-    /// <summary>The value of <c>--encoding</c>, which each path from <see cref="PathOf"/> carries; null if the command has no such
+    /// <summary>The value of <c>--encoding</c>, which <see cref="PathOf"/> attaches to each path; null if the command offers no such
     /// option.</summary>
     public Encoding? Encoding { get; init; }
 
@@ -44,20 +43,20 @@ internal sealed record CommandContext(TextReader Input, TextWriter Output, TextW
             IsErrorOnTerminal = !Console.IsErrorRedirected,
         };
 
-    /// <summary>Returns a context whose lines are fitted to the window. Files and pipes get them as they are.</summary>
+    /// <summary>Returns a context that word-wraps its output to the terminal's width. Output to a file or a pipe is not wrapped.</summary>
     public CommandContext InWindow() => this with
     {
         Output = WindowWidth is null ? Output : new WindowWriter(Output, Width),
         Error = IsErrorOnTerminal ? new WindowWriter(Error, Width) : Error,
     };
 
-    /// <summary>Resolves a path that the user has given.</summary>
+    /// <summary>Resolves a path that the user has typed against this command's working directory.</summary>
     [return: NotNullIfNotNull(nameof(given))]
     public UserPath? PathOf(string? given) =>
         given is null ? null : new(given, Path.IsPathRooted(given) ? given : Path.Combine(Folder, given)) { Encoding = Encoding };
 
     public void Print(string line) => Output.WriteLine(line);
 
-    // Some terminals don't know their width.
+    // Falls back to a default if the standard output is redirected, or if the terminal doesn't report a width.
     private int Width() => WindowWidth?.Invoke() is > 0 and int width ? width : Screen.Width;
 }

@@ -2,10 +2,12 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Terminal;
 
-/// <summary>The log of a GitHub Actions job, with annotations at the lines of the code.</summary>
+/// <summary>Reports failures as annotations when the grader runs in GitHub Actions, so that GitHub shows them beside the student's
+/// code.</summary>
+/// <remarks>An annotation is a specially formatted line in the job's standard output, so it must not be word-wrapped.</remarks>
 internal static class JobLog
 {
-    /// <summary>Whether the command runs in a job of GitHub.</summary>
+    /// <summary>Whether the command runs in a GitHub Actions job.</summary>
     public static bool IsOn(CommandContext context) => context.Variable("GITHUB_ACTIONS") == "true";
 
     /// <summary>Writes the annotations if the process runs in a GitHub Actions job.</summary>
@@ -13,17 +15,19 @@ internal static class JobLog
     public static void Annotate(CommandContext context, StudentReport report, string? root)
     {
         if (!IsOn(context)) return;
-        Annotations.Write(WindowWriter.Beneath(context.Output), report, root is null ? null : InRepository(context, root));
+        Annotations.Write(WindowWriter.Beneath(context.Output), report, root is null ? null : RelativeToRepository(context, root));
     }
 
-    // GitHub expects paths relative to the repository's root, which may be in any folder.
-    private static string? InRepository(CommandContext context, string folder)
+    // GitHub expects paths relative to the repository's root. A job can check the repository out anywhere, so look for .git first, and only
+    // then assume the job's workspace. Returns "" for the root itself, and null for a folder outside the repository.
+    private static string? RelativeToRepository(CommandContext context, string folder)
     {
-        string? top = folder;
-        while (top is not null && !Path.Exists(Path.Combine(top, ".git"))) top = Path.GetDirectoryName(top);
+        string? repositoryRoot = folder;
+        while (repositoryRoot is not null && !Path.Exists(Path.Combine(repositoryRoot, ".git")))
+            repositoryRoot = Path.GetDirectoryName(repositoryRoot);
         string? workspace = context.Variable("GITHUB_WORKSPACE");
-        top ??= string.IsNullOrEmpty(workspace) ? context.Folder : workspace;
-        string path = Path.GetRelativePath(top, folder).Replace(Path.DirectorySeparatorChar, '/');
+        repositoryRoot ??= string.IsNullOrEmpty(workspace) ? context.Folder : workspace;
+        string path = Path.GetRelativePath(repositoryRoot, folder).Replace(Path.DirectorySeparatorChar, '/');
         bool isOutside = Path.IsPathRooted(path) || path.Split('/')[0] == "..";
         return isOutside ? null : path == "." ? "" : path;
     }

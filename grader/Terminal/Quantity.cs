@@ -1,8 +1,8 @@
 namespace Labs.Grader.Terminal;
 
-/// <summary>Writes numbers of things, such as <c>1 trial</c> and <c>2,000 trials</c>.</summary>
+/// <summary>Formats a count with its noun, such as <c>1 trial</c> or <c>2,000 trials</c>.</summary>
 internal static class Quantity
 {
-    /// <summary>Returns the number with the noun, in the plural unless there is one.</summary>
+    /// <summary>Formats the count. The plural simply appends an "s", so the noun must be regular.</summary>
     public static string Count(int number, string thing) => $"{number:N0} {thing}{(number == 1 ? "" : "s")}";
 }

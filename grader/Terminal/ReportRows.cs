@@ -3,13 +3,15 @@ using Spectre.Console;
 
 namespace Labs.Grader.Terminal;
 
-/// <summary>Fits the lines of a failure's report to a terminal, with a little bold and colour. A pipe gets them as they are.</summary>
+/// <summary>Lays out a failure report for the console: turns its logical <i>lines</i> into the <i>rows</i> that are printed.</summary>
+/// <remarks>On a terminal, lines are wrapped to the window and highlighted according to their style. A file or a pipe gets them
+/// unchanged.</remarks>
 internal static class ReportRows
 {
     public static IEnumerable<string> Rows(this IAnsiConsole console, IEnumerable<ReportLine> lines)
     {
         if (!console.Profile.Out.IsTerminal) return lines.Select(line => line.ToString());
-        // With NO_COLOR, the console has no colours.
+        // The console reports NoColors if the user has set NO_COLOR. Bold is then left out too.
         bool hasStyles = console.Profile.Capabilities is { Ansi: true, ColorSystem: not ColorSystem.NoColors };
         return lines.SelectMany(line => Wrap(console, line), (line, row) => hasStyles ? Styled(row, line.Style) : row);
     }
@@ -24,13 +26,15 @@ internal static class ReportRows
         int width = console.Profile.Width;
         if (!line.StaysWhole || width <= 0) return line.Wrap(width);
 
-        // The report has no row to spare for keeping the words of a command whole.
+        // A command or a link must stay one line, so the terminal wraps it, possibly in the middle of a word. Fit avoids that by padding
+        // with spaces. But the report is sized to fit on one screen, so use the padded form only if it takes no extra row.
         string plain = line.ToString();
         string fitted = console.Fit(plain);
         bool needsAnotherRow = (fitted.Length - 1) / width > (plain.Length - 1) / width;
         return [needsAnotherRow ? plain : fitted];
     }
 
+    // The ANSI escape codes are 1 for bold, 31 for red, 36 for cyan, and 0 to reset.
     private static string Styled(string row, LineStyle style) => style switch
     {
         LineStyle.Title or LineStyle.Lead => $"\e[1m{row}\e[0m",

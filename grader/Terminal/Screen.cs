@@ -2,13 +2,18 @@ using Spectre.Console;
 
 namespace Labs.Grader.Terminal;
 
-/// <summary>The console that commands print on.</summary>
+/// <summary>Prints a command's output, spinners and progress bars with Spectre.Console, and falls back to plain lines for files and
+/// pipes.</summary>
+/// <remarks>Spectre wraps any text that it renders, even in a pipe, which would break the commands that users paste. So text bypasses
+/// Spectre's layout, and is wrapped by <see cref="WindowLine"/> instead, and only on a terminal.</remarks>
 internal static class Screen
 {
-    /// <summary>The width of a small terminal.</summary>
+    /// <summary>The width of a small terminal, in columns.</summary>
     public const int Width = 80;
 
-    private const int PlainWidth = 160;
+    private const int RedirectedWidth = 160;
+
+    // The ANSI code that erases from the cursor to the end of the screen.
     private const string EraseBelow = "\e[0J";
 
     /// <summary>Opens the standard output, with colours and progress bars on a terminal, and plain lines anywhere else.</summary>
@@ -20,25 +25,27 @@ internal static class Screen
             Ansi = isTerminal ? AnsiSupport.Detect : AnsiSupport.No,
             ColorSystem = isTerminal ? ColorSystemSupport.Detect : ColorSystemSupport.NoColors,
             Interactive = isTerminal ? InteractionSupport.Detect : InteractionSupport.No,
+            // Spectre's default enrichers would override these settings when they detect a CI service.
             Enrichment = new ProfileEnrichment { UseDefaultEnrichers = false },
             Out = new AnsiConsoleOutput(WindowWriter.Beneath(context.Output)),
         });
-        if (!isTerminal) console.Profile.Width = PlainWidth;
+        if (!isTerminal) console.Profile.Width = RedirectedWidth;
         return console;
     }
 
-    /// <summary>Prints a line, and fits it to a terminal. The console's own layout would break commands, even in a pipe.</summary>
+    /// <summary>Prints a line, word-wrapped if the output is a terminal.</summary>
     public static void Print(this IAnsiConsole console, string line) => console.PrintFitted(console.Fit(line));
 
-    /// <summary>Prints rows that already fit the window.</summary>
+    /// <summary>Prints text unchanged, because it has already been wrapped.</summary>
     public static void PrintFitted(this IAnsiConsole console, string rows) => console.Profile.Out.Writer.WriteLine(rows);
 
-    /// <summary>Prints lines as they are, while <see cref="Watch"/> runs. Any thread may call this.</summary>
+    /// <summary>Prints lines unchanged above the progress bar of a running <see cref="Watch"/>. Any thread may call this.</summary>
     public static void PrintAboveBar(this IAnsiConsole console, IEnumerable<string> lines)
     {
         string newLine = console.Profile.Out.Writer.NewLine;
         string text = string.Join(newLine, lines);
-        // The console moves its bar only below what it writes itself, and a control code is the only text that it doesn't wrap.
+        // While a bar is shown, the text must go through Spectre, or Spectre won't redraw the bar below it. Passing the text off as a
+        // control code is the only way to keep Spectre from wrapping it.
         if (console.Profile.Capabilities is { Interactive: true, Ansi: true }) console.Write(new ControlCode(EraseBelow + text + newLine));
         else console.PrintFitted(text);
     }
@@ -47,17 +54,17 @@ internal static class Screen
     public static string Fit(this IAnsiConsole console, string line) =>
         console.Profile.Out.IsTerminal ? WindowLine.Fit(line, console.Profile.Width) : line;
 
-    /// <summary>Runs work of unknown length behind a spinner if the output is a terminal.</summary>
-    /// <param name="first">The first text beside it.</param>
+    /// <summary>Runs work of unknown duration, and shows a spinner meanwhile if the output is a terminal.</summary>
+    /// <param name="first">The initial text beside the spinner.</param>
     /// <param name="run">The work, which gets a function that changes the text.</param>
     public static T Spin<T>(this IAnsiConsole console, string first, Func<Action<string>, T> run) =>
         console.Profile.Capabilities.Interactive
             ? console.Status().Start(first, context => run(text => context.Status = text))
             : run(_ => { });
 
-    /// <summary>Runs some work behind a progress bar if the output is a terminal.</summary>
+    /// <summary>Runs some work, and shows a progress bar meanwhile if the output is a terminal.</summary>
     /// <param name="isQuiet">Whether to show no bar.</param>
-    /// <param name="first">The first text of the bar.</param>
+    /// <param name="first">The initial label of the bar.</param>
     /// <param name="steps">The number of steps that fill the bar.</param>
     /// <param name="run">The work, which gets the bar, or null if there is none.</param>
     public static void Watch(this IAnsiConsole console, bool isQuiet, string first, int steps, Action<ProgressTask?> run)

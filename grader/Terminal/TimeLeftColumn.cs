@@ -3,8 +3,9 @@ using Spectre.Console.Rendering;
 
 namespace Labs.Grader.Terminal;
 
-/// <summary>The remaining time beside a progress bar. It stays empty until the estimate is useful.</summary>
-/// <remarks>The first steps also start processes and compile code. So an estimate from them alone is far too high.</remarks>
+/// <summary>Shows Spectre's estimate of the remaining time beside a progress bar, but only after a warm-up.</summary>
+/// <remarks>The first steps of the work also start processes and compile code, so an estimate based on them alone would be far too
+/// high.</remarks>
 internal sealed class TimeLeftColumn : ProgressColumn
 {
     private const int PercentMin = 25;

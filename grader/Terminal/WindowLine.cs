@@ -4,18 +4,25 @@ using Labs.Testing;
 
 namespace Labs.Grader.Terminal;
 
-/// <summary>Fits text into a window, so that the terminal breaks no word, path or seed.</summary>
+/// <summary>Word-wraps plain text to a terminal's width, because the terminal itself would break it in the middle of a word, path or
+/// seed.</summary>
+/// <remarks>
+/// <para>A <i>line</i> of the text becomes one or more <i>rows</i>. Continuation rows get a hanging indent, which is inferred from how the
+/// line begins.</para>
+/// <para>A shell command must not contain a line break, or it could not be pasted. So a command that is too wide is left for the terminal
+/// to wrap, and is padded with spaces so that the window's edge falls between its words.</para>
+/// </remarks>
 internal static partial class WindowLine
 {
-    // The later rows of a wrapped line are indented to the end of its prefix. Each example shows a prefix, and the text after it.
+    // The kinds of prefix that determine the hanging indent: table columns up to the last wide gap, an indented label, a list marker, or
+    // just leading spaces. Continuation rows line up with the text after the prefix. Prefix() tries the kinds in this order.
     private const string Columns = @".*\S  +(?=\S)"; // "raft  3 of 4"
     private const string IndentedLabel = @" +\w+: "; // "  next: run it"
     private const string ListMark = @" *(?:\d+\.|-) "; // "1. Run it"
     private const string Spaces = " *"; // "  Run it"
 
-    /// <summary>Breaks each line between its words, and indents the rest. A word that is wider than the window stays whole.</summary>
-    /// <remarks>A command must stay one line, so that it can be pasted into any shell. If it is too long, it gets spaces up to the
-    /// window's edge instead.</remarks>
+    /// <summary>Wraps each line of a text. A word that is wider than the window stays whole, and a width of 0 or less disables
+    /// wrapping.</summary>
     public static string Fit(string text, int width)
     {
         if (text.Length <= width || width <= 0) return text;
@@ -24,12 +31,13 @@ internal static partial class WindowLine
 
     private static IEnumerable<string> Rows(string line, int width)
     {
-        // A line with colors is already fitted.
+        // A line with ANSI color codes has already been wrapped, and its length is not its visible width.
         bool hasColors = line.Contains('\e');
         if (line.Length <= width || hasColors || CodeExcerpt().IsMatch(line)) return [line];
 
+        // Make each shell command look like a single word, so that it is not broken.
         string glued = InlineCommands.Glue(line);
-        // Later rows are indented as far as the prefix reaches, but a third of the window remains for the text.
+        // Look for the prefix only in the first two thirds of the window, so that at least a third remains for the text.
         int indent = Prefix().Match(glued[..(width * 2 / 3)]).Length;
         return new ReportLine(glued[..indent], glued[indent..]).Wrap(width)
             .Select(row => indent == 0 ? row.TrimStart(' ') : row)
@@ -62,7 +70,8 @@ internal static partial class WindowLine
         return padded.ToString();
     }
 
-    // A line of code, as in "    12 | int x;", and the marks below it must break at the same column.
+    // Matches a line of quoted code, such as "    12 | int x;", and the line of markers below it. These are left for the terminal to wrap,
+    // so that both break at the same column.
     [GeneratedRegex(@"\A[ \d]{6} \| ", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex CodeExcerpt();
 

@@ -2,8 +2,10 @@ using System.Text;
 
 namespace Labs.Grader.Terminal;
 
-/// <summary>A terminal that fits each whole line to its window. Other text, such as a prompt, passes as it is.</summary>
-/// <param name="width">Returns the present width of the window.</param>
+/// <summary>Decorates a terminal's writer, so that each line is word-wrapped to the window without the caller having to ask.</summary>
+/// <remarks>Only complete lines that are passed to <c>WriteLine</c> are wrapped. Partial lines, such as prompts, pass through
+/// unchanged.</remarks>
+/// <param name="width">Returns the window's current width. It is called for each line, because the user may resize the window.</param>
 internal sealed class WindowWriter(TextWriter terminal, Func<int> width) : TextWriter
 {
     /// <inheritdoc/>
@@ -11,7 +13,8 @@ internal sealed class WindowWriter(TextWriter terminal, Func<int> width) : TextW
 
     private TextWriter Terminal => terminal;
 
-    /// <summary>Returns the writer that leaves the lines of <paramref name="writer"/> as they are.</summary>
+    /// <summary>Returns the underlying writer, for output that must not be wrapped. Any other kind of writer is returned as it
+    /// is.</summary>
     public static TextWriter Beneath(TextWriter writer) => writer is WindowWriter window ? window.Terminal : writer;
 
     /// <inheritdoc/>
