@@ -4,19 +4,25 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>Lets Windows kill child processes when this process ends, as <see cref="ParentDeath"/> does on Linux.</summary>
-/// <remarks>If Windows refuses, only a paused child can outlive the grader, because all others notice that their pipe has closed.</remarks>
+/// <summary>Makes Windows kill the grader's child processes when the grader ends, as <see cref="ParentDeath"/> does on Linux.</summary>
+/// <remarks>
+/// <para>Each child is added to a job object that kills its processes when its last handle is closed. The grader never closes that handle,
+/// so Windows closes it when the grader ends, even by a crash.</para>
+/// <para>Errors are deliberately ignored. Without the job, only a paused child can outlive the grader, because a running child notices that
+/// its pipe to the grader has closed.</para>
+/// </remarks>
 internal static class WindowsJob
 {
-    // JOBOBJECT_EXTENDED_LIMIT_INFORMATION, with the flag JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE.
-    private const int ExtendedLimits = 9;
-    private const int FlagsOffset = 16;
+    // From the Windows API: the information class JobObjectExtendedLimitInformation, the byte offset of LimitFlags in its structure, and
+    // the flag JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE.
+    private const int ExtendedLimitInformationClass = 9;
+    private const int LimitFlagsOffset = 16;
     private const int KillOnClose = 0x2000;
 
-    // The handle stays open until this process ends.
+    // Never close this handle: that would kill all children.
     private static readonly Lazy<nint> Job = new(Create);
 
-    /// <summary>Adds a child process; does nothing on other systems.</summary>
+    /// <summary>Ties a child process to the lifetime of this process. Does nothing on systems other than Windows.</summary>
     public static void Add(Process child)
     {
         if (OperatingSystem.IsWindows()) _ = AssignProcessToJobObject(Job.Value, child.SafeHandle);
@@ -25,9 +31,10 @@ internal static class WindowsJob
     private static nint Create()
     {
         nint job = CreateJobObjectW(0, 0);
+        // A JOBOBJECT_EXTENDED_LIMIT_INFORMATION as raw bytes, because only one of its fields is set. Its size depends on the pointer size.
         byte[] limits = new byte[Environment.Is64BitProcess ? 144 : 112];
-        BitConverter.TryWriteBytes(limits.AsSpan(FlagsOffset), KillOnClose);
-        _ = SetInformationJobObject(job, ExtendedLimits, limits, limits.Length);
+        BitConverter.TryWriteBytes(limits.AsSpan(LimitFlagsOffset), KillOnClose);
+        _ = SetInformationJobObject(job, ExtendedLimitInformationClass, limits, limits.Length);
         return job;
     }
 

@@ -4,28 +4,33 @@ using Labs.Testing;
 
 namespace Labs.Grader.Updating;
 
-/// <summary>Finds what may make a student's grade differ from the instructor's: edited files of the course, and half an update.</summary>
-/// <remarks>It finds nothing without a manifest that can be read, because that must not prevent a grade.</remarks>
+/// <summary>Warns a student whose local grade may differ from the instructor's, because the student has changed files that belong to the
+/// course, such as tests, or because <c>labs update</c> was interrupted.</summary>
+/// <remarks>Edits are found by comparing the files on disk with the hashes in the <see cref="Manifest"/>, which lists the files as they
+/// were handed out. This is only a warning and must never prevent grading, so an unreadable manifest or file results in no list of
+/// edits.</remarks>
 internal sealed class CourseEdits(LabCatalog catalog)
 {
     private const int FilesMax = 5;
 
+    // Null if the repository has no readable manifest.
     private readonly RepositoryState? _state = ReadState(catalog.Root);
 
-    /// <summary>A sentence that says that an update was interrupted; null if none was.</summary>
+    /// <summary>The warning about an interrupted update; null if no update was interrupted.</summary>
     public string? Interruption => _state is { Pending: [var next, ..] }
         ? $"The update to release {PlainText.Line(next.Name)} was interrupted, so this repository may have files of two releases. "
             + $"Run {ShellWord.Launcher} update again."
         : null;
 
-    /// <summary>Returns the lines for a grade; none if the lab is as it was handed out.</summary>
+    /// <summary>Returns all warning lines to print with the grade of a lab; none if there is nothing to warn about.</summary>
     public IEnumerable<string> Lines(string lab) =>
         Interruption is { } interruption ? [interruption, .. FileLines([lab])] : FileLines([lab]);
 
-    /// <summary>Names the course's files that differ from the handout, in some labs and in those that they need.</summary>
+    /// <summary>Returns the warning lines about course files that were edited, removed or added, in the given labs or in the folders that
+    /// these labs depend on. There are none in an instructor's repository, where such edits are normal.</summary>
     public IEnumerable<string> FileLines(IEnumerable<string> labs)
     {
-        if (_state is null || catalog.IsInstructors || Find(_state, labs) is not [_, ..] edits) yield break;
+        if (_state is null || catalog.IsInstructors || FindEdits(_state, labs) is not [_, ..] edits) yield break;
         yield return "These files of the course differ from the handout. Your instructor uses the originals, and may get a different result:";
         foreach (var (path, how) in edits.Take(FilesMax)) yield return $"  {how,-7}  {PlainText.Line(SourcePaths.FromHere(catalog, path))}";
         if (edits.Count > FilesMax) yield return $"  and {edits.Count - FilesMax:N0} more";
@@ -35,9 +40,9 @@ internal sealed class CourseEdits(LabCatalog catalog)
     {
         try
         {
-            bool isKnown = File.Exists(Path.Combine(root, CourseRelease.ManifestName))
+            bool hasManifest = File.Exists(Path.Combine(root, CourseRelease.ManifestName))
                 || Directory.Exists(Path.Combine(root, RepositoryState.PendingFolder));
-            return isKnown ? RepositoryState.Read(root, force: false) : null;
+            return hasManifest ? RepositoryState.Read(root, force: false) : null;
         }
         catch (InputException)
         {
@@ -45,31 +50,36 @@ internal sealed class CourseEdits(LabCatalog catalog)
         }
     }
 
-    private static bool IsIn(HashSet<string> folders, string path) =>
+    private static bool IsInLabFolders(HashSet<string> folders, string path) =>
         path.Split('/') is ["labs", var folder, ..] && folders.Contains(folder);
 
-    // Pages change no result. A new file does if the suite is built from it, or if it says which parts are due.
-    private List<(string Path, string How)> Find(RepositoryState state, IEnumerable<string> labs)
+    // Lists the differences from the handout that can affect a grade. How is "edited", "removed" or "added".
+    private List<(string Path, string How)> FindEdits(RepositoryState state, IEnumerable<string> labs)
     {
-        var known = state.Pending.Prepend(state.Current).SelectMany(manifest => manifest.Files)
+        // After an interrupted update, a file may be from the current release or from a pending one. None of these versions is an edit.
+        var knownVersions = state.Pending.Prepend(state.Current).SelectMany(manifest => manifest.Files)
             .ToLookup(file => file.Path, HandoutPath.Comparer);
         var tree = new WorkTree(catalog.Root);
         try
         {
-            string[] own = [.. labs.Intersect(state.Current.Labs)];
-            var folders = own.SelectMany(lab => new LabsEntry(catalog.LabsFolder, lab).NeededNames()).ToHashSet();
+            string[] handedOutLabs = [.. labs.Intersect(state.Current.Labs)];
+            var folders = handedOutLabs.SelectMany(lab => new LabsEntry(catalog.LabsFolder, lab).NeededNames()).ToHashSet();
             var edited =
                 from file in state.Current.Files
-                where file.Owner == Owner.Course && (file.Path == CourseSettings.FilePath || IsIn(folders, file.Path))
+                where file.Owner == Owner.Course && (file.Path == CourseSettings.FilePath || IsInLabFolders(folders, file.Path))
+                // Documentation, images and solution filters don't affect a grade.
                 where Path.GetExtension(file.Path) is not (".md" or ".png" or ".svg" or ".slnf")
                 let hash = tree.Find(file.Path)?.Hash
-                where hash is null ? state.Pending.Count == 0 : known[file.Path].All(version => version.Hash != hash)
+                // A null hash means that the file is missing. Report that only if no interrupted update can have removed the file.
+                where hash is null ? state.Pending.Count == 0 : knownVersions[file.Path].All(version => version.Hash != hash)
                 select (file.Path, hash is null ? "removed" : "edited");
-            var added = own.SelectMany(lab => SuiteInputs.FilesOf(catalog.LabsFolder, lab)).Distinct()
+            // A file that no manifest lists matters only if it is compiled into a suite, or if it is the course's settings file, which says
+            // which parts of the labs are due.
+            var added = handedOutLabs.SelectMany(lab => SuiteInputs.FilesOf(catalog.LabsFolder, lab)).Distinct()
                 .Where(path => Path.GetExtension(path) == ".cs")
                 .Select(path => Path.GetRelativePath(catalog.Root, path).Replace(Path.DirectorySeparatorChar, '/'))
                 .Append(CourseSettings.FilePath)
-                .Where(path => !known.Contains(path) && tree.Find(path) is not null)
+                .Where(path => !knownVersions.Contains(path) && tree.Find(path) is not null)
                 .Select(path => (path, "added"));
             return [.. edited.Concat(added).OrderBy(edit => edit.Item1, StringComparer.Ordinal)];
         }

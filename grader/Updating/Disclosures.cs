@@ -3,20 +3,24 @@ using Labs.Grader.Submissions;
 
 namespace Labs.Grader.Updating;
 
-/// <summary>Names what a handout gives to students although a course can hold it back: hints, and hidden scenarios.</summary>
+/// <summary>Detects the material in a handout that a course may prefer to withhold from students: hints and hidden scenarios.</summary>
+/// <remarks>A <i>handout</i> is a release of the repository that students get. Reports name this material, so that an instructor who forgot
+/// to leave it out notices the mistake.</remarks>
 internal static class Disclosures
 {
-    /// <summary>Lists them, as in "the hints of LAB".</summary>
-    /// <param name="read">Returns the content of a page.</param>
+    /// <summary>Describes what the given files disclose, in distinct phrases such as "the hints of raft".</summary>
+    /// <param name="paths">Paths relative to the repository's root, with forward slashes.</param>
+    /// <param name="read">Returns the content of a file. It is called only for Markdown pages.</param>
     public static IEnumerable<string> In(IEnumerable<string> paths, Func<string, byte[]> read) =>
-        paths.Select(path => Of(path, read)).OfType<string>().Distinct();
+        paths.Select(path => DisclosureIn(path, read)).OfType<string>().Distinct();
 
-    private static string? Of(string path, Func<string, byte[]> read)
+    private static string? DisclosureIn(string path, Func<string, byte[]> read)
     {
-        if (path.Split('/', 3) is not ["labs", var lab, var inLab]) return null;
-        if (SuiteInputs.IsHidden(inLab)) return $"the hidden scenarios of {lab}";
+        if (path.Split('/', 3) is not ["labs", var lab, var pathInLab]) return null;
+        if (SuiteInputs.IsHidden(pathInLab)) return $"the hidden scenarios of {lab}";
         if (Path.GetExtension(path) != ".md") return null;
-        bool hasFold = TextDecoder.Decode(read(path)).Text.Contains("</details>", StringComparison.OrdinalIgnoreCase);
-        return hasFold ? $"the hints of {lab}" : null;
+        // In a lab's pages, every collapsible <details> block counts as a hint.
+        bool hasHints = TextDecoder.Decode(read(path)).Text.Contains("</details>", StringComparison.OrdinalIgnoreCase);
+        return hasHints ? $"the hints of {lab}" : null;
     }
 }

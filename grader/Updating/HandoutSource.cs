@@ -5,7 +5,11 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Updating;
 
-/// <summary>Gets a handout from a folder, an archive or a Git repository.</summary>
+/// <summary>Reads the SOURCE argument of <c>labs update</c>: a folder, an archive or a Git repository with a new release of the course (a
+/// <i>handout</i>).</summary>
+/// <remarks>Each kind of source is reduced to a function that looks up a file by its path. <see cref="NewHandout"/> uses that function to
+/// load and verify the files that the handout's manifest lists. The source is not trusted, so symbolic links inside it are refused, and
+/// only known forms of URL are passed to Git.</remarks>
 internal static partial class HandoutSource
 {
     private static readonly ArchiveLimits Limits = new(100_000, 2L * NewHandout.BytesMax, "check that it is the course's handout")
@@ -13,18 +17,20 @@ internal static partial class HandoutSource
         AllowsAllFiles = true,
     };
 
-    /// <summary>Reads a handout.</summary>
+    /// <summary>Reads a whole handout into memory.</summary>
     /// <param name="source">The path or URL, as given by the user.</param>
-    /// <param name="branch">The branch or tag of a Git repository; null for its default branch, or for a folder's files.</param>
+    /// <param name="branch">The branch or tag to clone. If it is null, a URL or a bare repository is cloned at its default branch, and any
+    /// other folder is read as it is on disk.</param>
     /// <exception cref="InputException">The source can't be read, or is not a complete handout.</exception>
     public static NewHandout Read(UserPath source, string? branch, CommandContext context)
     {
         var cancel = context.Cancel;
+        // Messages must not reveal a password or token in the URL.
         string name = PlainText.Line(Credentials().Replace(source.Shown, "://"));
         if (File.Exists(source))
             return branch is null ? FromArchive(source, name, cancel) : throw new InputException($"{name} is not a Git repository; remove --branch");
         bool isFolder = Directory.Exists(source);
-        if (isFolder && branch is null && !IsBareRepository(source)) return FromFolder(TopFolder(source), name, cancel);
+        if (isFolder && branch is null && !IsBareRepository(source)) return FromFolder(FindHandoutRoot(source), name, cancel);
         if (!isFolder && !GitUrl().IsMatch(source.Shown))
             throw new InputException($"{name} does not exist; name a folder, an archive, or a Git URL that begins with https://, ssh://, file:// or git@");
         if (!isFolder && Archive.IsArchive(source.Shown)) throw new InputException($"{name} is the URL of an archive; download it, and name the file");
@@ -36,8 +42,9 @@ internal static partial class HandoutSource
     private static bool IsBareRepository(string folder) =>
         File.Exists(Path.Combine(folder, "HEAD")) && Directory.Exists(Path.Combine(folder, "objects"));
 
-    // Windows unpacks course.zip to course/course/.
-    private static string TopFolder(string folder) =>
+    // The handout is usually the folder itself, but may be its only subfolder, because Windows unpacks course.zip to course/course/.
+    // __MACOSX holds the metadata that macOS adds to zip files, and doesn't count.
+    private static string FindHandoutRoot(string folder) =>
         !File.Exists(Path.Combine(folder, CourseRelease.ManifestName))
         && Directory.GetDirectories(folder).Where(inner => Path.GetFileName(inner) != "__MACOSX").ToArray() is [var only]
         && File.Exists(Path.Combine(only, CourseRelease.ManifestName))
@@ -50,6 +57,7 @@ internal static partial class HandoutSource
 
         SourceEntry? Find(string path)
         {
+            // If the file or a folder above it is a symbolic link, return the link, which NewHandout refuses.
             string? link = HandoutPath.Folders(path).Append(path)
                 .FirstOrDefault(part => new FileInfo(Path.Combine(folder, part)).LinkTarget is not null);
             if (link is not null) return new SourceEntry(link, 0, IsLink: true, () => Stream.Null);
@@ -64,26 +72,31 @@ internal static partial class HandoutSource
         if (archive.NameOutside is { } outside)
             throw new InputException($"{name} has the path '{PlainText.Line(outside)}', which leads outside the repository; get another copy of the handout");
         var files = archive.Files.ToLookup(file => file.Path, StringComparer.Ordinal);
-        // GitHub puts the repository into a folder.
-        var tops = files.Select(same => same.Key).Where(found => Path.GetFileName(found) == CourseRelease.ManifestName)
+        // The handout may be in a subfolder, as in GitHub's downloads, so its root is the folder of the least deeply nested manifest. If
+        // there is no manifest, assume the archive's root, and let NewHandout report the missing file.
+        var outermostManifests = files.Select(same => same.Key)
+            .Where(found => Path.GetFileName(found) == CourseRelease.ManifestName)
             .GroupBy(found => found.Count('/')).MinBy(depth => depth.Key)?.ToList() ?? [CourseRelease.ManifestName];
-        if (tops.Count > 1) throw new InputException($"{name} contains {tops.Count} handouts; unpack it, and name one of them");
-        string top = tops[0][..^CourseRelease.ManifestName.Length];
-        return NewHandout.Read(name, inner => files[top + inner].LastOrDefault(), cancel);
+        if (outermostManifests.Count > 1)
+            throw new InputException($"{name} contains {outermostManifests.Count} handouts; unpack it, and name one of them");
+        string rootPrefix = outermostManifests[0][..^CourseRelease.ManifestName.Length];
+        return NewHandout.Read(name, inner => files[rootPrefix + inner].LastOrDefault(), cancel);
     }
 
     private static Archive Open(string path)
     {
-        // The length of a link is not that of its file.
+        // The archive itself may be a symbolic link. Resolve it, because SourceEntry would otherwise record the size of the link.
         string target = File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)?.FullName ?? path;
         return Archive.Open(SourceEntry.OnDisk(target), Limits);
     }
 
-    // Other forms make Git run a program, such as ext::, or look like its options.
+    // Accepts SCHEME://HOST... and USER@HOST:PATH. This is an allowlist, because other forms can make Git run a program, as ext::COMMAND
+    // does, or begin with a dash and be taken for an option.
     [GeneratedRegex(@"^((https?|ssh|git|file)://[^-]|\w[\w.-]*@\w[\w.-]*:[^:])",
         RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex GitUrl();
 
+    // Matches the "://user:password@" of an HTTP or HTTPS URL.
     [GeneratedRegex("(?<=^https?)://[^/]*@", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]
     private static partial Regex Credentials();
 }

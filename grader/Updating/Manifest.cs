@@ -7,26 +7,33 @@ using Microsoft.Extensions.FileSystemGlobbing;
 
 namespace Labs.Grader.Updating;
 
-/// <summary>The description of a handout: its release, and the hash and owner of each file.</summary>
-/// <param name="Number">The number of the course's release.</param>
-/// <param name="Id">A short hash of the files.</param>
-/// <param name="Framework">The release of Labs that wrote the handout.</param>
-/// <param name="Notes">The course's name and source, and the instructor's notes.</param>
-/// <param name="Files">All files but the manifest's own.</param>
+/// <summary>Describes a handout, which is one release of the repository that students get: which release it is, and the hash and owner of
+/// each file.</summary>
+/// <remarks>The manifest is stored in the handout as <c>handout.json</c>. From the hashes, <c>labs update</c> can later tell which files
+/// the student has edited, and from the owners, which files it may replace.</remarks>
+/// <param name="Number">The release number that the instructor chose.</param>
+/// <param name="Id">A short hash of the files' paths and contents. It tells apart two handouts that have the same number.</param>
+/// <param name="Framework">The version of Labs that wrote the handout.</param>
+/// <param name="Notes">The course's name, the URL from which it is updated, and the instructor's release notes.</param>
+/// <param name="Files">All files of the handout except the manifest itself.</param>
 internal sealed record Manifest(int Number, string Id, string Framework, ReleaseNotes Notes, IReadOnlyList<ManifestEntry> Files)
 {
-    /// <summary>The file with the release's name. Classroom 50 copies its folder from the template whenever a student submits.</summary>
+    /// <summary>The path of a file that contains only the release's <see cref="Name"/>.</summary>
+    /// <remarks>The course platform Classroom 50 copies <c>.github</c> from the course's template repository whenever a student submits.
+    /// This file thus announces the latest release to the student's CI workflow, which warns if the student hasn't updated.</remarks>
     public const string AnnouncementPath = ".github/release";
 
-    private const string OwnTests = "my-tests/**";
+    private const string StudentTestsPattern = "my-tests/**";
     private const int IdLength = 8;
 
-    // Students edit these files, and may have had their own before a handout had them.
+    // These files belong to the student although they are outside any lab. Students edit them, and may have created their own before a
+    // handout included them.
     private static readonly string[] EditorSettings = [".runsettings", ".vscode/settings.json"];
 
-    /// <summary>The release's name in messages and reports.</summary>
+    /// <summary>The release's name in messages and reports, such as <c>3 (5f0c2a9e)</c>.</summary>
     public string Name => CourseRelease.Name(Number, Id);
 
+    /// <summary>The names of the handout's labs, which are the folders in <c>labs/</c> that have a <c>lab.json</c>.</summary>
     public IEnumerable<string> Labs => Files.Select(file => LabDefinedBy(file.Path)).OfType<string>();
 
     /// <summary>Creates the files that make a handout updatable: the announcement of its release, and the manifest.</summary>
@@ -34,6 +41,7 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
     /// <exception cref="InputException">The release notes are wrong, or a path can't be used on all systems.</exception>
     public static IReadOnlyList<SourceFile> FilesFor(IReadOnlyList<SourceFile> files)
     {
+        // The announcement contains the Id, so it can't be part of the Id's hash. It is added to the list of files afterwards.
         var manifest = Of(files);
         var announcement = new SourceFile(AnnouncementPath, Encoding.UTF8.GetBytes(manifest.Name + "\n"));
         manifest =
@@ -41,7 +49,7 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
         return [announcement, new SourceFile(CourseRelease.ManifestName, ManifestFile.Write(manifest))];
     }
 
-    /// <summary>Describes the files of a handout.</summary>
+    /// <summary>Creates the manifest of the given files, without an entry for the announcement.</summary>
     /// <inheritdoc cref="FilesFor"/>
     public static Manifest Of(IReadOnlyList<SourceFile> files)
     {
@@ -50,32 +58,39 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
         var notes = files.FirstOrDefault(file => file.Path == ReleaseNotes.FilePath) is { } found
             ? ReleaseNotes.Parse(TextDecoder.Decode(found.Content).RequireIntact(found.Path))
             : ReleaseNotes.None;
-        var owned = files.Where(file => LabDefinedBy(file.Path) is not null).ToDictionary(file => LabDefinedBy(file.Path)!, StudentsFiles);
-        ManifestEntry[] entries = [.. files.OrderBy(file => file.Path, StringComparer.Ordinal).Select(file => Describe(file, owned))];
-        byte[] list = Encoding.UTF8.GetBytes(string.Concat(entries.Select(entry => $"{entry.Hash} {entry.Path}\n")));
-        return new Manifest(notes.Latest, Convert.ToHexStringLower(SHA256.HashData(list))[..IdLength], Release.Current, notes, entries);
+        var matchersByLab = files.Where(file => LabDefinedBy(file.Path) is not null)
+            .ToDictionary(file => LabDefinedBy(file.Path)!, StudentFileMatcher);
+        ManifestEntry[] entries =
+            [.. files.OrderBy(file => file.Path, StringComparer.Ordinal).Select(file => Describe(file, matchersByLab))];
+        byte[] listing = Encoding.UTF8.GetBytes(string.Concat(entries.Select(entry => $"{entry.Hash} {entry.Path}\n")));
+        return new Manifest(notes.Latest, Convert.ToHexStringLower(SHA256.HashData(listing))[..IdLength], Release.Current, notes, entries);
     }
 
     private static string? LabDefinedBy(string path) => path.Split('/') is ["labs", var lab, Lab.FileName] ? lab : null;
 
-    private static Matcher StudentsFiles(SourceFile labFile)
+    // Matches the paths, relative to a lab's folder, that belong to the student: the student's own tests, and the patterns under "owns" in
+    // the lab's lab.json.
+    private static Matcher StudentFileMatcher(SourceFile labFile)
     {
-        var matcher = new Matcher(StringComparison.OrdinalIgnoreCase).AddInclude(OwnTests);
+        var matcher = new Matcher(StringComparison.OrdinalIgnoreCase).AddInclude(StudentTestsPattern);
         matcher.AddIncludePatterns(Lab.Parse(labFile.Text(), labFile.Path).Owns);
         return matcher;
     }
 
-    private static bool IsOwned(string path, Dictionary<string, Matcher> owned) =>
-        path.Split('/', 3) is ["labs", var lab, var inLab] && owned.TryGetValue(lab, out var matcher) && matcher.Match(inLab).HasMatches;
+    private static bool IsStudentLabFile(string path, Dictionary<string, Matcher> matchersByLab) =>
+        path.Split('/', 3) is ["labs", var lab, var pathInLab]
+        && matchersByLab.TryGetValue(lab, out var matcher)
+        && matcher.Match(pathInLab).HasMatches;
 
-    private static ManifestEntry Describe(SourceFile file, Dictionary<string, Matcher> owned) =>
-        EditorSettings.Contains(file.Path) || IsOwned(file.Path, owned)
+    private static ManifestEntry Describe(SourceFile file, Dictionary<string, Matcher> matchersByLab) =>
+        EditorSettings.Contains(file.Path) || IsStudentLabFile(file.Path, matchersByLab)
             ? new ManifestEntry(file.Path, Owner.Student, FileContent.Hash(file.Content), FileContent.Text(file.Content))
             : new ManifestEntry(file.Path, Owner.Course, FileContent.Hash(file.Content))
             {
                 Text = NamesDueParts(file.Path) ? FileContent.Text(file.Content) : null,
             };
 
+    // Whether the file says which parts of a lab are due: the course's settings file, or course/suites/LAB/due-parts.txt.
     private static bool NamesDueParts(string path) =>
         path == CourseSettings.FilePath || (path.Split('/') is [_, _, var lab, _] && path == CourseLayout.DuePartsOf(lab));
 }
@@ -83,11 +98,13 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
 /// <summary>A file as it was handed out.</summary>
 /// <param name="Path">The path in the repository, with slashes.</param>
 /// <param name="Hash">The <see cref="FileContent.Hash"/> of its content.</param>
-/// <param name="Skeleton">The text of a student's file, which a later update compares with the new one; null for other files.</param>
+/// <param name="Skeleton">The starter code in a file that belongs to the student, kept so that a later update can show how it has changed.
+/// Null for the course's files, and for files that are not text.</param>
 internal sealed record ManifestEntry(string Path, Owner Owner, string Hash, string? Skeleton = null)
 {
-    /// <summary>The text of a file that says which parts are due; null for other files.</summary>
-    /// <remarks>With it, an autograder that has only the manifest can grade a student who lacks this week's update.</remarks>
+    /// <summary>The content of a course file that says which parts of the labs are due; null for other files.</summary>
+    /// <remarks>The Classroom 50 autograder has only the latest manifest, and takes the course's files from the student's checkout. With
+    /// this text, it can grade a student who hasn't installed the update that made more parts due.</remarks>
     public string? Text { get; init; }
 }
 
@@ -97,6 +114,6 @@ internal enum Owner
     /// <summary>The course, whose updates replace the file.</summary>
     Course,
 
-    /// <summary>The student. The handout has only the file's skeleton.</summary>
+    /// <summary>The student. The handout provides only starter code (the <i>skeleton</i>), and updates keep the student's edits.</summary>
     Student,
 }

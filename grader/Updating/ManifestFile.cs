@@ -7,17 +7,23 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Updating;
 
-/// <summary>Writes and reads a manifest in the format <c>labs-handout/1</c>.</summary>
+/// <summary>Converts a <see cref="Manifest"/>, the list of the files that students were given, to and from <c>handout.json</c>.</summary>
+/// <remarks>
+/// <para>The file stays in students' repositories and is read by other versions of Labs, so the format must remain compatible. Unknown
+/// members are ignored. A different number in <see cref="Format"/> makes older versions refuse the file.</para>
+/// <para>A manifest may come from a download, and <c>labs update</c> writes to the paths in it, so reading validates them.</para>
+/// </remarks>
 internal static class ManifestFile
 {
-    public const string Format = Family + "1";
+    public const string Format = FormatPrefix + "1";
 
     public const int BytesMax = 16 * ArchiveLimits.Megabyte;
 
-    private const string Family = "labs-handout/";
+    private const string FormatPrefix = "labs-handout/";
     private const int HashLength = 64;
 
-    /// <summary>Writes a manifest. Each file has one line, so an update adds little to a repository's history.</summary>
+    /// <summary>Serializes a manifest. The JSON is laid out by hand with one line per file, to keep the Git diff of an update
+    /// small.</summary>
     public static byte[] Write(Manifest manifest)
     {
         var notes = manifest.Notes.Notes.OrderBy(note => note.Key)
@@ -37,7 +43,7 @@ internal static class ManifestFile
             """.ReplaceLineEndings("\n"));
     }
 
-    /// <summary>Reads a manifest.</summary>
+    /// <summary>Parses and validates a manifest.</summary>
     /// <exception cref="FormatException">The manifest is damaged, or names a path outside the repository.</exception>
     /// <exception cref="NotSupportedException">The manifest has a later format.</exception>
     public static Manifest Read(byte[] content)
@@ -55,6 +61,7 @@ internal static class ManifestFile
         }
         catch (InvalidOperationException error)
         {
+            // JsonElement throws this when a string has an unpaired surrogate, such as "\ud800".
             throw new FormatException("it contains half of a character", error);
         }
     }
@@ -65,22 +72,23 @@ internal static class ManifestFile
         if (format != Format)
         {
             string cause = $"its format is {PlainText.Line(format, most: 100)}, not {Format}";
-            throw format.StartsWith(Family, StringComparison.Ordinal) ? new NotSupportedException(cause) : new FormatException(cause);
+            throw format.StartsWith(FormatPrefix, StringComparison.Ordinal) ? new NotSupportedException(cause) : new FormatException(cause);
         }
 
         var notes = new Dictionary<int, string>();
         foreach (var note in Member(root, "notes", JsonValueKind.Array).EnumerateArray())
             notes[Number(note, "release")] = Text(note, "text");
-        ManifestEntry[] files = [.. Member(root, "files", JsonValueKind.Array).EnumerateArray().Select(Entry)];
+        ManifestEntry[] files = [.. Member(root, "files", JsonValueKind.Array).EnumerateArray().Select(ReadEntry)];
         if (files.Length == 0) throw new FormatException("it lists no files");
         if (HandoutPath.Fault(files.Select(file => file.Path)) is { } fault) throw new FormatException(fault);
         string id = Text(root, "id");
+        // The id becomes part of file names, so it must not contain anything but hex digits.
         if (!IsHex(id)) throw new FormatException("its id is not a hash");
-        var course = new ReleaseNotes(OptionalText(root, "course"), OptionalText(root, "source"), notes);
-        return new Manifest(Number(root, "release"), id, Text(root, "framework"), course, files);
+        var releaseNotes = new ReleaseNotes(OptionalText(root, "course"), OptionalText(root, "source"), notes);
+        return new Manifest(Number(root, "release"), id, Text(root, "framework"), releaseNotes, files);
     }
 
-    private static ManifestEntry Entry(JsonElement file)
+    private static ManifestEntry ReadEntry(JsonElement file)
     {
         var (path, hash) = (Text(file, "path"), Text(file, "hash"));
         var owner = Text(file, "owner") switch
@@ -96,21 +104,23 @@ internal static class ManifestFile
 
     private static bool IsHex(string text) => text.Length is > 0 and <= HashLength && text.All(char.IsAsciiHexDigitLower);
 
-    private static JsonElement Member(JsonElement owner, string name, JsonValueKind kind) =>
-        owner.ValueKind == JsonValueKind.Object && owner.TryGetProperty(name, out var member) && member.ValueKind == kind
+    // Returns a required member of a JSON object, and throws if it is missing or of another kind.
+    private static JsonElement Member(JsonElement parent, string name, JsonValueKind kind) =>
+        parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out var member) && member.ValueKind == kind
             ? member
             : throw new FormatException($"a member '{name}' is missing or wrong");
 
-    private static string Text(JsonElement owner, string name) => Member(owner, name, JsonValueKind.String).ToString();
+    private static string Text(JsonElement parent, string name) => Member(parent, name, JsonValueKind.String).ToString();
 
-    private static string? OptionalText(JsonElement owner, string name) =>
-        owner.TryGetProperty(name, out var member) && member.ValueKind != JsonValueKind.Null ? Text(owner, name) : null;
+    private static string? OptionalText(JsonElement parent, string name) =>
+        parent.TryGetProperty(name, out var member) && member.ValueKind != JsonValueKind.Null ? Text(parent, name) : null;
 
-    private static int Number(JsonElement owner, string name) =>
-        Member(owner, name, JsonValueKind.Number).TryGetInt32(out int number) && number >= 0
+    private static int Number(JsonElement parent, string name) =>
+        Member(parent, name, JsonValueKind.Number).TryGetInt32(out int number) && number >= 0
             ? number
             : throw new FormatException($"a member '{name}' is not a whole number");
 
+    // Formats one element of the "files" array.
     private static string Line(ManifestEntry file) =>
         $"{{ \"path\": {Quote(file.Path)}, \"owner\": \"{(file.Owner == Owner.Course ? "course" : "student")}\", \"hash\": \"{file.Hash}\""
         + (file.Text is null ? "" : $", \"text\": {Quote(file.Text)}")
@@ -118,6 +128,7 @@ internal static class ManifestFile
 
     private static string List(IEnumerable<string> lines) => $"[{string.Join(',', lines.Select(line => "\n    " + line))}\n  ]";
 
+    // Formats a JSON string or null. The "unsafe" encoder leaves characters such as '<' unescaped, which matters only inside HTML.
     private static string Quote(string? text) =>
         text is null ? "null" : $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
 }

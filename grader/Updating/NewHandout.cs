@@ -3,23 +3,26 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Updating;
 
-/// <summary>The handout that an update brings, read completely and checked against its manifest.</summary>
-/// <param name="ManifestContent">The manifest's bytes, which may have members that this release doesn't know.</param>
+/// <summary>The release of the course (a <i>handout</i>) that <c>labs update</c> is about to install, held completely in memory.</summary>
+/// <remarks>Every file is read and checked against its hash in the manifest before the update starts, so a damaged or incomplete download
+/// can't leave a repository half updated. Files that the manifest doesn't list are ignored.</remarks>
+/// <param name="ManifestContent">The manifest's original bytes. The update installs these bytes, and doesn't serialize the manifest again,
+/// because a newer version of Labs may have written members that this version doesn't know.</param>
 /// <param name="Contents">The bytes of each file that the manifest lists, by path.</param>
 internal sealed record NewHandout(Manifest Manifest, byte[] ManifestContent, IReadOnlyDictionary<string, byte[]> Contents)
 {
-    /// <summary>The most bytes of all files together.</summary>
+    /// <summary>The limit on the total size of the files that the manifest lists.</summary>
     public const int BytesMax = 512 * ArchiveLimits.Megabyte;
 
-    /// <summary>Reads a handout.</summary>
+    /// <summary>Reads a manifest and all the files that it lists, and verifies their hashes.</summary>
     /// <param name="source">The handout's name in messages.</param>
-    /// <param name="find">Returns the file with a path; null if there is none.</param>
+    /// <param name="find">Looks up a file by its path relative to the handout's root, and returns null if there is no such file.</param>
     /// <exception cref="InputException">This is not a handout, or it is incomplete, damaged or too large.</exception>
     public static NewHandout Read(string source, Func<string, SourceEntry?> find, CancellationToken cancel)
     {
-        var found = find(CourseRelease.ManifestName) ?? throw new InputException(
+        var manifestFile = find(CourseRelease.ManifestName) ?? throw new InputException(
             $"{source} has no {CourseRelease.ManifestName}, so it is not a handout of Labs 1.2.0 or later; name what 'labs handout' has written");
-        byte[] manifestContent = Read(source, found, ManifestFile.BytesMax);
+        byte[] manifestContent = Read(source, manifestFile, ManifestFile.BytesMax);
         var manifest = ReadManifest(source, manifestContent);
         var contents = new Dictionary<string, byte[]>(StringComparer.Ordinal);
         int bytesLeft = BytesMax;

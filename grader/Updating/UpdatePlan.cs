@@ -1,13 +1,16 @@
 namespace Labs.Grader.Updating;
 
-/// <summary>The changes that bring a repository to a new handout. Making the plan changes nothing.</summary>
-/// <param name="From">The repository.</param>
+/// <summary>The changes that bring a student's repository up to a new release of the course (a <i>handout</i>).</summary>
+/// <remarks>The plan is pure data, so it can be checked and shown as a dry run before <see cref="UpdateWriter"/> applies it. Each file
+/// belongs to the course or to the student. The starter code that a handout provides for a student's file is called its
+/// <i>skeleton</i>.</remarks>
+/// <param name="From">The repository before the update.</param>
 /// <param name="To">The new handout.</param>
-/// <param name="Changes">The changes, sorted by path.</param>
-/// <param name="AddedLabs">The labs that the repository gets.</param>
-/// <param name="RemovedLabs">The labs that the new handout lacks.</param>
+/// <param name="Changes">The changes, sorted by path. Files that need neither a change nor a mention in the report are left out.</param>
+/// <param name="AddedLabs">The labs of the new handout that the repository doesn't have yet.</param>
+/// <param name="RemovedLabs">The labs of the repository that the new handout lacks.</param>
 /// <param name="BegunLabs">The labs in which the student has edited a skeleton or added a file.</param>
-/// <param name="Disclosed">The <see cref="Disclosures"/> of the new handout that the repository lacks.</param>
+/// <param name="Disclosed">The hints and hidden scenarios that this handout is the first to reveal, as phrases for the report.</param>
 internal sealed record UpdatePlan(
     RepositoryState From,
     NewHandout To,
@@ -17,16 +20,18 @@ internal sealed record UpdatePlan(
     IReadOnlyList<string> BegunLabs,
     IReadOnlyList<string> Disclosed)
 {
-    /// <summary>The folder for the report, for copies of replaced files, and for new skeletons.</summary>
+    /// <summary>The folder for this update's report, backups and new skeletons, relative to the repository's root.</summary>
     public string Folder => $"{RepositoryState.StateFolder}/{To.Manifest.Number}-{To.Manifest.Id}";
 
-    /// <summary>The folder for copies of files as they were before the update.</summary>
+    /// <summary>The folder for backups of files that the update replaces or removes.</summary>
     public string CopiesFolder => Folder + "/before";
 
-    /// <summary>The folder for the new skeletons of files that stay.</summary>
+    /// <summary>The folder for new skeletons that can't be written to their real paths; see
+    /// <see cref="FileChange.OffersSkeleton"/>.</summary>
     public string SkeletonsFolder => Folder + "/skeleton";
 
-    /// <summary>Whether the repository has the new handout already, with all its files.</summary>
+    /// <summary>Whether there is nothing to write: the repository already has this release, and differs from it only by edits that
+    /// stay.</summary>
     public bool IsUpToDate => From.Current.Name == To.Manifest.Name
         && From.Pending.Count == 0
         && Changes.All(change => change.Outcome == Outcome.KeptEdited);
@@ -35,17 +40,19 @@ internal sealed record UpdatePlan(
 }
 
 /// <summary>A file that an update changes, or has to tell the student about.</summary>
-/// <param name="Path">The path that the file has afterwards, or that it had.</param>
-/// <param name="Owner">The owner; the student, if any of the handouts says so.</param>
-/// <param name="Old">The file in the repository's handout; null if it is new.</param>
-/// <param name="New">The file in the new handout; null if it is gone.</param>
-/// <param name="Local">The file on the disk; null if there is none.</param>
+/// <param name="Path">The path of the file after the update or, for a removed file, before it.</param>
+/// <param name="Owner">The student if any of the handouts involved says so, and otherwise the course.</param>
+/// <param name="Old">The file's entry in the repository's current manifest; null if it has none. For <see cref="Outcome.KeptOldName"/>,
+/// this is the entry of the former name.</param>
+/// <param name="New">The file's entry in the new manifest; null if the new handout lacks the file.</param>
+/// <param name="Local">The file on disk, or whatever is in its way; null if the path is free.</param>
 internal sealed record FileChange(Outcome Outcome, string Path, Owner Owner, ManifestEntry? Old, ManifestEntry? New, LocalFile? Local)
 {
-    /// <summary>Whether the student gets a copy of the file as it was.</summary>
+    /// <summary>Whether the file is backed up to <see cref="UpdatePlan.CopiesFolder"/> before it is replaced or removed.</summary>
     public bool KeepsCopy { get; init; }
 
-    /// <summary>Whether the student's file stays, and the student gets its new skeleton in another folder.</summary>
+    /// <summary>Whether the student's version stays, and the new skeleton goes to <see cref="UpdatePlan.SkeletonsFolder"/> for the student
+    /// to merge by hand.</summary>
     public bool OffersSkeleton => Owner == Owner.Student && New is not null && Outcome is not (Outcome.Added or Outcome.Replaced);
 }
 
@@ -55,7 +62,7 @@ internal enum Outcome
     /// <summary>The file is written at a free path.</summary>
     Added,
 
-    /// <summary>The file gets the new handout's content and spelling.</summary>
+    /// <summary>The file gets the new handout's content. The case of its name may change, too.</summary>
     Replaced,
 
     /// <summary>The file is deleted.</summary>
@@ -64,13 +71,14 @@ internal enum Outcome
     /// <summary>The student has edited the file, so it stays.</summary>
     KeptEdited,
 
-    /// <summary>The student has deleted or renamed the skeleton's file, so it doesn't come back.</summary>
+    /// <summary>The skeleton has changed, but the student has deleted or renamed the file, so it is not restored.</summary>
     KeptDeleted,
 
-    /// <summary>The skeleton has a new file, but something of the student's has its name.</summary>
+    /// <summary>The handout adds a skeleton at a path that the student already uses. The student's file, folder or link stays.</summary>
     KeptOwn,
 
-    /// <summary>The skeleton has renamed a file that the student has edited or deleted. A second copy would not compile.</summary>
+    /// <summary>The course has renamed a skeleton that the student has edited or deleted. It is not added under its new name, because a
+    /// second copy of the code would not compile.</summary>
     KeptOldName,
 
     /// <summary>The file is the course's, and something of the student's is in its way. This prevents the update.</summary>

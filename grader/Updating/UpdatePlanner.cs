@@ -4,9 +4,10 @@ namespace Labs.Grader.Updating;
 
 /// <summary>Decides what <c>labs update</c> does with each file of a student's repository.</summary>
 /// <remarks>
-/// <para>A <i>handout</i> is the repository that students get, and its <i>manifest</i> lists each file's hash and owner: the course or the
-/// student. An update can't be a Git merge, because a repository that was made from a template shares no history with the course. Instead,
-/// it compares three hashes of each file: as it was handed out, as it is on the disk, and as it is in the new handout.</para>
+/// <para>A <i>handout</i> is a release of the repository that students get, and its <i>manifest</i> lists each file's hash and owner: the
+/// course or the student. The starter code in a student's file is its <i>skeleton</i>. An update can't be a Git merge, because a repository
+/// that was made from a template shares no history with the course. Instead, it compares three hashes of each file: as it was handed out,
+/// as it is on the disk, and as it is in the new handout.</para>
 /// <para>Planning changes nothing. <see cref="UpdateWriter"/> carries the plan out, and saves the new manifest first, as a <i>pending</i>
 /// one. So if an update is killed and run again, it recognizes the files of both handouts.</para>
 /// <para>A change must preserve this: an update never destroys a student's work. An edited file either stays, or a copy of it is
@@ -18,18 +19,18 @@ internal sealed class UpdatePlanner
     private readonly Manifest _to;
     private readonly bool _force;
     private readonly WorkTree _tree;
-    private readonly Dictionary<string, ManifestEntry> _old;
-    private readonly Dictionary<string, ManifestEntry> _new;
+    private readonly Dictionary<string, ManifestEntry> _oldFiles;
+    private readonly Dictionary<string, ManifestEntry> _newFiles;
     private readonly string[] _begunLabs;
 
-    // The entries for each path, from the current manifest and all pending ones.
+    // Every version of each path that the course may have written: the entries of the current manifest and of all pending ones.
     private readonly ILookup<string, ManifestEntry> _handedOut;
 
     private UpdatePlanner(RepositoryState from, Manifest to, bool force)
     {
         (_from, _to, _force, _tree) = (from, to, force, new WorkTree(from.Root));
-        _old = from.Current.Files.ToDictionary(file => file.Path, HandoutPath.Comparer);
-        _new = to.Files.ToDictionary(file => file.Path, HandoutPath.Comparer);
+        _oldFiles = from.Current.Files.ToDictionary(file => file.Path, HandoutPath.Comparer);
+        _newFiles = to.Files.ToDictionary(file => file.Path, HandoutPath.Comparer);
         _handedOut = from.Pending.Prepend(from.Current).SelectMany(manifest => manifest.Files)
             .ToLookup(file => file.Path, HandoutPath.Comparer);
         _begunLabs = [.. KnownLabs.Where(IsBegun)];
@@ -40,7 +41,7 @@ internal sealed class UpdatePlanner
     {
         Missing,
 
-        // The file as some handout has it, which may be the new one.
+        // The file's content matches the current handout, a pending one, or the new one.
         Unedited,
 
         // A file that the student has edited or created.
@@ -52,21 +53,22 @@ internal sealed class UpdatePlanner
 
     private IEnumerable<string> KnownLabs => _from.Pending.Prepend(_from.Current).SelectMany(manifest => manifest.Labs).Distinct();
 
-    /// <summary>Makes the plan.</summary>
-    /// <param name="force">Whether the course's files also replace edits of files that this release doesn't change, and the student's files
-    /// of the same names. Copies of those are kept.</param>
+    /// <summary>Plans the update of a repository to a new handout.</summary>
+    /// <param name="force">Whether to overwrite two kinds of file that are otherwise protected: an edited course file that this release
+    /// doesn't change, and a file that the student created where the course adds one. Both are backed up first.</param>
     public static UpdatePlan Plan(RepositoryState from, NewHandout to, bool force) => new UpdatePlanner(from, to.Manifest, force).Plan(to);
 
     private UpdatePlan Plan(NewHandout handout)
     {
-        List<FileChange> ofGoneFiles =
-            [.. _handedOut.Where(file => !_new.ContainsKey(file.Key)).Select(file => ForGone(file.Key)).OfType<FileChange>()];
-        var removedPaths = ofGoneFiles.Where(change => change.Outcome == Outcome.Removed).Select(change => change.Path)
+        // Plan the removals first, because they can free paths that new files need.
+        List<FileChange> goneFileChanges =
+            [.. _handedOut.Where(file => !_newFiles.ContainsKey(file.Key)).Select(file => PlanGoneFile(file.Key)).OfType<FileChange>()];
+        var removedPaths = goneFileChanges.Where(change => change.Outcome == Outcome.Removed).Select(change => change.Path)
             .ToHashSet(StringComparer.Ordinal);
-        List<FileChange> changes = [.. _to.Files.Select(file => ForNew(file, removedPaths)).OfType<FileChange>()];
+        List<FileChange> changes = [.. _to.Files.Select(file => PlanHandoutFile(file, removedPaths)).OfType<FileChange>()];
         // A KeptOldName already reports the old name, so that file needs no separate change.
         var renamed = changes.Where(change => change.Outcome == Outcome.KeptOldName).Select(change => change.Old).ToHashSet();
-        changes.AddRange(ofGoneFiles.Where(change => !renamed.Contains(change.Old)));
+        changes.AddRange(goneFileChanges.Where(change => !renamed.Contains(change.Old)));
         return new UpdatePlan(
             _from,
             handout,
@@ -74,43 +76,48 @@ internal sealed class UpdatePlanner
             [.. _to.Labs.Where(lab => !IsPresent(lab))],
             [.. KnownLabs.Where(IsPresent).Except(_to.Labs, HandoutPath.Comparer)],
             _begunLabs,
-            [.. Disclosures.In(handout.Contents.Keys, path => handout.Contents[path]).Except(Disclosures.In(_old.Keys, OldContent))]);
+            [.. Disclosures.In(handout.Contents.Keys, path => handout.Contents[path]).Except(Disclosures.In(_oldFiles.Keys, OldContent))]);
 
-        // A page that the student has edited or deleted doesn't tell what was handed out.
+        // Recovers a page as it was handed out, to see whether it already had hints. The manifest has only the page's hash, so take the
+        // content from the new handout or from the disk, whichever matches. If neither does, treat the page as empty.
         byte[] OldContent(string path)
         {
-            if (_new.GetValueOrDefault(path) is { } file && file.Hash == _old[path].Hash) return handout.Contents[file.Path];
+            if (_newFiles.GetValueOrDefault(path) is { } file && file.Hash == _oldFiles[path].Hash) return handout.Contents[file.Path];
             var local = _tree.Find(path);
-            return local is not null && local.Hash == _old[path].Hash ? InputFile.Read(Path.Combine(_from.Root, local.Path)) : [];
+            return local is not null && local.Hash == _oldFiles[path].Hash ? InputFile.Read(Path.Combine(_from.Root, local.Path)) : [];
         }
     }
 
-    // Decides on a file that the new handout lacks. This and the other For methods return null if there is nothing to do or to tell.
-    private FileChange? ForGone(string path)
+    // Plans a file that an earlier handout had, but the new one lacks. This method and the following ones return null if there is nothing
+    // to do or to report.
+    private FileChange? PlanGoneFile(string path)
     {
         if (_tree.Find(path) is not { IsFile: true } local) return null;
-        var removal = new FileChange(Outcome.Removed, local.Path, OwnerOf(path), _old.GetValueOrDefault(path), New: null, local);
+        var removal = new FileChange(Outcome.Removed, local.Path, OwnerOf(path), _oldFiles.GetValueOrDefault(path), New: null, local);
         bool isEdited = !IsAsHandedOut(local);
         if (removal.Owner == Owner.Course) return removal with { KeepsCopy = isEdited };
-        // If a begun lab is dropped, the student's files stay together, whether edited or not.
+        // If the course drops a lab that the student has begun, keep all of the student's files in it, even the unedited ones.
         if (IsInBegunLab(path) && !_to.Labs.Contains(HandoutPath.LabOf(path), HandoutPath.Comparer)) return null;
+        // An unedited skeleton is removed. In a begun lab it is backed up, because the student's other files may depend on it.
         return isEdited ? removal with { Outcome = Outcome.KeptEdited } : removal with { KeepsCopy = IsInBegunLab(path) };
     }
 
-    // Decides on a file of the new handout. The first row that applies counts.
-    private FileChange? ForNew(ManifestEntry file, HashSet<string> removedPaths)
+    // Plans a file of the new handout. The order of the cases matters.
+    private FileChange? PlanHandoutFile(ManifestEntry file, HashSet<string> removedPaths)
     {
         var found = _tree.Find(file.Path);
         var local = found is not null && IsClearedByRemovals(found, removedPaths) ? null : found;
         return StateOf(local, file) switch
         {
-            LocalState.Missing when file.Owner == Owner.Student => ForMissingSkeleton(file),
+            LocalState.Missing when file.Owner == Owner.Student => PlanMissingSkeleton(file),
             LocalState.Missing => Change(Outcome.Added, file, local: null),
-            LocalState.Unedited => ForUnedited(file, local!),
-            _ when OwnerOf(file.Path) == Owner.Student => ForStudentsWork(file, local!),
+            LocalState.Unedited => PlanUneditedFile(file, local!),
+            // From here on, the state is Edited or Obstacle.
+            _ when OwnerOf(file.Path) == Owner.Student => PlanStudentsWork(file, local!),
+            // A link is tolerated as long as the update has nothing to write through it.
             LocalState.Obstacle when local!.IsLink && IsSameInBothReleases(file) => null,
             LocalState.Obstacle => Change(Outcome.Blocked, file, local),
-            _ => ForEditedCourseFile(file, local!),
+            _ => PlanEditedCourseFile(file, local!),
         };
     }
 
@@ -121,61 +128,67 @@ internal sealed class UpdatePlanner
         return local.Hash == file.Hash || IsAsHandedOut(local) ? LocalState.Unedited : LocalState.Edited;
     }
 
-    private FileChange? ForMissingSkeleton(ManifestEntry file)
+    // Adds a skeleton that is missing on disk, unless the student has deleted it, or has edited or deleted it under its former name.
+    private FileChange? PlanMissingSkeleton(ManifestEntry file)
     {
-        if (_old.GetValueOrDefault(file.Path) is { } old)
+        if (_oldFiles.GetValueOrDefault(file.Path) is { } old)
         {
             if (!IsDeletedByStudent(old)) return Change(Outcome.Added, file, local: null);
             return IsSameInBothReleases(file) ? null : Change(Outcome.KeptDeleted, file, local: null);
         }
 
-        var former = _old.Values.FirstOrDefault(other => IsFormerName(other, file) && IsEditedOrDeleted(other));
+        var former = _oldFiles.Values.FirstOrDefault(other => IsFormerName(other, file) && IsEditedOrDeleted(other));
         if (former is null) return Change(Outcome.Added, file, local: null);
         return Change(Outcome.KeptOldName, file, local: null) with { Old = former };
     }
 
-    private FileChange? ForUnedited(ManifestEntry file, LocalFile local)
+    private FileChange? PlanUneditedFile(ManifestEntry file, LocalFile local)
     {
-        // The case of a name changes only if the student didn't choose it.
+        // The name on disk may differ in case from the new handout's. Adopt the new spelling only if the spelling on disk came from a
+        // handout, and not from the student.
         string path = _handedOut[file.Path].Any(earlier => earlier.Path == local.Path) ? file.Path : local.Path;
-        bool hasNewContent = local.Hash == file.Hash;
-        if (hasNewContent && path == local.Path) return null;
+        bool alreadyHasNewContent = local.Hash == file.Hash;
+        if (alreadyHasNewContent && path == local.Path) return null;
         // In a begun lab, the student's other files may depend on the old skeleton.
-        bool keepsCopy = !hasNewContent && OwnerOf(file.Path) == Owner.Student && IsInBegunLab(path);
+        bool keepsCopy = !alreadyHasNewContent && OwnerOf(file.Path) == Owner.Student && IsInBegunLab(path);
         return Change(Outcome.Replaced, file, local) with { Path = path, KeepsCopy = keepsCopy };
     }
 
-    private FileChange? ForStudentsWork(ManifestEntry file, LocalFile local)
+    // The student's work always stays. It is reported only if its skeleton is new or has changed.
+    private FileChange? PlanStudentsWork(ManifestEntry file, LocalFile local)
     {
         if (IsSameInBothReleases(file)) return null;
-        return Change(_old.ContainsKey(file.Path) ? Outcome.KeptEdited : Outcome.KeptOwn, file, local);
+        return Change(_oldFiles.ContainsKey(file.Path) ? Outcome.KeptEdited : Outcome.KeptOwn, file, local);
     }
 
-    private FileChange ForEditedCourseFile(ManifestEntry file, LocalFile local)
+    private FileChange PlanEditedCourseFile(ManifestEntry file, LocalFile local)
     {
-        // Without the repository's own manifest, what looks like an edit may be the course's work.
+        // Without the repository's own manifest, a file that looks edited may just be from an older release, so it is not protected.
         bool protectsEdits = _from.HasOwnManifest && !_force;
         if (protectsEdits && IsSameInBothReleases(file)) return Change(Outcome.KeptEdited, file, local);
-        if (protectsEdits && !_old.ContainsKey(file.Path)) return Change(Outcome.Blocked, file, local);
+        // The file was never handed out, so the student created it, and the course wants the same path.
+        if (protectsEdits && !_oldFiles.ContainsKey(file.Path)) return Change(Outcome.Blocked, file, local);
         return Change(Outcome.Replaced, file, local) with { KeepsCopy = true };
     }
 
     private FileChange Change(Outcome outcome, ManifestEntry file, LocalFile? local) =>
-        new(outcome, file.Path, OwnerOf(file.Path), _old.GetValueOrDefault(file.Path), file, local);
+        new(outcome, file.Path, OwnerOf(file.Path), _oldFiles.GetValueOrDefault(file.Path), file, local);
 
-    private bool IsSameInBothReleases(ManifestEntry file) => _old.GetValueOrDefault(file.Path)?.Hash == file.Hash;
+    private bool IsSameInBothReleases(ManifestEntry file) => _oldFiles.GetValueOrDefault(file.Path)?.Hash == file.Hash;
 
     private bool IsEditedOrDeleted(ManifestEntry old) =>
         _tree.Find(old.Path) is { } local ? !IsAsHandedOut(local) : IsDeletedByStudent(old);
 
-    // A skeleton's file counts as renamed if it stays below the same folder, such as 'labs/raft/src', and keeps its content or its name.
+    // Detects a renamed skeleton: the old path is gone from the handout, the new one is below the same three folders, such as
+    // 'labs/raft/src', and the file has kept its content or its name.
     private bool IsFormerName(ManifestEntry old, ManifestEntry file) =>
         old.Owner == Owner.Student
-        && !_new.ContainsKey(old.Path)
+        && !_newFiles.ContainsKey(old.Path)
         && old.Path.Split('/').Take(3).SequenceEqual(file.Path.Split('/').Take(3))
         && (old.Hash == file.Hash || HandoutPath.Comparer.Equals(Path.GetFileName(old.Path), Path.GetFileName(file.Path)));
 
-    // A missing file may also belong to a lab that the repository never had, or an interrupted update may have removed it.
+    // Given a file that is missing on disk, rules out the other explanations: the repository doesn't have the lab at all, or an interrupted
+    // update to another handout, which lacks the file, has removed it.
     private bool IsDeletedByStudent(ManifestEntry file) =>
         file.Owner == Owner.Student
         && HandoutPath.LabOf(file.Path) is { } lab && IsPresent(lab)
@@ -184,7 +197,8 @@ internal sealed class UpdatePlanner
     private bool IsInAllOtherPendingHandouts(ManifestEntry file) => _from.Pending.Where(other => other.Id != _to.Id)
         .All(other => other.Files.Any(entry => HandoutPath.Comparer.Equals(entry.Path, file.Path)));
 
-    // If a file has become a folder, or a folder a file, the update itself removes what is in the way.
+    // Whether an obstacle disappears through the update's own removals, as when the course has turned a file into a folder, or a folder
+    // into a file.
     private bool IsClearedByRemovals(LocalFile local, HashSet<string> removedPaths)
     {
         if (local.IsFile || local.IsLink) return false;
@@ -196,9 +210,10 @@ internal sealed class UpdatePlanner
 
     // A file is the student's if any of the handouts says so.
     private Owner OwnerOf(string path) =>
-        _handedOut[path].Append(_new.GetValueOrDefault(path)).Any(file => file?.Owner == Owner.Student) ? Owner.Student : Owner.Course;
+        _handedOut[path].Append(_newFiles.GetValueOrDefault(path)).Any(file => file?.Owner == Owner.Student) ? Owner.Student : Owner.Course;
 
-    // An update adds this file after all others of the lab.
+    // A lab is present if it has its lab.json. An update adds that file after the lab's other files, so a half-installed lab is not
+    // present.
     private bool IsPresent(string lab) => _tree.Find($"labs/{lab}/{Lab.FileName}") is not null;
 
     private bool IsInBegunLab(string path) => _begunLabs.Contains(HandoutPath.LabOf(path), HandoutPath.Comparer);

@@ -5,19 +5,27 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Updating;
 
-/// <summary>Tells the student what an update does. The parts that need attention come last, where a terminal shows them.</summary>
+/// <summary>Turns an <see cref="UpdatePlan"/> into the text that tells a student what <c>labs update</c> does, and what to do by
+/// hand.</summary>
+/// <remarks>
+/// <para>Each file belongs to the course or to the student. An update never merges changes into a student's file, so if the starter code of
+/// that file (its <i>skeleton</i>) has changed, the report shows a diff for the student to apply.</para>
+/// <para>The sections that need attention come last, where they stay visible in a terminal. Paths and notes come from outside, so all text
+/// goes through <see cref="PlainText"/>, which escapes control characters.</para>
+/// </remarks>
 internal sealed class UpdateReport
 {
-    private const int LinesMax = 20;
-    private const int DepthMax = 3;
-    private const int TextMax = 100_000;
+    private const int LinesPerVerbMax = 20;
+    private const int FolderDepthMax = 3;
+    private const int TextLengthMax = 100_000;
 
     private readonly UpdatePlan _plan;
     private readonly StringBuilder _text = new();
 
     private UpdateReport(UpdatePlan plan) => _plan = plan;
 
-    /// <summary>Writes the report. It is true before the update as well as after it, so a dry run has the same one.</summary>
+    /// <summary>Returns the report. Its wording must be true both before and after the update, because a dry run prints the same
+    /// text.</summary>
     public static string Of(UpdatePlan plan)
     {
         var report = new UpdateReport(plan);
@@ -47,21 +55,23 @@ internal sealed class UpdateReport
     {
         var byVerb = _plan.Changes.OrderBy(change => change.Outcome).ToLookup(Verb, change => change.Path)
             .Where(same => same.Key is not null);
-        if (byVerb.Any()) Paragraph(byVerb.SelectMany(same => Summary([.. same]).Select(line => $"  {same.Key,-8} {line}")));
+        if (byVerb.Any()) Paragraph(byVerb.SelectMany(same => Summarize([.. same]).Select(line => $"  {same.Key,-8} {line}")));
     }
 
-    // A long list names folders instead of files.
-    private static string[] Summary(string[] paths, int depth = DepthMax)
+    // Shortens a long list by grouping the paths by their first folders, as in "labs/raft/tests/ (12 files)". If the list is still too
+    // long, it tries again with one level of folders less.
+    private static string[] Summarize(string[] paths, int depth = FolderDepthMax)
     {
-        if (paths.Length <= LinesMax) return paths;
+        if (paths.Length <= LinesPerVerbMax) return paths;
         string[] lines =
         [
             .. paths.GroupBy(path => string.Join('/', path.Split('/').Take(depth)))
                 .Select(same => same.Count() == 1 ? same.First() : $"{same.Key}/ ({Quantity.Count(same.Count(), "file")})"),
         ];
-        return lines.Length <= LinesMax || depth == 1 ? lines : Summary(paths, depth - 1);
+        return lines.Length <= LinesPerVerbMax || depth == 1 ? lines : Summarize(paths, depth - 1);
     }
 
+    // Returns null for an outcome that doesn't touch the file.
     private static string? Verb(FileChange change) => change.Outcome switch
     {
         Outcome.Added => change.Old is null ? "add" : "restore",
@@ -72,15 +82,15 @@ internal sealed class UpdateReport
 
     private void AddCourseEdits()
     {
-        var course = _plan.Changes.Where(change => change.Owner == Owner.Course).ToList();
-        List(
+        var courseChanges = _plan.Changes.Where(change => change.Owner == Owner.Course).ToList();
+        AddList(
             $"These files belong to the course, and yours differ from what was handed out. The update replaces or removes them,\nand keeps your versions in {_plan.CopiesFolder}/:",
-            course.Where(change => change.KeepsCopy));
-        List(
+            courseChanges.Where(change => change.KeepsCopy));
+        AddList(
             "You have edited these files of the course. This release doesn't change them, so they stay.\nTo get the course's version of one, delete it and update again:",
-            course.Where(change => change.Outcome == Outcome.KeptEdited));
+            courseChanges.Where(change => change.Outcome == Outcome.KeptEdited));
 
-        void List(string heading, IEnumerable<FileChange> changes)
+        void AddList(string heading, IEnumerable<FileChange> changes)
         {
             if (changes.Any()) Paragraph([.. heading.Split('\n'), .. changes.Select(change => "  " + change.Local!.Path)]);
         }
@@ -90,20 +100,24 @@ internal sealed class UpdateReport
     {
         foreach (var change in _plan.Changes.Where(change => change.Owner == Owner.Student))
         {
-            if (Sentence(change) is not { } sentence) continue;
+            if (ExplainSkeletonChange(change) is not { } sentence) continue;
             Paragraph([sentence]);
             string? text = change.New is null ? null : FileContent.Text(_plan.To.Contents[change.New.Path]);
+            // Show a diff only if the new skeleton is text and has changed, and the old skeleton's text is known. A file that is new in the
+            // handout is compared with an empty text.
             if (text is null || text == change.Old?.Skeleton || (change.Old is { Skeleton: null })) continue;
             string diff = UnidiffRenderer.GenerateUnidiff(
                 change.Old?.Skeleton?.TrimEnd('\n') ?? "", text.TrimEnd('\n'), "old skeleton", "new skeleton", ignoreWhitespace: false);
-            _text.Append(PlainText.Lines(diff, TextMax).TrimEnd('\n')).Append('\n');
+            _text.Append(PlainText.Lines(diff, TextLengthMax).TrimEnd('\n')).Append('\n');
         }
 
         if (_plan.Changes.Any(change => change.OffersSkeleton))
             Paragraph([$"Make these changes in your own code. The update puts the complete skeletons into {_plan.SkeletonsFolder}/."]);
     }
 
-    private string? Sentence(FileChange change) => change switch
+    // Returns null if a change to a student's file needs no explanation, as when a skeleton is replaced in a lab that the student hasn't
+    // begun.
+    private string? ExplainSkeletonChange(FileChange change) => change switch
     {
         { Outcome: Outcome.KeptEdited or Outcome.KeptOwn, Local.IsLink: true } =>
             $"{change.Path} stays as it is, because {change.Local.Path} is a symbolic link. Its skeleton has changed.",
@@ -121,6 +135,7 @@ internal sealed class UpdateReport
         _ => null,
     };
 
+    // GitHub rejects a push that changes a workflow file if the token lacks a special scope, so warn the student in advance.
     private void AddWorkflows()
     {
         var written = _plan.Changes.Where(change => Verb(change) is not null).Select(change => change.Path);
@@ -138,12 +153,14 @@ internal sealed class UpdateReport
         var from = _plan.From.Current;
         foreach (var (number, text) in _plan.To.Manifest.Notes.Notes.OrderBy(note => note.Key))
         {
+            // Show the notes that the student hasn't seen: those of later releases, and those of the current release if they were changed.
             if (text.Length > 0 && number >= from.Number && text != from.Notes.Notes.GetValueOrDefault(number))
                 Paragraph([$"Your instructor's notes on release {number}:",
-                    .. PlainText.Lines(text, TextMax).Split('\n').Select(line => "  " + line)]);
+                    .. PlainText.Lines(text, TextLengthMax).Split('\n').Select(line => "  " + line)]);
         }
     }
 
+    // Names newly revealed hints and hidden scenarios. This is meant for an instructor who updates the course's template repository.
     private void AddDisclosures()
     {
         if (_plan.Disclosed.Count > 0)
@@ -156,5 +173,5 @@ internal sealed class UpdateReport
         foreach (string line in lines) Line(line);
     }
 
-    private void Line(string line) => _text.Append(PlainText.Line(line, TextMax).TrimEnd()).Append('\n');
+    private void Line(string line) => _text.Append(PlainText.Line(line, TextLengthMax).TrimEnd()).Append('\n');
 }

@@ -6,22 +6,30 @@ using Labs.Testing;
 
 namespace Labs.Grader.Updating;
 
-/// <summary>Carries out a plan in steps, after any of which the process may be killed.</summary>
-/// <remarks>The first step notes the new handout, so the next update recognizes its files. Files are added before others refer to them,
-/// and removed afterwards, so <c>./lab</c> keeps working. The manifest is replaced last.</remarks>
-/// <param name="report">The text that tells the student about the update.</param>
+/// <summary>Applies an <see cref="UpdatePlan"/> to a student's repository, in such a way that the process may be killed at any
+/// point.</summary>
+/// <remarks>
+/// <para>There is no rollback. The student recovers by running <c>labs update</c> again, so each file is written atomically, and the order
+/// of the steps matters.</para>
+/// <para>The first step saves the new release's manifest (its list of files and hashes) as <i>pending</i>, so that the next update doesn't
+/// mistake the files already written for the student's edits. Backups come before any change to the files. Files are added before others
+/// refer to them, and removed only afterwards, so that the <c>./lab</c> launcher keeps working. The repository's own manifest is replaced
+/// after all other files.</para>
+/// </remarks>
+/// <param name="report">The text that tells the student about the update. It is saved beside the backups.</param>
 internal sealed class UpdateWriter(UpdatePlan plan, string report)
 {
-    private const string PartPath = RepositoryState.StateFolder + "/part";
+    private const string TempPath = RepositoryState.StateFolder + "/part";
     private const UnixFileMode Executable = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
-    // These files select the tool that runs. The new one takes over when all its files are there.
+    // These files select the version of the grader that runs. They are replaced late, so that the new version takes over only when all of
+    // its files are there.
     private static readonly string[] Starters = ["course/version", "lab", "lab.cmd"];
 
     // The changes are made in this order.
     private enum Phase
     {
-        // A file becomes a folder, or a folder a file.
+        // If a file becomes a folder, or a folder a file, the old files must go before the new ones can be added.
         RemoveWhatIsInTheWay,
         AddFiles,
 
@@ -70,6 +78,8 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
         }
     }
 
+    /// <summary>Lists the steps in order, without running them. Each comes with the path to name in an error message.</summary>
+    /// <remarks>Tests simulate a kill by running only the first few steps.</remarks>
     public IEnumerable<(string Path, Action Run)> Steps()
     {
         yield return OverwriteStep($"{RepositoryState.PendingFolder}/{plan.To.Manifest.Id}.json", plan.To.ManifestContent);
@@ -79,10 +89,11 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
         foreach (var change in plan.Changes.Where(change => change.OffersSkeleton))
             yield return (change.Path, () => AddUnderFreeName($"{plan.SkeletonsFolder}/{change.Path}", ContentOf(change)));
         foreach (var step in plan.Changes.OrderBy(PhaseOf).SelectMany(StepsOf)) yield return step;
+        // Remember the release that is being replaced, so that a later update can recognize it as older.
         if (plan.From.Current.Name != plan.To.Manifest.Name)
             yield return AppendStep(RepositoryState.EarlierPath, plan.From.Current.Name + "\n");
         yield return OverwriteStep(CourseRelease.ManifestName, plan.To.ManifestContent);
-        yield return (RepositoryState.PendingFolder, () => Folders.Delete(Full(RepositoryState.PendingFolder)));
+        yield return (RepositoryState.PendingFolder, () => Folders.Delete(FullPath(RepositoryState.PendingFolder)));
     }
 
     // A change that keeps its file has no steps, so its phase doesn't matter.
@@ -107,6 +118,7 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
                 break;
             case { Outcome: Outcome.Replaced, Local: { } local }:
                 yield return (local.Path, () => Replace(local, ContentOf(change)));
+                // The two paths can differ only in case.
                 if (local.Path != change.Path) yield return (local.Path, () => Rename(local.Path, change.Path));
                 break;
             case { Outcome: Outcome.Removed, Local: { } local }:
@@ -117,78 +129,85 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
 
     private (string Path, Action Run) OverwriteStep(string path, byte[] content) => (path, () => Overwrite(path, content));
 
+    // Appends by rewriting the whole file, which is atomic. The old content is read when the step is created, not when it runs.
     private (string Path, Action Run) AppendStep(string path, string text) =>
-        OverwriteStep(path, [.. File.Exists(Full(path)) ? File.ReadAllBytes(Full(path)) : [], .. Encoding.UTF8.GetBytes(text)]);
+        OverwriteStep(path, [.. File.Exists(FullPath(path)) ? File.ReadAllBytes(FullPath(path)) : [], .. Encoding.UTF8.GetBytes(text)]);
 
-    // A pipe or a device has no size, and opening it might block forever.
+    // A file of length 0 is not opened. It may be a pipe or a device, and opening one can block forever.
     private void BackUp(LocalFile file)
     {
-        byte[] content = new FileInfo(Full(file.Path)).Length == 0 ? [] : File.ReadAllBytes(Full(file.Path));
+        byte[] content = new FileInfo(FullPath(file.Path)).Length == 0 ? [] : File.ReadAllBytes(FullPath(file.Path));
         AddUnderFreeName($"{plan.CopiesFolder}/{file.Path}", content);
     }
 
-    // The file may exist from an earlier attempt, with other edits. Then 'Raft.cs' becomes 'Raft.cs.2'.
+    // An earlier attempt may have left a file at this path. If its content is the same, there is nothing to do. Otherwise both are kept,
+    // and the new file gets a number, as in 'Raft.cs.2'.
     private void AddUnderFreeName(string path, byte[] content)
     {
         string free = path;
-        for (int number = 2; File.Exists(Full(free)); number++)
+        for (int number = 2; File.Exists(FullPath(free)); number++)
         {
-            if (File.ReadAllBytes(Full(free)).AsSpan().SequenceEqual(content)) return;
+            if (File.ReadAllBytes(FullPath(free)).AsSpan().SequenceEqual(content)) return;
             free = $"{path}.{number}";
         }
 
         Add(free, content);
     }
 
+    // Creates a file. This fails rather than overwrite a file that has appeared since the plan was made. Empty folders at the path are
+    // removed.
     private void Add(string path, byte[] content)
     {
-        if (Directory.Exists(Full(path))) DeleteEmpty(new DirectoryInfo(Full(path)));
-        WritePart(path, content);
-        File.Move(Full(PartPath), Full(path), overwrite: false);
+        if (Directory.Exists(FullPath(path))) DeleteEmptyTree(new DirectoryInfo(FullPath(path)));
+        WriteTemp(path, content);
+        File.Move(FullPath(TempPath), FullPath(path), overwrite: false);
     }
 
+    // Writes one of the update's own bookkeeping files or the manifest. Unlike Replace, it doesn't check what the file contains.
     private void Overwrite(string path, byte[] content)
     {
-        WritePart(path, content);
+        WriteTemp(path, content);
         MakeWritable(path);
-        BusyFile.Move(Full(PartPath), Full(path));
+        BusyFile.Move(FullPath(TempPath), FullPath(path));
     }
 
     private void Replace(LocalFile file, byte[] content)
     {
-        WritePart(file.Path, content);
+        WriteTemp(file.Path, content);
         RequireUnchanged(file);
         MakeWritable(file.Path);
-        BusyFile.Move(Full(PartPath), Full(file.Path));
+        BusyFile.Move(FullPath(TempPath), FullPath(file.Path));
     }
 
-    private static void DeleteEmpty(DirectoryInfo folder)
+    // Deletes a folder that contains nothing but empty folders, and throws if it contains anything else.
+    private static void DeleteEmptyTree(DirectoryInfo folder)
     {
-        foreach (var inner in folder.GetDirectories().Where(inner => inner.LinkTarget is null)) DeleteEmpty(inner);
+        foreach (var inner in folder.GetDirectories().Where(inner => inner.LinkTarget is null)) DeleteEmptyTree(inner);
         folder.Delete();
     }
 
-    // Writes the content for a path to PartPath, from where the caller moves it. So readers see the old file or the new one, also after a
-    // power failure.
-    private void WritePart(string path, byte[] content)
+    // The first half of an atomic write: creates the folders above the path, and flushes the content to TempPath. The caller then renames
+    // that file to the path, so readers see either the old file or the new one, even after a power failure.
+    private void WriteTemp(string path, byte[] content)
     {
         CreateFolders(path);
-        File.Delete(Full(PartPath));
-        using (var part = new FileStream(Full(PartPath), FileMode.CreateNew, FileAccess.Write))
+        File.Delete(FullPath(TempPath));
+        using (var temp = new FileStream(FullPath(TempPath), FileMode.CreateNew, FileAccess.Write))
         {
-            part.Write(content);
-            part.Flush();
-            DiskFlush.Flush(part.SafeFileHandle, Full(path));
+            temp.Write(content);
+            temp.Flush();
+            DiskFlush.Flush(temp.SafeFileHandle, FullPath(path));
         }
 
+        // The manifest doesn't record permissions, so a script is recognized by its shebang line.
         if (!OperatingSystem.IsWindows() && content.AsSpan().StartsWith("#!"u8))
-            File.SetUnixFileMode(Full(PartPath), File.GetUnixFileMode(Full(PartPath)) | Executable);
+            File.SetUnixFileMode(FullPath(TempPath), File.GetUnixFileMode(FullPath(TempPath)) | Executable);
     }
 
     private void Rename(string from, string to)
     {
         CreateFolders(to);
-        File.Move(Full(from), Full(to));
+        File.Move(FullPath(from), FullPath(to));
         RemoveEmptyFolders(from);
     }
 
@@ -196,39 +215,41 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
     {
         RequireUnchanged(file);
         MakeWritable(file.Path);
+        // The build output of a project is removed along with the project.
         if (Path.GetExtension(file.Path) == ".csproj")
         {
-            var outputs = Folders.BuildOutput.Select(name => Path.Combine(Path.GetDirectoryName(Full(file.Path))!, name));
+            var outputs = Folders.BuildOutput.Select(name => Path.Combine(Path.GetDirectoryName(FullPath(file.Path))!, name));
             foreach (string output in outputs) Folders.Delete(output);
         }
 
-        File.Delete(Full(file.Path));
+        File.Delete(FullPath(file.Path));
         RemoveEmptyFolders(file.Path);
     }
 
     // An editor may have saved the file since the plan was made.
     private void RequireUnchanged(LocalFile file)
     {
-        if (WorkTree.HashOf(Full(file.Path)) != file.Hash) throw new IOException("another program has just changed the file");
+        if (WorkTree.HashOf(FullPath(file.Path)) != file.Hash) throw new IOException("another program has just changed the file");
     }
 
+    // Windows refuses to replace or delete a read-only file.
     private void MakeWritable(string path)
     {
-        if (OperatingSystem.IsWindows() && new FileInfo(Full(path)) is { Exists: true, IsReadOnly: true } file) file.IsReadOnly = false;
+        if (OperatingSystem.IsWindows() && new FileInfo(FullPath(path)) is { Exists: true, IsReadOnly: true } file) file.IsReadOnly = false;
     }
 
     private void CreateFolders(string path)
     {
         foreach (string folder in HandoutPath.Folders(path))
         {
-            if (new FileInfo(Full(folder)).LinkTarget is not null) throw new IOException($"{folder} is a symbolic link");
-            Directory.CreateDirectory(Full(folder));
+            if (new FileInfo(FullPath(folder)).LinkTarget is not null) throw new IOException($"{folder} is a symbolic link");
+            Directory.CreateDirectory(FullPath(folder));
         }
     }
 
     private void RemoveEmptyFolders(string path)
     {
-        foreach (string folder in HandoutPath.Folders(path).Reverse().Select(Full))
+        foreach (string folder in HandoutPath.Folders(path).Reverse().Select(FullPath))
         {
             if (Directory.EnumerateFileSystemEntries(folder).Any()) return;
             try
@@ -237,7 +258,7 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
             }
             catch (IOException)
             {
-                // On Windows, a terminal may be in the folder.
+                // Windows can't delete a folder that is some terminal's working directory. Leaving an empty folder behind is harmless.
                 return;
             }
         }
@@ -245,5 +266,5 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
 
     private byte[] ContentOf(FileChange change) => plan.To.Contents[change.New!.Path];
 
-    private string Full(string path) => Path.Combine(plan.From.Root, path);
+    private string FullPath(string path) => Path.Combine(plan.From.Root, path);
 }
