@@ -5,33 +5,40 @@ using System.Text;
 
 namespace Labs.Checking.Models;
 
-/// <summary>Writes the content of any value as one line. Two values of a type have the same content if they have the same text.</summary>
-/// <remarks>Collections compare by reference, and so do the records that contain them. So models can't rely on <c>Equals</c>. For example,
-/// a record with a list and a set is written as <c>Cart([2, 1], {"a", "b"})</c>. <see cref="ContentShape"/> says which parts count. Stored
-/// histories contain these texts, so they must not change.</remarks>
+/// <summary>Serializes any value to a canonical line of text, so that values can be compared, hashed and shown by their content.</summary>
+/// <remarks>
+/// <para>The checker must compare the states and results of a model, but <c>Equals</c> compares collections by reference, even inside
+/// records. So two values of a type count as equal if their texts are equal. For example, a record with a list and a set is written as
+/// <c>Cart([2, 1], {"a", "b"})</c>. The items of a set are sorted, so their original order doesn't matter.</para>
+/// <para>This class walks the value recursively, and the <see cref="ContentShape"/> of each declared type says which parts to write. Stored
+/// histories contain these texts, so the format must not change.</para>
+/// </remarks>
+/// <param name="equality">Holds the functions that the model's author has registered with <c>CompareBy</c>. Each maps a value to the
+/// content that is written in its place.</param>
+/// <param name="writeString">Appends a string: quoted for readable text, or in a cheaper form for hashing.</param>
 internal sealed class ContentText(ContentEquality equality, StringBuilder text, Action<StringBuilder, string> writeString)
 {
-    /// <summary>The largest number of values that a value can be a part of.</summary>
+    /// <summary>The deepest nesting allowed. Cycles are not tracked, so anything deeper is assumed to be a cycle.</summary>
     public const int DepthMax = 200;
 
-    // A long tuple keeps its further items in this field.
-    private const int RestOfTuple = 7;
+    // .NET nests the items of a tuple after the seventh in a further tuple, the field Rest. They are written as one flat tuple.
+    private const int TupleRestIndex = 7;
 
     private static readonly ContentEquality DefaultEquality = new();
 
-    // Whether the current value has turned out to contain a delegate or a cycle. The rest of it is then skipped, and Write starts again
-    // with ActualContentText. A Type or a Task counts as a delegate, and any nesting beyond DepthMax as a cycle.
+    // Set when the current value turns out to contain a delegate, a Type, a Task or a cycle. The rest of the value is then skipped, and
+    // Write starts again with a fallback writer.
     private bool _hasMetDelegateOrCycle;
 
-    /// <summary>Returns the text of a value.</summary>
-    /// <exception cref="InvalidOperationException">The value is not plain data.</exception>
+    /// <summary>Returns the text of a value, without applying any <c>CompareBy</c> functions.</summary>
+    /// <exception cref="InvalidOperationException">The value is not plain data: it contains a delegate or a cycle, for example.</exception>
     public static string Of<T>(T value) => DefaultEquality.TextOf(value, typeof(T));
 
-    /// <summary>Returns the text of an input, as it stands between the parentheses of a call.</summary>
+    /// <summary>Formats an operation's input as an argument list. A tuple loses its parentheses, as in <c>"a", 1</c>.</summary>
     public static string OfArguments<T>(T input) =>
-        input is ITuple all ? string.Join(", ", Enumerable.Range(0, all.Length).Select(i => Of(all[i]))) : Of(input);
+        input is ITuple tuple ? string.Join(", ", Enumerable.Range(0, tuple.Length).Select(i => Of(tuple[i]))) : Of(input);
 
-    /// <summary>Appends a string in quotation marks, with escapes for what can't be printed.</summary>
+    /// <summary>Appends a string in quotation marks, escaping quotes, backslashes, control characters and unpaired surrogates.</summary>
     public static void Quote(StringBuilder text, string value)
     {
         text.Append('"');
@@ -45,8 +52,9 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         text.Append('"');
     }
 
-    /// <summary>Appends a value.</summary>
-    /// <param name="declared">The type of its variable. A sorted set that stands for a list is written as a list.</param>
+    /// <summary>Appends the text of a value.</summary>
+    /// <param name="declared">The static type of the value, which decides the format. For example, a sorted set that is declared as
+    /// <c>IEnumerable&lt;int&gt;</c> is written as a list.</param>
     /// <exception cref="InvalidOperationException">The value is not plain data.</exception>
     public void Write(object? value, Type declared)
     {
@@ -54,7 +62,8 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         _hasMetDelegateOrCycle = false;
         WriteValue(value, declared, depth: 0);
         if (!_hasMetDelegateOrCycle) return;
-        // The delegate or the cycle may be only in the fields of a collection, whose items can still be compared.
+        // The delegate or cycle may be only in a field of a collection, whose items can still be compared. ActualContentText skips such
+        // fields, and throws if that doesn't help. The type is recorded so that the model's author gets a warning.
         text.Length = start;
         new ActualContentText(text, writeString).Write(value, declared);
         equality.TypeWithDelegateOrCycle = declared;
@@ -71,32 +80,36 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         _hasMetDelegateOrCycle |= depth > DepthMax;
         if (_hasMetDelegateOrCycle) return;
 
-        // What the author has stated for the declared type wins over what is stated for the value's subclass.
+        // CaseOf switches to the shape of the value's subclass, where subclasses count. But a CompareBy function (in Stated) for the
+        // declared type takes precedence over a function for the subclass.
         var declaredShape = ContentShape.Of(declared);
         var shape = equality.Stated.ContainsKey(declaredShape.Type) ? declaredShape : declaredShape.CaseOf(value);
-        if (equality.Stated.TryGetValue(shape.Type, out var stated)) WriteStated(stated, shape, value, depth + 1);
-        else WriteAs(shape, value, depth + 1);
+        if (equality.Stated.TryGetValue(shape.Type, out var stated)) WriteWithCompareBy(stated, shape, value, depth + 1);
+        else WriteWithShape(shape, value, depth + 1);
     }
 
-    private void WriteStated(ContentMember stated, ContentShape shape, object value, int depth)
+    private void WriteWithCompareBy(ContentMember stated, ContentShape shape, object value, int depth)
     {
-        // The author's function may return its own type, as one that rounds a number does. It must then not be applied again.
+        // The function may return the type that it takes, such as a rounded double. Bypass WriteValue then, which would apply the function
+        // again and again.
         object? content = stated.Read(value);
-        if (content is not null && stated.Type == shape.Type) WriteAs(shape.CaseOf(content), content, depth);
+        if (content is not null && stated.Type == shape.Type) WriteWithShape(shape.CaseOf(content), content, depth);
         else WriteValue(content, stated.Type, depth);
     }
 
     private static string TextOfSimple(object value) => value switch
     {
-        bool truth => truth ? "true" : "false",
+        bool flag => flag ? "true" : "false",
         // This also matches -0, which equals 0.
         0d or 0f => "0",
+        // "G29" drops trailing zeros, so 1.0 and 1.00 get the same text. For times, "O" keeps the full precision.
         decimal number => number.ToString("G29", CultureInfo.InvariantCulture),
         _ => ((IFormattable)value).ToString(value is DateTime or DateTimeOffset or TimeOnly ? "O" : null, CultureInfo.InvariantCulture),
     };
 
-    // Whether the keys are strings, numbers or the like, in ascending order. Such a sorted collection must keep the text of a set, which
-    // stored histories have. Any other, such as one with a reversed comparer or with several tuples as keys, is written as a list.
+    // Whether the keys of a sorted collection are strings, numbers or the like, in ascending order. Such a collection is written as a set,
+    // because stored histories contain it in that form. Any other sorted collection, such as one with a reversed comparer or with several
+    // tuples as keys, is written as a list, so its order counts.
     private static bool IsAscending(IEnumerable items)
     {
         object?[] keys = [.. ((items as IDictionary)?.Keys ?? items).Cast<object?>()];
@@ -108,9 +121,9 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         });
     }
 
-    // A simple value, a pair, and a collection without further members stand alone. Others get parentheses, and all but tuples also get
-    // their type's name.
-    private void WriteAs(ContentShape shape, object value, int depth)
+    // Writes a simple value as 1, a dictionary entry as "a": 1, and a collection without further members as [1, 2]. A tuple gets
+    // parentheses, and any other value also gets its type's name, as in Point(1, 2).
+    private void WriteWithShape(ContentShape shape, object value, int depth)
     {
         if (value is Delegate or Type or Task) _hasMetDelegateOrCycle = true;
         else if (shape.Kind == ContentKind.Simple && value is string or char) writeString(text, value.ToString()!);
@@ -124,7 +137,7 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         }
     }
 
-    // Writes the items first, and then the members, as in the inside of Page([1, 2], "next").
+    // Writes a collection's items and then the fields or properties. For Page([1, 2], "next"), that is the text between the parentheses.
     private void WriteParts(ContentShape shape, object value, int depth)
     {
         if (shape.Item is not null) WriteItems(shape, value, depth);
@@ -132,14 +145,16 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         {
             if (i > 0 || shape.Item is not null) text.Append(shape.Kind == ContentKind.Pair ? ": " : ", ");
             var member = shape.Members[i];
-            if (shape.Kind == ContentKind.Tuple && i == RestOfTuple) WriteParts(ContentShape.Of(member.Type), member.Read(value)!, depth);
-            else WriteValue(member.Read(value), member.Type, depth);
+            if (shape.Kind == ContentKind.Tuple && i == TupleRestIndex)
+                WriteParts(ContentShape.Of(member.Type), member.Read(value)!, depth);
+            else
+                WriteValue(member.Read(value), member.Type, depth);
         }
     }
 
     private void WriteItems(ContentShape shape, object value, int depth)
     {
-        // A Memory is the only collection that can't be enumerated.
+        // Memory<T> and ReadOnlyMemory<T> are the only collections that don't implement IEnumerable, so they are copied to an array.
         var items = value as IEnumerable ?? (IEnumerable)shape.Type.GetMethod(nameof(Memory<>.ToArray))!.Invoke(value, null)!;
         if (shape.Kind == ContentKind.Set || (shape.Kind == ContentKind.Sorted && IsAscending(items)))
         {
@@ -159,10 +174,11 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         text.Append(']');
     }
 
-    /// <summary>Appends items in the order of their texts.</summary>
+    /// <summary>Appends items in braces, sorted by their texts, so that equal sets get the same text.</summary>
+    /// <param name="write">Appends one item to <paramref name="text"/>.</param>
     public static void WriteSet(StringBuilder text, IEnumerable items, Action<object?> write)
     {
-        // Each item is written to the end of the text, and taken out again until all can be sorted.
+        // The end of the buffer serves as scratch space: each item is written there, copied out, and removed again.
         var (start, texts) = (text.Length, new List<string>());
         foreach (object? item in items)
         {

@@ -2,21 +2,25 @@ using Labs.Checking.Search;
 
 namespace Labs.Checking.Models;
 
-/// <summary>Prepares the operations of a <see cref="Model{TState}"/> for the search, and explains where no order goes on.</summary>
+/// <summary>Adapts a <see cref="Model{TState}"/>, which a lab's author has defined, to the linearizability search.</summary>
+/// <remarks>The search knows only numbered states, while such a model has arbitrary objects as states and a function for each operation.
+/// This class splits a history into independent groups, compiles a <see cref="ModelAutomaton"/> for each group, and words the explanation
+/// of a violation. Every operation must have an <see cref="Operation.Meaning"/>, which holds its keys and its function.</remarks>
 internal sealed class CustomSearchModel(object? initial, Type stateType) : ISearchModel
 {
-    private const int ShownMax = 3;
+    private const int AlternativesShownMax = 3;
 
     public object? Initial => initial;
 
+    /// <summary>Decides when two states or results are equal, by converting them to text.</summary>
     public ContentEquality Equality { get; } = new();
 
-    /// <summary>Creates the hash function of the states, for one thread.</summary>
+    /// <summary>Creates a hasher for the model's states. It is not thread-safe, so each thread needs its own.</summary>
     public Fingerprints NewFingerprints() => new(Equality, stateType);
 
-    /// <summary>Splits a history into groups of operations that no key connects.</summary>
-    /// <remarks>For example, a transfer from "a" to "b" puts all operations on these two keys into one group. An operation without keys may
-    /// touch everything.</remarks>
+    /// <summary>Splits a history into groups of operations that share no key, and so can be checked separately.</summary>
+    /// <remarks>For example, a transfer from "a" to "b" puts all operations on these two keys into one group. An operation that declares no
+    /// keys may touch the whole state, so the history then stays in one piece.</remarks>
     public IReadOnlyList<IReadOnlyList<Operation>> Split(History history)
     {
         var all = history.Operations;
@@ -27,34 +31,39 @@ internal sealed class CustomSearchModel(object? initial, Type stateType) : ISear
             foreach (string key in keys.Skip(1)) connected.Join(keys[0], key);
         }
 
+        // Operation.Key is the first of the operation's keys, which all have the same root by now.
         return [.. all.GroupBy(operation => connected.RootOf(operation.Key)).OrderBy(group => group.Key, StringComparer.Ordinal)
             .Select(group => group.ToArray())];
     }
 
     public Automaton Compile(IReadOnlyList<Operation> operations, SearchLimit limit) => new ModelAutomaton(this, operations, limit);
 
+    /// <summary>Replays a legal order, and describes the resulting state and the results that it allows for the blocked
+    /// operation.</summary>
+    /// <remarks>The text completes a sentence that begins with "the state", as in "is [1, 2], so the result must be 1".</remarks>
     public Contradiction Explain(IReadOnlyList<Operation> order, Operation blocked, bool isFirst)
     {
         var automaton = new ModelAutomaton(this, order, new SearchLimit(CheckLimit.None));
-        int last = automaton.ClassOf.Aggregate(automaton.Initial, automaton.Step);
+        int finalState = automaton.ClassOf.Aggregate(automaton.Initial, automaton.Step);
 
         // An operation may have several outcomes, so the same order can end in several of the model's states.
-        var states = automaton.StatesOf(last).ToList();
+        var states = automaton.StatesOf(finalState).ToList();
         var results = states.SelectMany(blocked.Meaning!.Outcomes).Select(outcome => outcome.Result).ToList();
-        string then = results.Count == 0 ? "the call must wait" : $"the result must be {AnyOf(results, blocked.Value)}";
+        string expectation = results.Count == 0 ? "the call must wait" : $"the result must be {AnyOf(results, blocked.Value)}";
         var texts = states.Select(state => Equality.TextOf(state, stateType));
-        return new Contradiction(blocked.Key, order, $"is {AnyOf(texts, beside: null)}, so {then}", blocked, isFirst)
+        return new Contradiction(blocked.Key, order, $"is {AnyOf(texts, beside: null)}, so {expectation}", blocked, isFirst)
         {
-            RightValue = TextContrast.Closest(blocked.Value, results.Distinct().Take(ShownMax)),
+            RightValue = TextContrast.Closest(blocked.Value, results.Distinct().Take(AlternativesShownMax)),
         };
     }
 
-    // Returns a text such as "1 or 2 or 3 or the like". Long values keep the part in which they differ from the text beside them.
+    // Joins alternatives, as in "1 or 2 or 3 or the like". Long values are shortened, but keep the part where they differ from "beside",
+    // the value with which the message contrasts them (null if there is none).
     private static string AnyOf(IEnumerable<string> values, string? beside)
     {
         string[] texts = [.. values.Distinct()];
-        var shown = texts.Take(ShownMax).Select(text => Shortening.Beside(text, beside));
-        return string.Join(" or ", shown) + (texts.Length > ShownMax ? " or the like" : "");
+        var shown = texts.Take(AlternativesShownMax).Select(text => Shortening.Beside(text, beside));
+        return string.Join(" or ", shown) + (texts.Length > AlternativesShownMax ? " or the like" : "");
     }
 
     /// <summary>A union-find structure: keys that were joined, directly or through others, have the same root.</summary>
@@ -72,6 +81,7 @@ internal sealed class CustomSearchModel(object? initial, Type stateType) : ISear
         {
             string root = key;
             while (_parents.TryGetValue(root, out string? parent)) root = parent;
+            // Path compression, which makes the next lookup of this key shorter.
             if (root != key) _parents[key] = root;
             return root;
         }

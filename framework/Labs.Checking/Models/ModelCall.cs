@@ -1,12 +1,15 @@
 namespace Labs.Checking.Models;
 
-/// <summary>An operation of a <see cref="Model{TState}"/> with its input.</summary>
-/// <param name="Keys">The keys that it touches; none if it touches the whole state.</param>
-/// <param name="Outcomes">Lists the texts of its possible results in a state, each with the next state.</param>
+/// <summary>An operation of a <see cref="Model{TState}"/> bound to its input, such as <c>push(7)</c>, so that the checker can try the call
+/// in any state without knowing the model's types.</summary>
+/// <param name="Keys">The keys that the call reads or changes; empty if it may touch the whole state.</param>
+/// <param name="Outcomes">Runs the model's function on a state. It lists each possible result, as text, with the state that follows. An
+/// empty list means that the call can't take effect in this state.</param>
 internal sealed record ModelCall(
     ServiceModel Model, string Name, bool IsRead, string[] Keys, Func<object?, IEnumerable<(string Result, object? Next)>> Outcomes)
 {
-    /// <summary>Lists the outcomes, and checks that the model's function has left the given state as it was.</summary>
+    /// <summary>Lists the outcomes, and checks that the model's function has not mutated the state, which the search will reuse.</summary>
+    /// <param name="fingerprint">Hashes the content of a state.</param>
     /// <exception cref="InvalidOperationException">The function has changed the state.</exception>
     public List<(string Result, object? Next)> CheckedOutcomes(object? state, Func<object?, UInt128> fingerprint)
     {

@@ -1,15 +1,18 @@
 namespace Labs.Checking.Models;
 
-/// <summary>Shortens the text of a value for a message.</summary>
+/// <summary>Shortens the text of a long value so that it fits into a failure message.</summary>
 internal static class Shortening
 {
-    private const int ShownMax = 100;
+    private const int UncutLengthMax = 100;
 
-    public static string InMiddle(string text) => text.Length <= ShownMax ? text : InMiddle(text, ShownMax / 3, ShownMax / 2);
+    /// <summary>Cuts out the middle of a long text, as in <c>[1, 2, ..., 9]</c>. A short text is returned unchanged.</summary>
+    public static string InMiddle(string text) =>
+        text.Length <= UncutLengthMax ? text : InMiddle(text, UncutLengthMax / 3, UncutLengthMax / 2);
 
     /// <inheritdoc cref="Wire.Ellipsis.InMiddle"/>
     public static string InMiddle(string text, int head, int tail) => Wire.Ellipsis.InMiddle(text, head, tail);
 
-    /// <summary>Shortens a long text, but keeps the part in which it begins to differ from another text, if there is one.</summary>
+    /// <summary>Shortens a text that a message contrasts with another text, keeping the place where the two first differ.</summary>
+    /// <param name="other">The other text. If it is null, this method simply cuts out the middle.</param>
     public static string Beside(string text, string? other) => TextContrast.Shorten(text, other, InMiddle);
 }

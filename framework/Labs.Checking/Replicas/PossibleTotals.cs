@@ -1,10 +1,13 @@
 namespace Labs.Checking.Replicas;
 
-/// <summary>All totals that a counter can have, if some of its changes may or may not have happened.</summary>
-/// <remarks>Each uncertain change doubles the possibilities, but many of them are equal or adjacent, so they are stored as
-/// ranges.</remarks>
+/// <summary>The totals that a correct counter may show when some of its changes are uncertain, such as those whose calls timed
+/// out.</summary>
+/// <remarks>These are the subset sums of the uncertain changes, plus the sum of the certain ones. For example, a certain +3 with an
+/// uncertain +1 and +5 allows 3, 4, 8 and 9. Each uncertain change can double the number of totals, but many totals are equal or adjacent,
+/// so they are stored as ranges.</remarks>
 public sealed class PossibleTotals
 {
+    // Inclusive ranges in ascending order, which neither overlap nor touch.
     private readonly List<(long Min, long Max)> _ranges;
 
     /// <summary>Adds up the changes.</summary>
@@ -15,6 +18,7 @@ public sealed class PossibleTotals
         ArgumentNullException.ThrowIfNull(uncertain);
         long sum = certain.Sum();
         _ranges = [(sum, sum)];
+        // Each total so far remains possible without the change, and is also possible with the change added.
         foreach (long change in uncertain)
             _ranges = Union(_ranges, [.. _ranges.Select(range => (range.Min + change, range.Max + change))]);
     }
@@ -26,15 +30,16 @@ public sealed class PossibleTotals
     public override string ToString() =>
         string.Join(", ", _ranges.Select(range => range.Min == range.Max ? $"{range.Min}" : $"{range.Min} to {range.Max}"));
 
-    private static List<(long Min, long Max)> Union(List<(long Min, long Max)> some, List<(long Min, long Max)> others)
+    // Merges two sorted lists of ranges, and joins the ranges that overlap or touch.
+    private static List<(long Min, long Max)> Union(List<(long Min, long Max)> left, List<(long Min, long Max)> right)
     {
-        var union = new List<(long Min, long Max)>(some.Count + others.Count);
-        int first = 0;
-        int second = 0;
-        while (first < some.Count || second < others.Count)
+        var union = new List<(long Min, long Max)>(left.Count + right.Count);
+        int leftIndex = 0;
+        int rightIndex = 0;
+        while (leftIndex < left.Count || rightIndex < right.Count)
         {
-            bool isFirst = second == others.Count || (first < some.Count && some[first].Min <= others[second].Min);
-            var next = isFirst ? some[first++] : others[second++];
+            bool takesLeft = rightIndex == right.Count || (leftIndex < left.Count && left[leftIndex].Min <= right[rightIndex].Min);
+            var next = takesLeft ? left[leftIndex++] : right[rightIndex++];
             if (union.Count > 0 && next.Min <= union[^1].Max + 1)
                 union[^1] = (union[^1].Min, Math.Max(union[^1].Max, next.Max));
             else

@@ -1,39 +1,52 @@
 namespace Labs.Checking.Replicas;
 
-/// <summary>The operations of one client so far, and the puts that it has seen.</summary>
-/// <param name="index">The session's place among all sessions.</param>
-internal sealed class Session(int index, int sessions)
+/// <summary>Tracks what one client has seen of a replicated store, so that <see cref="SessionReplay"/> can tell whether a get returned a
+/// stale value.</summary>
+/// <remarks>
+/// <para>A <i>session</i> is the sequence of one client's operations. Each put has a <i>stamp</i> (<see cref="Operation.Version"/>) that
+/// orders the puts of its key, and a get has the stamp of the put whose value it returned.</para>
+/// <para>The vector clock <see cref="Seen"/> says how many operations of each session this client has seen. <see cref="Peak"/>, called on
+/// each of those sessions, translates the count into the highest stamp of a key. The client's next get of the key must not return a lower
+/// stamp.</para>
+/// </remarks>
+/// <param name="index">This session's position in every vector clock.</param>
+internal sealed class Session(int index, int sessionCount)
 {
-    private readonly Dictionary<string, List<(int Count, Operation Operation)>> _peaks = [];
+    // For each key, the operations that raised the highest stamp so far, in order. Count is the operation's position in this session,
+    // starting at 1. Both the counts and the stamps increase, which allows a binary search.
+    private readonly Dictionary<string, List<(int Count, Operation Operation)>> _peaksByKey = [];
+
+    // Each get that returned a put's value, with that put. This list serves only to explain a violation.
     private readonly List<(Operation Get, SessionPut Put)> _gets = [];
 
     public int Index => index;
 
-    /// <summary>For each session, the number of its first operations that this session has seen, directly or through other
-    /// sessions.</summary>
-    /// <remarks>The gets of this session must not show older puts than these operations.</remarks>
-    public int[] Seen { get; } = new int[sessions];
+    /// <summary>The vector clock: <c>Seen[i] == n</c> means that this session has seen the first n operations of session i, directly or
+    /// through other sessions.</summary>
+    public int[] Seen { get; } = new int[sessionCount];
 
-    /// <summary>Adds an operation that has ended, so that the session has now seen its stamp.</summary>
+    /// <summary>Appends an operation that has returned to this session, which from then on has seen the operation's stamp.</summary>
     public void Add(Operation operation)
     {
         Seen[index]++;
-        if (!_peaks.TryGetValue(operation.Key, out var peaks)) _peaks.Add(operation.Key, peaks = []);
+        if (!_peaksByKey.TryGetValue(operation.Key, out var peaks)) _peaksByKey.Add(operation.Key, peaks = []);
         if (peaks.Count == 0 || peaks[^1].Operation.Version < operation.Version) peaks.Add((Seen[index], operation));
     }
 
-    /// <summary>Adds a get that shows a put, so that the session has now seen all that the put's session had seen.</summary>
+    /// <summary>Records that a get returned the value of a put, and merges the put's vector clock, if it is known, into this session's
+    /// clock.</summary>
     public void Learn(Operation get, SessionPut put)
     {
         _gets.Add((get, put));
         for (int i = 0; put.Seen is { } seen && i < seen.Length; i++) Seen[i] = Math.Max(Seen[i], seen[i]);
     }
 
-    /// <summary>Finds the operation with the highest stamp of a key among the first operations of this session; <see langword="null"/> if
-    /// there is none.</summary>
+    /// <summary>Finds the operation with the highest stamp for a key among the first <paramref name="count"/> operations of this
+    /// session.</summary>
+    /// <returns>The operation and its position in the session, starting at 1; <see langword="null"/> if none of them has the key.</returns>
     public (int Count, Operation Operation)? Peak(string key, int count)
     {
-        if (!_peaks.TryGetValue(key, out var peaks)) return null;
+        if (!_peaksByKey.TryGetValue(key, out var peaks)) return null;
         int low = 0;
         for (int high = peaks.Count; low < high;)
         {
@@ -45,6 +58,8 @@ internal sealed class Session(int index, int sessions)
         return low == 0 ? null : peaks[low - 1];
     }
 
-    /// <summary>Finds the first get that showed this session an operation of another session, directly or through other puts.</summary>
+    /// <summary>Finds the get through which this session first saw operation number <paramref name="count"/> of the session with the index
+    /// <paramref name="other"/>, and the put that this get returned.</summary>
+    /// <remarks>The session must have seen that operation, or this method throws.</remarks>
     public (Operation Get, SessionPut Put) Source(int other, int count) => _gets.First(get => get.Put.Seen?[other] >= count);
 }

@@ -1,6 +1,9 @@
 namespace Labs.Checking.Replicas;
 
-/// <summary>Keys with get and put, whose puts have stamps.</summary>
+/// <summary>Defines which operations are well-formed in a history that is checked for session guarantees.</summary>
+/// <remarks>The store has gets and puts. <see cref="Operation.Version"/> holds the <i>stamp</i>, a positive number that orders the puts of
+/// a key; a get has stamp 0 if the key was never put. This class only validates single operations. <see cref="SessionChecker"/> checks the
+/// guarantees.</remarks>
 internal sealed class SessionModel : ServiceModel
 {
     public override string Name => "sessions";
@@ -9,6 +12,7 @@ internal sealed class SessionModel : ServiceModel
 
     private protected override string? Misuse(Operation operation) => operation switch
     {
+        // A client that never learned the outcome has no stamp to report.
         { IsUncertain: true } => null,
         { Version: < 0 } => $"its stamp {operation.Version} is below 0",
         { Kind: OperationKind.Put, Version: 0 } => "the stamp of a put that was done must be above 0",

@@ -1,24 +1,35 @@
 namespace Labs.Checking.Replicas;
 
-/// <summary>Replays a history in the order of time, and records what each session has seen.</summary>
+/// <summary>Finds violations of the session guarantees by replaying a history of gets and puts in time order, and tracking what each client
+/// has seen.</summary>
 /// <remarks>
-/// <para>What a session has seen is a vector clock: for each session, a number of its first operations. A put carries a copy of the clock,
-/// and a get that shows the put merges that copy into its own. A get must not show a lower stamp than the operations within its clock have
-/// for that key. For example, Ana puts x and then y. If Ben gets that y, he has seen both, and must not get an older x.</para>
-/// <para>If the history doesn't show the order of some operations of a session, each of them is compared only with what the session had
-/// seen before all of them. So a coarse clock can hide a violation, but it never causes one.</para>
+/// <para>A <i>session</i> is the sequence of one client's operations. Each put has a <i>stamp</i> (<see cref="Operation.Version"/>) that
+/// orders the puts of its key. A get <i>shows</i> a put if it returns that put's value and stamp.</para>
+/// <para>Each session has a vector clock, which says how many operations of every session it has seen. A put carries a copy of its
+/// session's clock, and a get that shows the put merges that copy into its own session's clock. A get is stale if its clock covers an
+/// operation on the same key with a higher stamp. For example, Ana puts x and then y. If Ben gets that y, he has seen both puts, and must
+/// not get an older x.</para>
+/// <para>Coarse timestamps can hide the order of some operations of a session. These form a single <see cref="SessionStep"/>, and each is
+/// compared only with what the session had seen before that step. So coarse timestamps can hide a violation, but must never cause a false
+/// one.</para>
 /// </remarks>
 internal sealed class SessionReplay
 {
     private readonly List<SessionStep> _steps;
+
+    // The steps that have not been replayed yet, by client. A session can get ahead of the loop in Run; see the end of CheckGet.
     private readonly Dictionary<long, Queue<SessionStep>> _remainingSteps;
+
+    // The clients for which a call of Advance is on the stack.
     private readonly HashSet<long> _advancingClients = [];
+
     private readonly Dictionary<long, Session> _sessions = [];
     private readonly Dictionary<Operation, SessionPut> _puts = new(ReferenceEqualityComparer.Instance);
 
-    // A put's stamp is its Version. An uncertain put, which had no answer, gets a stamp only when a get shows its value.
-    private readonly Dictionary<(string Key, long Stamp), SessionPut> _stamped = [];
-    private readonly Dictionary<(string Key, string? Value), List<SessionPut>> _uncertain = [];
+    // The stamp of an uncertain put, whose client never learned the outcome, is unknown. Such a put is looked up by its value, and enters
+    // _putsByStamp only when a get returns that value.
+    private readonly Dictionary<(string Key, long Stamp), SessionPut> _putsByStamp = [];
+    private readonly Dictionary<(string Key, string? Value), List<SessionPut>> _uncertainPuts = [];
 
     public SessionReplay(IReadOnlyList<Operation> operations)
     {
@@ -29,9 +40,11 @@ internal sealed class SessionReplay
         foreach (var put in operations.Where(operation => !operation.IsRead)) _puts.Add(put, new SessionPut(put));
     }
 
-    /// <summary>The number of gets that could have shown a violation.</summary>
+    /// <summary>The number of gets that could have revealed a violation, because their session had already seen a stamp of the
+    /// key.</summary>
     public int Tested { get; private set; }
 
+    /// <summary>Replays the history, and returns the first violation; null if there is none. Call it only once.</summary>
     public SessionAnomaly? Run()
     {
         foreach (var put in _puts.Values)
@@ -47,30 +60,31 @@ internal sealed class SessionReplay
         return null;
     }
 
-    // Enters a put in _stamped or _uncertain, and checks its stamp if it has one.
+    // Adds a put to _putsByStamp or _uncertainPuts. A known stamp must be positive, and unique for its key.
     private SessionAnomaly? Register(SessionPut put)
     {
         var operation = put.Operation;
         if (operation.IsUncertain)
         {
-            if (!_uncertain.TryGetValue((operation.Key, operation.Value), out var putsOfValue))
-                _uncertain.Add((operation.Key, operation.Value), putsOfValue = []);
+            if (!_uncertainPuts.TryGetValue((operation.Key, operation.Value), out var putsOfValue))
+                _uncertainPuts.Add((operation.Key, operation.Value), putsOfValue = []);
             putsOfValue.Add(put);
             return null;
         }
 
-        if (operation.Version <= 0) return Dishonest("the stamp of a put is not above 0", operation);
-        return _stamped.TryAdd((operation.Key, operation.Version), put)
+        if (operation.Version <= 0) return StampAnomaly("the stamp of a put is not above 0", operation);
+        return _putsByStamp.TryAdd((operation.Key, operation.Version), put)
             ? null
-            : Dishonest("two puts of a key have the same stamp", _stamped[(operation.Key, operation.Version)].Operation, operation);
+            : StampAnomaly("two puts of a key have the same stamp", _putsByStamp[(operation.Key, operation.Version)].Operation, operation);
     }
 
-    /// <summary>Replays the steps of a session up to a moment, including that moment.</summary>
+    /// <summary>Replays a session's remaining steps up to and including a moment.</summary>
     private SessionAnomaly? Advance(long client, (long Time, StepPhase Phase) until)
     {
-        // A get may show a put that can only have been called after it. The session of that get must not be advanced past it.
-        bool isAdvancing = !_advancingClients.Add(client);
-        if (isAdvancing) return null;
+        // CheckGet calls this method recursively. With equal timestamps, that can lead back to a session that is in the middle of a get,
+        // and which must not move past that get. The clock of the put that was asked for may then still be unknown.
+        bool isAlreadyAdvancing = !_advancingClients.Add(client);
+        if (isAlreadyAdvancing) return null;
         var remaining = _remainingSteps[client];
         while (remaining.Count > 0 && remaining.Peek().Moment.CompareTo(until) <= 0)
         {
@@ -86,11 +100,12 @@ internal sealed class SessionReplay
         var session = _sessions[step.Client];
         if (step.IsCall)
         {
+            // Each put keeps a snapshot of its session's clock at the time of the call.
             foreach (var put in step.Operations) _puts[put].Seen = [.. session.Seen];
             return null;
         }
 
-        // All returns of a step are checked before the session learns from any, because their order is unknown.
+        // The order of a step's returns is unknown, so all of them are checked before any of them updates the session's clock.
         foreach (var operation in step.Operations)
         {
             if ((operation.IsRead ? CheckGet(operation) : CheckPut(operation)) is { } anomaly) return anomaly;
@@ -98,56 +113,60 @@ internal sealed class SessionReplay
 
         foreach (var operation in step.Operations.Where(operation => !FindsNothing(operation)))
         {
-            if (operation.IsRead) session.Learn(operation, _stamped[(operation.Key, operation.Version)]);
+            if (operation.IsRead) session.Learn(operation, _putsByStamp[(operation.Key, operation.Version)]);
             session.Add(operation);
         }
 
         return null;
     }
 
+    // Whether this is a get of a key that was never put. A get of a deleted key is different: it has the stamp of the deletion.
     private static bool FindsNothing(Operation operation) => operation is { IsRead: true, Version: 0, Value: null };
 
     private SessionAnomaly? CheckPut(Operation put) =>
         NewestSeenBy(_sessions[put.Client], put.Key) is { } seen && seen.Operation.Version >= put.Version
-            ? Dishonest("the stamp of a put is not higher than one that its session had seen", seen.Operation, put)
+            ? StampAnomaly("the stamp of a put is not higher than one that its session had seen", seen.Operation, put)
             : null;
 
-    // If the get shows a put and breaks no guarantee, that put is in _stamped afterwards, which Replay relies on.
+    // If the get shows a put and breaks no guarantee, that put is in _putsByStamp afterwards, which Replay relies on.
     private SessionAnomaly? CheckGet(Operation get)
     {
         var session = _sessions[get.Client];
         if (NewestSeenBy(session, get.Key) is { } seen)
         {
             Tested++;
-            if (seen.Operation.Version > get.Version) return TooOld(session, seen, get);
+            if (seen.Operation.Version > get.Version) return StaleGetAnomaly(session, seen, get);
         }
 
         if (FindsNothing(get)) return null;
-        var put = _stamped.GetValueOrDefault((get.Key, get.Version)) ?? StampUncertainPut(get);
-        if (put is null) return Dishonest("a get shows a value or a stamp that no put had", get);
+        var put = _putsByStamp.GetValueOrDefault((get.Key, get.Version)) ?? StampUncertainPut(get);
+        if (put is null) return StampAnomaly("a get shows a value or a stamp that no put had", get);
         if (put.Operation.Value != get.Value)
-            return Dishonest("a get shows the stamp of one put and the value of another", put.Operation, get);
-        if (put.Operation.Call > get.Return) return Dishonest("a get shows a put that was called later", put.Operation, get);
-        // The put may be called at the time of this return. What its session had seen is known only when the replay has reached that call.
+            return StampAnomaly("a get shows the stamp of one put and the value of another", put.Operation, get);
+        if (put.Operation.Call > get.Return) return StampAnomaly("a get shows a put that was called later", put.Operation, get);
+        // Replay is about to merge the put's clock, which is set when the put's call is replayed. If that call has the same timestamp as
+        // this return, it may still be waiting in its queue, so bring the writer's session up to the call first.
         return Advance(put.Operation.Client, SessionStep.CallOf(put.Operation));
     }
 
-    /// <summary>Gives the stamp of a get to an uncertain put of the same value, which was done after all.</summary>
-    /// <returns>That put; null if there is none.</returns>
+    /// <summary>Looks for an uncertain put of the value that a get returned, and registers that put under the get's stamp.</summary>
+    /// <returns>The put; null if there is no such put that was called before the get returned.</returns>
     private SessionPut? StampUncertainPut(Operation get)
     {
-        if (!_uncertain.TryGetValue((get.Key, get.Value), out var putsOfValue)) return null;
+        if (!_uncertainPuts.TryGetValue((get.Key, get.Value), out var putsOfValue)) return null;
         var put = putsOfValue.Find(candidate => candidate.Operation.Call <= get.Return);
         if (put is null) return null;
-        // If there are several equal puts, it is unknown which one was done, and so what its session had seen.
+        // If several puts have this value, any of them may have taken effect. Use a stand-in without a clock, from which the reader learns
+        // nothing.
         if (putsOfValue.Count > 1) put = new SessionPut(put.Operation);
-        // A single put was done only once, so it has no other stamp.
+        // A single put takes effect only once, so a later get must not match it with a different stamp.
         else putsOfValue.Clear();
-        _stamped.Add((get.Key, get.Version), put);
+        _putsByStamp.Add((get.Key, get.Version), put);
         return put;
     }
 
-    /// <summary>Finds the operation with the highest stamp of a key among those that a session has seen.</summary>
+    /// <summary>Finds the operation with the highest stamp for a key among all that a session has seen; null if it has seen no stamp of the
+    /// key.</summary>
     private SeenOperation? NewestSeenBy(Session reader, string key)
     {
         SeenOperation? newest = null;
@@ -163,8 +182,9 @@ internal sealed class SessionReplay
         return newest;
     }
 
-    // Names the guarantee that a stale get breaks, by the way in which the reader had come to see the newer stamp.
-    private static SessionAnomaly TooOld(Session reader, SeenOperation seen, Operation get)
+    // Decides which guarantee a stale get breaks. That depends on how the reader had come to see the newer stamp: through its own get or
+    // put, or through another session.
+    private static SessionAnomaly StaleGetAnomaly(Session reader, SeenOperation seen, Operation get)
     {
         var (session, count, newer) = seen;
         if (session == reader)
@@ -174,26 +194,27 @@ internal sealed class SessionReplay
                 : new(SessionGuarantee.ReadYourWrites, "a get shows a put that is older than the session's own last put", [newer, get]);
         }
 
-        var (source, put) = reader.Source(session.Index, count);
-        Operation[] evidence = [newer, put.Operation, source, get];
+        // The reader's earlier sourceGet showed a put whose clock covered the newer operation.
+        var (sourceGet, put) = reader.Source(session.Index, count);
+        Operation[] evidence = [newer, put.Operation, sourceGet, get];
         return !newer.IsRead && newer.Client == put.Operation.Client
             ? new(SessionGuarantee.MonotonicWrites, "a session sees a put, but not an earlier put by the same writer", evidence)
             : new(SessionGuarantee.WritesFollowReads, "a session sees a put, but not an earlier put that its writer had read", evidence);
     }
 
-    private static SessionAnomaly Dishonest(string summary, params IReadOnlyList<Operation> operations) =>
+    private static SessionAnomaly StampAnomaly(string summary, params IReadOnlyList<Operation> operations) =>
         new(SessionGuarantee.HonestStamps, summary, operations);
 
-    /// <summary>An operation of a session; it is the last of that session's first <c>Count</c> operations.</summary>
+    /// <summary>An operation with its session. <c>Count</c> is the operation's position in that session, starting at 1.</summary>
     private readonly record struct SeenOperation(Session Session, int Count, Operation Operation);
 }
 
-/// <summary>A put, with the operations that its session had seen when it was called.</summary>
+/// <summary>A put, with the vector clock that its session had when the put was called.</summary>
 internal sealed class SessionPut(Operation operation)
 {
     public Operation Operation => operation;
 
-    /// <summary>For each session, the number of its first operations that the put's session had seen; <see langword="null"/> if it is
-    /// unknown.</summary>
+    /// <summary>For each session, how many of its operations the writer had seen; <see langword="null"/> if the call has not been replayed
+    /// yet, or if the writer is unknown.</summary>
     public int[]? Seen { get; set; }
 }

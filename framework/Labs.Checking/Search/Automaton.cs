@@ -1,49 +1,58 @@
 namespace Labs.Checking.Search;
 
-/// <summary>A model compiled for the operations of one key.</summary>
+/// <summary>A service's model compiled into a deterministic automaton for the operations of one key, so that the linearizability search
+/// works only with integers.</summary>
 /// <remarks>
-/// <para>States are numbered from 0, and equal operations form a <i>class</i>, such as all gets that returned "a". States that no operation
-/// can distinguish count as one, so that the search visits them only once.</para>
-/// <para>An automaton may also describe <i>demands</i>, with which <see cref="LookAhead"/> sees dead ends early. For example, the gets
-/// that returned "a" have the demand that the value is "a", and a put of "a" <i>produces</i> that demand.</para>
+/// <para>States are numbered from 0. States that none of the operations can tell apart may be merged, so that the search visits them only
+/// once. Equivalent operations form a <i>class</i>, such as all gets that returned "a", and a <i>step</i> applies a class to a state. Most
+/// steps follow a simple <see cref="StepRule"/>, which the search evaluates itself. The others are computed on demand and cached.</para>
+/// <para>A subclass must register all classes with <see cref="Number"/> in its constructor, because the layout of the cache depends on
+/// their count.</para>
+/// <para>A subclass may also describe <i>demands</i>, which let <see cref="LookAhead"/> prune dead ends early. For example, a get that
+/// returned "a" demands that the value is "a", and a put of "a" <i>produces</i> that demand. Once no producer is left, a state that can't
+/// lead to "a" is a dead end.</para>
 /// </remarks>
 internal abstract class Automaton
 {
-    /// <summary>Stands for the next state of a step that is not legal.</summary>
+    /// <summary>Returned instead of the next state if an operation can't have its result in the given state.</summary>
     public const int Illegal = -1;
 
-    /// <summary>Stands for the demand of a class that has none.</summary>
+    /// <summary>Returned instead of a demand's number if a class has no demand.</summary>
     public const int NoDemand = -1;
 
-    // The table stores each next state plus TableOffset. So even Illegal differs from the 0 of a new entry.
+    // The table stores each next state plus TableOffset, so that even Illegal differs from the 0 of an entry that was never filled.
     private const int NotComputed = 0;
     private const int TableOffset = 2;
-    private const int TableMax = 1 << 22;
+    private const int TableLengthMax = 1 << 22;
 
-    private readonly Dictionary<StepClass, int> _numbers = [];
+    private readonly Dictionary<StepClass, int> _classNumbers = [];
     private readonly List<StepClass> _classes = [];
 
-    // The computed steps, by a place for each state and class: the first TableMax places are in the table, the others in the dictionary.
-    private readonly Dictionary<long, int> _computed = [];
+    // The cache of computed steps, indexed by state * class count + class. Indexes below TableLengthMax are in _table, which grows on
+    // demand. With very many states and classes, most pairs never occur, so higher indexes go into a dictionary to save memory.
+    private readonly Dictionary<long, int> _overflow = [];
     private int[] _table = [];
 
     public int Initial { get; protected init; }
 
-    /// <summary>The state that allows only what every other state allows, too; -1 if there is none.</summary>
-    /// <remarks>So a legal order stays legal without an operation that leads to this state.</remarks>
+    /// <summary>The most restrictive state: whatever is legal in it is also legal in every other state. It is -1 if there is no such
+    /// state.</summary>
+    /// <remarks>Typically, it stands for all values that no read has returned. A legal order stays legal if an operation that leads to this
+    /// state is removed, which the search uses as a shortcut.</remarks>
     public int UnobservedState { get; protected init; } = -1;
 
-    /// <summary>The bytes that the automaton has reserved for its states.</summary>
+    /// <summary>The bytes that the automaton has reserved from the search's memory limit. Its owner releases them after the
+    /// search.</summary>
     public long Reserved { get; protected set; }
 
-    /// <summary>The number of each operation's class.</summary>
+    /// <summary>For each of the compiled operations, in their given order, the index of its class in <see cref="Classes"/>.</summary>
     public int[] ClassOf { get; protected init; } = [];
 
     public IReadOnlyList<StepClass> Classes => _classes;
 
-    /// <summary>The number of demands, which are numbered from 0. With none, the search doesn't look ahead.</summary>
-    /// <remarks>The look-ahead checks only the first two that nothing can produce. So those that must be met soonest should come
-    /// first.</remarks>
+    /// <summary>The number of demands, which are numbered from 0. If it is 0, the search doesn't look ahead.</summary>
+    /// <remarks>Of the demands that have no producer left, the look-ahead checks only the two with the lowest numbers. So the demands that
+    /// must be met soonest should get the lowest numbers.</remarks>
     public int DemandCount { get; protected init; }
 
     /// <summary>The demand of each class's operations, or <see cref="NoDemand"/>.</summary>
@@ -52,22 +61,24 @@ internal abstract class Automaton
     /// <summary>For each class, the demands that may be met after one of its operations, from any state.</summary>
     public ArraySegment<int>[] ProducedBy => field ??= DemandCount == 0 ? new ArraySegment<int>[_classes.Count] : ForEachClass(Produces);
 
-    /// <summary>Whether the operations of a class lead to <see cref="UnobservedState"/> from every state.</summary>
+    /// <summary>Whether a class leads to <see cref="UnobservedState"/> from every state, like a put of a value that no get
+    /// returned.</summary>
     public virtual bool IsUnobservedWrite(int classId) =>
         UnobservedState >= 0 && _classes[classId].Rule == StepRule.Always && _classes[classId].Next == UnobservedState;
 
-    /// <summary>Whether a state may lead to a demand without any operation that produces it.</summary>
+    /// <summary>Whether a demand may still be met from a state without any operation that produces the demand.</summary>
+    /// <remarks>Returning true is always safe. A wrong false would prune a legal order.</remarks>
     public virtual bool CanLeadTo(int state, int demand) => true;
 
-    /// <summary>Performs a step whose rule is <see cref="StepRule.Computed"/>.</summary>
+    /// <summary>Performs a step whose rule is <see cref="StepRule.Computed"/>, and caches the result.</summary>
     /// <returns>The next state, or <see cref="Illegal"/>.</returns>
     public int Step(int state, int classId)
     {
-        long place = ((long)state * _classes.Count) + classId;
-        if (place >= _table.Length) return StepBeyondTable(state, classId, place);
-        int known = _table[place];
-        if (known == NotComputed) _table[place] = known = Compute(state, _classes[classId].Detail) + TableOffset;
-        return known - TableOffset;
+        long index = ((long)state * _classes.Count) + classId;
+        if (index >= _table.Length) return StepBeyondTable(state, classId, index);
+        int entry = _table[index];
+        if (entry == NotComputed) _table[index] = entry = Compute(state, _classes[classId].Detail) + TableOffset;
+        return entry - TableOffset;
     }
 
     /// <summary>Returns the demand of a class's operations, or <see cref="NoDemand"/>.</summary>
@@ -77,21 +88,21 @@ internal abstract class Automaton
     protected virtual ArraySegment<int> Produces(int classId) => [];
 
     /// <summary>Returns the next state, or <see cref="Illegal"/>. It is called at most once for each state and class.</summary>
+    /// <param name="detail">The <see cref="StepClass.Detail"/> of the class.</param>
     protected virtual int Compute(int state, int detail) => throw new InvalidOperationException("this model computes no steps");
 
-    // The table is for pairs that occur often. If there are very many states and classes, most pairs never occur, so a dictionary is
-    // smaller.
-    private int StepBeyondTable(int state, int classId, long place)
+    // Grows the table and tries again, or uses the dictionary if the table may not grow that far.
+    private int StepBeyondTable(int state, int classId, long index)
     {
-        if (place < TableMax)
+        if (index < TableLengthMax)
         {
-            Array.Resize(ref _table, (int)Math.Min(TableMax, Math.Max(2 * place, 64)));
+            Array.Resize(ref _table, (int)Math.Min(TableLengthMax, Math.Max(2 * index, 64)));
             return Step(state, classId);
         }
 
-        if (_computed.TryGetValue(place, out int next)) return next;
+        if (_overflow.TryGetValue(index, out int next)) return next;
         next = Compute(state, _classes[classId].Detail);
-        _computed.Add(place, next);
+        _overflow.Add(index, next);
         return next;
     }
 
@@ -100,17 +111,17 @@ internal abstract class Automaton
     /// <summary>Returns the number of a class, and adds the class if it is new.</summary>
     protected int Number(StepClass stepClass)
     {
-        if (_numbers.TryGetValue(stepClass, out int number)) return number;
-        _numbers.Add(stepClass, number = _classes.Count);
+        if (_classNumbers.TryGetValue(stepClass, out int number)) return number;
+        _classNumbers.Add(stepClass, number = _classes.Count);
         _classes.Add(stepClass);
         return number;
     }
 }
 
-/// <summary>The common properties of operations that do the same and had the same result.</summary>
-/// <param name="Needs">The state that the rules <see cref="StepRule.If"/> and <see cref="StepRule.Unless"/> name.</param>
+/// <summary>Describes the effect of a class of operations that have the same input and result. Unused states are -1.</summary>
+/// <param name="Needs">The state that <see cref="StepRule.If"/> requires, or that <see cref="StepRule.Unless"/> forbids.</param>
 /// <param name="Next">The state that <see cref="StepRule.If"/> and <see cref="StepRule.Always"/> lead to.</param>
-/// <param name="Detail">The automaton's number for an operation whose rule is <see cref="StepRule.Computed"/>.</param>
+/// <param name="Detail">For <see cref="StepRule.Computed"/>, a number of the automaton's choice that identifies the operation.</param>
 /// <param name="IsRead">Whether the operations never change the state.</param>
 internal readonly record struct StepClass(StepRule Rule, int Needs, int Next, int Detail, bool IsRead)
 {
@@ -118,8 +129,10 @@ internal readonly record struct StepClass(StepRule Rule, int Needs, int Next, in
 
     public static StepClass Set(int state) => new(StepRule.Always, -1, state, 0, IsRead: false);
 
+    /// <summary>A compare-and-set that succeeded.</summary>
     public static StepClass Swap(int needs, int next) => new(StepRule.If, needs, next, 0, IsRead: needs == next);
 
+    /// <summary>An operation that only proves that the state was not the given one, such as a refused compare-and-set.</summary>
     public static StepClass ReadUnless(int state) => new(StepRule.Unless, state, -1, 0, IsRead: true);
 
     public static StepClass Compute(int detail, bool isRead) => new(StepRule.Computed, -1, -1, detail, isRead);
@@ -137,5 +150,7 @@ internal enum StepRule
     /// <summary>The step is legal in all states except one, and doesn't change the state.</summary>
     Unless,
 
+    /// <summary>The automaton decides in <see cref="Automaton.Step"/>. An append needs this rule, because its next state depends on the
+    /// current state.</summary>
     Computed,
 }

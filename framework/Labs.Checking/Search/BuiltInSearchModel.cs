@@ -1,6 +1,9 @@
 namespace Labs.Checking.Search;
 
-/// <summary>A built-in model, as the search needs it. Each of its operations concerns one key.</summary>
+/// <summary>Adapts a built-in model, such as the key-value store or the register, to the linearizability search.</summary>
+/// <remarks>Each operation of these models touches a single key, so every key is checked separately. A model is implemented twice: its
+/// <see cref="Automaton"/> decides the verdict, and <see cref="SequentialModel.Apply"/> recovers the actual values for the explanation. The
+/// two must agree, or <see cref="Explain"/> can throw.</remarks>
 internal sealed class BuiltInSearchModel(SequentialModel model) : ISearchModel
 {
     public IReadOnlyList<IReadOnlyList<Operation>> Split(History history) => history.ByKey();
@@ -9,6 +12,7 @@ internal sealed class BuiltInSearchModel(SequentialModel model) : ISearchModel
 
     public Contradiction Explain(IReadOnlyList<Operation> order, Operation blocked, bool isFirst)
     {
+        // The automaton has accepted this order, so Apply never returns null, which would mean an illegal step.
         var state = order.Aggregate(model.Initial, (state, operation) => model.Apply(state, operation)!.Value);
         string described = model.Describe(state, OperationText.Observed(blocked));
         return new Contradiction(blocked.Key, order, described, blocked, isFirst) { RightValue = state.Value };

@@ -1,20 +1,30 @@
 namespace Labs.Checking.Search;
 
-/// <summary>The present configuration of a <see cref="LinearizationSearch"/>: which operations are done, and the resulting state.</summary>
-/// <remarks>It is a struct only to save the search an indirection, so never copy it.</remarks>
+/// <summary>The current node of a <see cref="LinearizationSearch"/>: which operations are <i>done</i> (placed in the order that is being
+/// built), and the model's state after them.</summary>
+/// <remarks>
+/// <para>The search changes this single instance as it descends, and undoes the changes when it backtracks. It also remembers every visited
+/// configuration, so the set of done operations needs a compact form. Take the operations in the order of their returns: the
+/// <i>frontier</i> counts those at the start that are all done, and a bit mask covers the done operations beyond it. For example, if A, B,
+/// C and D return in this order, and only C is not done, the frontier is 2 and the mask has the bit of D.</para>
+/// <para>Operations are indexes into the arrays of <see cref="Problem"/>. An <i>optional</i> operation may never have taken effect, so the
+/// search may also <i>drop</i> it, which counts as done.</para>
+/// <para>This is a mutable struct only to save the search an indirection, so never copy it.</para>
+/// </remarks>
 internal struct Configuration
 {
-    /// <summary>The part of the configuration that fits into a few numbers.</summary>
+    /// <summary>The scalar part of the configuration. Together with <see cref="Mask"/>, it is all that must be saved for
+    /// backtracking.</summary>
     public Position At;
 
     private readonly Problem _problem;
     private readonly Links _remaining;
-
-    // The operations that led here. A dropped operation counts as done.
     private readonly bool[] _isDone;
+
+    // The undo stack: its first At.Done entries are the operations that were done or dropped, in that order.
     private readonly TrailEntry[] _trail;
 
-    // One word that Key fills from At, and then the Mask.
+    // The buffer that Key returns. Word 0 is packed from At, and the other words are the Mask itself.
     private readonly ulong[] _key;
 
     public Configuration(Problem problem, StepClass[] classes)
@@ -27,11 +37,12 @@ internal struct Configuration
         _key = new ulong[problem.Words + 1];
         LookAhead = new LookAhead(problem);
         Longest = new LongestOrder(_trail);
-        for (int i = 0; i < problem.Count; i++) _remaining.Add(i, RingOf(i, classes));
+        for (int i = 0; i < problem.Count; i++) _remaining.Add(i, ListHeadOf(i, classes));
     }
 
-    // Each remaining operation is in one of four rings, in the order of the calls. A ring begins and ends at its head, which is a number
-    // above those of the operations.
+    // Each operation that is not done is in one of four circular linked lists, sorted by call time: reads, writes, optional operations, and
+    // unobserved writes, whose values no read returned. The head of a list is a sentinel node with a number above those of the operations.
+    // Iterate with Next, from the head until the head comes up again.
     public int ReadsHead { get; }
 
     public int WritesHead { get; }
@@ -40,34 +51,43 @@ internal struct Configuration
 
     public int UnobservedHead { get; }
 
+    /// <summary>Detects dead ends early. It tracks the remaining operations, so it must be told whenever one is done or undone.</summary>
     public LookAhead LookAhead { get; }
 
-    /// <summary>The longest order that was taken back so far.</summary>
+    /// <summary>The longest legal order found so far, which explains a violation. It is updated just before backtracking.</summary>
     public LongestOrder Longest { get; }
 
-    /// <summary>A bit for each operation that is done but not yet behind the frontier, by <see cref="Problem.Slot"/>.</summary>
+    /// <summary>A bit for each operation that is done, but that the frontier has not passed yet.</summary>
+    /// <remarks>The bit's index is the operation's <see cref="Problem.Slot"/>. Operations that don't overlap in time can share a slot,
+    /// which keeps the mask short.</remarks>
     public readonly Span<ulong> Mask => _key.AsSpan(1);
 
+    /// <summary>Whether every operation that returned is done, so that the search has found a legal order.</summary>
     public readonly bool IsComplete => At.Frontier == _problem.ByReturn.Length;
 
-    /// <summary>The remaining operation that returns first. It must be done or dropped before any that was called after that.</summary>
+    /// <summary>The remaining operation that returns first, which must be done or dropped before any operation called after that
+    /// return.</summary>
+    /// <remarks>It exists only while <see cref="IsComplete"/> is false.</remarks>
     public readonly int Due => _problem.ByReturn[At.Frontier];
 
     public readonly bool IsDone(int operation) => _isDone[operation];
 
-    /// <summary>Returns the remaining operation that follows another one, or a head, in its ring.</summary>
+    /// <summary>Returns the successor of an operation or a head in its list. After the last operation comes the head.</summary>
     public readonly int Next(int operation) => _remaining.Next(operation);
 
-    /// <summary>Returns the words that tell this configuration from all others. They are valid until its next change.</summary>
+    /// <summary>Returns the configuration's identity for the set of visited configurations. The span is valid until the next
+    /// change.</summary>
     public readonly ReadOnlySpan<ulong> Key()
     {
-        // The frontier gets the upper half, plus 1 because ConfigurationSet reserves 0. The state and the bit share the lower half.
+        // The upper half of word 0 is the frontier plus 1, because ConfigurationSet takes 0 for an empty slot. The lower half is the state,
+        // followed by one bit for the flag.
         ulong unreadBit = At.HasUnreadOptionalWrite ? 1UL : 0;
         _key[0] = ((ulong)(uint)(At.Frontier + 1) << 32) | ((ulong)(uint)At.State << 1) | unreadBit;
         return _key;
     }
 
-    /// <summary>Moves an operation from the remaining ones to the trail, and advances the frontier. The state stays.</summary>
+    /// <summary>Appends an operation to the order, or drops it, and advances the frontier. The caller must update the model's
+    /// state.</summary>
     public void MarkDone(int operation, bool isDropped = false)
     {
         _remaining.Remove(operation);
@@ -75,14 +95,15 @@ internal struct Configuration
         _isDone[operation] = true;
         _trail[At.Done++] = new TrailEntry(operation, isDropped);
 
-        // A word has 2^6 slots, and a shift of a ulong uses only the low 6 bits of its count.
+        // "slot >> 6" selects the 64-bit word. The shift needs no "% 64", because C# uses only the low 6 bits of its count for a ulong.
         var mask = Mask;
         mask[_problem.Slot[operation] >> 6] |= 1UL << _problem.Slot[operation];
-        // The frontier passes each due operation that is done, which frees that operation's slot.
+        // Move the frontier past all operations that are now done without a gap. Their bits are cleared, so that later operations can reuse
+        // the slots.
         for (; !IsComplete && _isDone[Due]; At.Frontier++) mask[_problem.Slot[Due] >> 6] &= ~(1UL << _problem.Slot[Due]);
     }
 
-    /// <summary>Takes back the operations that were done since an earlier configuration.</summary>
+    /// <summary>Backtracks to an earlier configuration on the current path, by undoing the later operations in reverse order.</summary>
     public void ReturnTo(in Position earlier, ReadOnlySpan<ulong> earlierMask)
     {
         Longest.KeepIfLonger(At.Frontier, At.Done);
@@ -99,7 +120,7 @@ internal struct Configuration
         earlierMask.CopyTo(Mask);
     }
 
-    private readonly int RingOf(int operation, StepClass[] classes)
+    private readonly int ListHeadOf(int operation, StepClass[] classes)
     {
         int classId = _problem.Class[operation];
         if (_problem.IsOptional[operation]) return OptionalHead;
@@ -108,18 +129,19 @@ internal struct Configuration
     }
 }
 
-/// <summary>A configuration without its mask.</summary>
+/// <summary>The scalar part of a <see cref="Configuration"/>, which the search saves by copying.</summary>
 internal struct Position
 {
     /// <summary>The automaton's state.</summary>
     public int State;
 
-    /// <summary>The number of returned operations that are done, in the order of their returns and without a gap.</summary>
+    /// <summary>How many operations are done without a gap, when they are listed in the order of their returns.</summary>
     public int Frontier;
 
     /// <summary>The number of operations that were done or dropped on the path to this configuration.</summary>
     public int Done;
 
     /// <summary>Whether the last write is optional, and no read has seen it yet.</summary>
+    /// <remarks>Overwriting such a write is the same as dropping it, so the search skips the orders that do so.</remarks>
     public bool HasUnreadOptionalWrite;
 }
