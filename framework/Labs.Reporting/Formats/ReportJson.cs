@@ -4,7 +4,9 @@ using System.Text.Json.Nodes;
 
 namespace Labs.Reporting;
 
-/// <summary>Writes JSON for other programs. Characters with a meaning in HTML are escaped.</summary>
+/// <summary>Helpers for the JSON reports that grading services read.</summary>
+/// <remarks>These reports contain text from the submission. The serializer's default encoder, which is used here, escapes the characters
+/// that have a meaning in HTML.</remarks>
 internal static class ReportJson
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, NewLine = "\n" };

@@ -6,7 +6,9 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Labs.Reporting;
 
-/// <summary>The serializer of result files.</summary>
+/// <summary>Defines how a <see cref="StoredResult"/> is serialized to a result file.</summary>
+/// <remarks>These options are part of the file format. Always go through <see cref="File"/>, because the generated <c>Default</c> context
+/// lacks them.</remarks>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(StoredResult))]
 internal sealed partial class ResultJson : JsonSerializerContext
@@ -27,7 +29,8 @@ internal sealed partial class ResultJson : JsonSerializerContext
         },
     }).StoredResult;
 
-    /// <summary>Stores seeds and hashes as text, because many programs can't read a number of 64 bits.</summary>
+    /// <summary>Stores seeds and hashes as strings of the form <c>0x...</c>, because many JSON parsers can't read a 64-bit integer
+    /// exactly.</summary>
     private sealed class HexConverter : JsonConverter<ulong>
     {
         public override ulong Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

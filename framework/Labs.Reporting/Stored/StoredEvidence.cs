@@ -1,6 +1,10 @@
 namespace Labs.Reporting;
 
-/// <summary>The explanation of a failure in a result. It affects no points, and <c>--verify</c> ignores it.</summary>
+/// <summary>What a traced replay has revealed about a failure, kept in the result so that reports can show it without running the trial
+/// again.</summary>
+/// <remarks>It affects no points, and <c>grade --verify</c> ignores it when it compares results. This record is part of the result file's
+/// format, so a new member must be optional, or older files would no longer load. The <c>Description</c> texts become the published
+/// <c>result.schema.json</c>.</remarks>
 internal sealed record StoredEvidence
 {
     [Description("The events that led to the failure, as lines for a reader. The layout can change between releases.")]

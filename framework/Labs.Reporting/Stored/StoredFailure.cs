@@ -2,7 +2,13 @@ using System.Text.Json.Serialization;
 
 namespace Labs.Reporting;
 
-/// <summary>A <see cref="TrialFailure"/> as it is in a file, with its members in the file's order.</summary>
+/// <summary>The JSON form of a <see cref="TrialFailure"/> in a result file.</summary>
+/// <remarks>
+/// <para>The properties' names and order are those of the file. Files of all earlier releases must still load, so a new property must be
+/// optional. Copy it in both <see cref="Of"/> and <see cref="ToFailure"/>.</para>
+/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>. In them, a <i>probe</i> is an optional method through
+/// which a student's server exposes its state, and a <i>share</i> is the part of a grade that one machine runs with <c>--shard</c>.</para>
+/// </remarks>
 internal sealed record StoredFailure
 {
     [Description("The trial's number in its scenario, from 0.")]
@@ -39,6 +45,7 @@ internal sealed record StoredFailure
     [Description("The virtual time of the failure, unless it can differ between two runs. Results before release 1.8.0 lack it.")]
     public decimal? AtSeconds { get; init; }
 
+    // Other null properties are omitted from the file. This one is required when a file is read, so it must be written even if it is null.
     [Description("The hash of the run's events; null if it can differ between two runs.")]
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public required ulong? TraceHash { get; init; }

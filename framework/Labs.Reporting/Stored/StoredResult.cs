@@ -1,6 +1,14 @@
 namespace Labs.Reporting;
 
-/// <summary>A <see cref="LabResult"/> as it is in a file, with its members in the file's order.</summary>
+/// <summary>The JSON form of a <see cref="LabResult"/>: the top-level object of a result file.</summary>
+/// <remarks>
+/// <para>It is a separate type so that <see cref="LabResult"/> can change while the file format stays stable. The properties' names and
+/// order are those of the file, and null properties are omitted. Files of all earlier releases must still load, so a new property must be
+/// optional. Copy it in both <see cref="Of"/> and <see cref="ToResult"/>.</para>
+/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>. In them, a <i>handout</i> is the students' copy of
+/// the course, which lacks the hidden scenarios, and a <i>share</i> is the part of a grade that one machine runs with
+/// <c>--shard</c>.</para>
+/// </remarks>
 [Description("The result of grading one submission for one lab.")]
 internal sealed record StoredResult
 {
@@ -100,6 +108,10 @@ internal sealed record StoredResult
         ShardOf = result.ShardOf,
     };
 
+    /// <summary>Converts back to a result. The totals, such as <see cref="Score"/>, are ignored, because a result computes its
+    /// own.</summary>
+    /// <remarks>The deserializer rejects null for a non-nullable property, but not for an element of a list. So the elements are checked
+    /// here.</remarks>
     public LabResult ToResult() => new()
     {
         Lab = Lab,
@@ -124,7 +136,8 @@ internal sealed record StoredResult
     };
 }
 
-/// <summary>Converts times to seconds and back. Decimals divide ticks exactly, so no digit depends on the machine.</summary>
+/// <summary>Converts times to seconds and back. A <c>decimal</c> holds the quotient exactly, so every machine writes the same
+/// digits.</summary>
 internal static class Seconds
 {
     public static decimal Of(TimeSpan time) => time.Ticks / (decimal)TimeSpan.TicksPerSecond;

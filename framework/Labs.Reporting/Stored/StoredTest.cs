@@ -2,7 +2,13 @@ using System.Text.Json.Serialization;
 
 namespace Labs.Reporting;
 
-/// <summary>A <see cref="TestResult"/> as it is in a file, with its members in the file's order.</summary>
+/// <summary>The JSON form of a <see cref="TestResult"/>, the outcome of one scenario, in a result file.</summary>
+/// <remarks>
+/// <para>The properties' names and order are those of the file, and null properties are omitted. Files of all earlier releases must still
+/// load, so a new property must be optional. Copy it in both <see cref="Of"/> and <see cref="ToResult"/>.</para>
+/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>. <see cref="TestResult"/> explains the members in more
+/// detail.</para>
+/// </remarks>
 internal sealed record StoredTest
 {
     [Description("The scenario's name.")]
@@ -78,6 +84,7 @@ internal sealed record StoredTest
         Events = test.Events,
     };
 
+    /// <summary>Converts back to a result. <see cref="Trials"/> is ignored, because a result computes it from the other counts.</summary>
     public TestResult ToResult() => new()
     {
         Name = Name,
@@ -90,6 +97,7 @@ internal sealed record StoredTest
         EndedEarly = EndedEarly,
         Failed = Failed,
         Inconclusive = Inconclusive,
+        // The deserializer doesn't reject a null element of a list.
         Failures = [.. Failures.Select(failure => failure?.ToFailure() ?? throw new FormatException("an entry of failures is null"))],
         Advice = Advice,
         AdvisedRule = AdvisedRule,
