@@ -1,31 +1,35 @@
 namespace Labs.Grader.Processes;
 
-/// <summary>The end of a child process that died before it answered.</summary>
-/// <remarks>The machine is at fault unless something shows that the submission is.</remarks>
-/// <param name="Output">The console output, in which the runtime says why it ended the process.</param>
+/// <summary>Decides whether the submission or the machine is to blame when a child process of the grader dies before it answers.</summary>
+/// <remarks>A student must not lose points for a broken or overloaded machine. So the machine is blamed unless the exit status or the
+/// output points to the submission. For example, an abort that prints "Stack overflow" is the submission's fault, but an abort that prints
+/// "Internal CLR error" is not.</remarks>
+/// <param name="Status">The exit status. <see cref="ChildExit"/> names those with a known meaning.</param>
+/// <param name="Output">The console output, in which the .NET runtime says why it aborted the process.</param>
 internal sealed record ChildDeath(int Status, string Output)
 {
-    private const int CauseMax = 1500;
+    private const int QuotedLengthMax = 1500;
 
-    // The runtime aborts with these words if the code that it ran is the cause.
-    private static readonly string[] FaultsOfCode = ["Stack overflow", "Unhandled exception.", "Process terminated.", "Out of memory."];
+    // What the runtime prints when it aborts because of the code that it was running, and not because of a bug of its own.
+    private static readonly string[] MessagesThatBlameCode =
+        ["Stack overflow", "Unhandled exception.", "Process terminated.", "Out of memory."];
 
-    /// <summary>Whether the process had reported its start. Before that, it knows nothing of a submission.</summary>
+    /// <summary>Whether the process got as far as reporting its start. Until then, it has received nothing from a submission.</summary>
     public bool HasStarted { get; init; } = true;
 
-    /// <summary>Whether the submission has ended the process.</summary>
+    /// <summary>Whether the death is the submission's fault.</summary>
     public bool IsOfSubmission => HasStarted && Status switch
     {
         ChildExit.Memory or ChildExit.Done => true,
         ChildExit.Failed or ChildExit.Killed or ChildExit.Terminated => false,
-        _ => FaultsOfCode.Any(fault => Output.Contains(fault, StringComparison.Ordinal)),
+        _ => MessagesThatBlameCode.Any(message => Output.Contains(message, StringComparison.Ordinal)),
     };
 
-    /// <summary>Whether another program or the system has killed the running process.</summary>
+    /// <summary>Whether another program or the operating system killed the process after it had started.</summary>
     public bool IsKilled => HasStarted && Status is ChildExit.Killed or ChildExit.Terminated;
 
-    /// <summary>Explains a death that the submission has not caused.</summary>
-    /// <param name="name">The words for the process, such as "the compiler".</param>
+    /// <summary>Builds the error message for a death that is not the submission's fault, with advice on what to check.</summary>
+    /// <param name="name">What to call the process, such as "the compiler".</param>
     public string Explain(string name)
     {
         var (what, fix) = (HasStarted, IsKilled, Status) switch
@@ -35,7 +39,7 @@ internal sealed record ChildDeath(int Status, string Output)
             (_, _, ChildExit.Failed) => ("can't work on this machine", "check the installation, and the limits on processes and memory"),
             _ => ("was ended by a crash of the .NET runtime", "update .NET, or use another machine"),
         };
-        string printed = Output.Trim() is { Length: > 0 } text ? $". It printed:\n{text[..Math.Min(text.Length, CauseMax)]}" : "";
+        string printed = Output.Trim() is { Length: > 0 } text ? $". It printed:\n{text[..Math.Min(text.Length, QuotedLengthMax)]}" : "";
         return $"{name} {what} (exit status {Status}). This is not the submission's fault; {fix}{printed}";
     }
 }
@@ -43,17 +47,18 @@ internal sealed record ChildDeath(int Status, string Output)
 /// <summary>Exit statuses of a child process.</summary>
 internal static class ChildExit
 {
-    /// <summary>A normal exit. While an answer is still due, it counts as the submission's doing.</summary>
+    /// <summary>A normal exit. If the grader was still waiting for an answer, the submission is assumed to have ended the
+    /// process.</summary>
     public const int Done = 0;
 
     /// <summary>The heap reached its limit.</summary>
     public const int Memory = 86;
 
-    /// <summary>The grader's own code has failed, for example because the system refused it a thread or a file of its program.</summary>
+    /// <summary>The grader's own code failed, for example because it couldn't start a thread or load one of its assemblies.</summary>
     public const int Failed = 87;
 
     /// <summary>The system killed the process (SIGKILL), usually because the machine ran out of memory.</summary>
-    /// <remarks>A submission can't cause this within its limits.</remarks>
+    /// <remarks>Death by a signal is reported as 128 plus the signal's number. A submission can't cause this within its limits.</remarks>
     public const int Killed = 128 + 9;
 
     /// <summary>Another program ended the process (SIGTERM), as some do when memory runs low.</summary>

@@ -8,25 +8,30 @@ using ThreadState = System.Diagnostics.ThreadState;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>A child process of the grader, which receives messages on one pipe and answers with reports on another.</summary>
+/// <summary>The grader's handle on a child process that deals with untrusted code, and can be limited and killed without harm to the
+/// grader.</summary>
 /// <remarks>
-/// <para>The grader handles untrusted code in such processes, so that it can limit and kill them. A child is the grader's own program,
-/// started with a hidden command (<see cref="ChildKind"/>). <see cref="ChildSide"/> is its end of the pipes. Before it reads a message, it
-/// enters as much of a sandbox as the system offers, which needs no privileges (<see cref="ProcessSandbox"/>).</para>
-/// <para>A change must preserve this: nothing that a submission prints, or simply writes to a pipe, is taken for a report. So console
-/// output is collected apart from the reports, and each message carries a random key (<see cref="FrameStream"/>). After a damaged report,
-/// nothing more is read from that process.</para>
+/// <para>The child is the grader's own executable, started with a hidden subcommand (<see cref="ChildKind"/>). The grader sends it
+/// <i>orders</i> through one pipe, and a background thread queues the <i>reports</i> that come back through another.
+/// <see cref="ChildSide"/> holds the child's ends of the pipes.</para>
+/// <para>At startup, the child enters as much of the sandbox as the system offers (<see cref="ProcessSandbox"/>), reads a random key from
+/// the grader, and confirms with a single byte. After that, both pipes carry only JSON messages (<see cref="FrameStream"/>).</para>
+/// <para>Nothing that a submission prints, or simply writes to a pipe, may ever be mistaken for a report. That is why console output is
+/// collected separately, every message must carry the key, and no further report is read after an invalid one.</para>
 /// </remarks>
 internal sealed class ChildProcess<TReport> : IDisposable
     where TReport : class
 {
-    // A start takes less than a second.
+    // Very generous, since a start normally takes less than a second.
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromMinutes(5);
 
     private readonly AnonymousPipeServerStream _orders;
     private readonly AnonymousPipeServerStream _reports;
     private readonly BlockingCollection<TReport> _received = [];
-    private readonly TaskCompletionSource<bool> _start = new();
+
+    // Completes with true when the child confirms its start, and with false if the confirmation fails to arrive.
+    private readonly TaskCompletionSource<bool> _startReported = new();
+
     private readonly FrameStream _outgoing;
     private readonly Process _process;
     private readonly ProcessOutput _output;
@@ -41,13 +46,13 @@ internal sealed class ChildProcess<TReport> : IDisposable
         byte[] key = RandomNumberGenerator.GetBytes(FrameStream.KeyLength);
         _outgoing = new FrameStream(_orders, key, kind.Json);
         new Thread(() => Receive(new FrameStream(_reports, key, kind.Json))) { IsBackground = true, Name = "worker reports" }.Start();
-        Try(() => _orders.Write(key));
+        IgnoreBrokenPipe(() => _orders.Write(key));
     }
 
-    /// <summary>Whether the process has reported that it runs in its sandbox, and waits for orders.</summary>
-    public bool HasStarted => _start.Task is { IsCompleted: true, Result: true };
+    /// <summary>Whether the process has confirmed that it is in its sandbox and ready for orders.</summary>
+    public bool HasStarted => _startReported.Task is { IsCompleted: true, Result: true };
 
-    /// <summary>Whether the process has closed its pipe, so that no more reports will come.</summary>
+    /// <summary>Whether all reports have been taken and no more will come, because the pipe closed or carried an invalid report.</summary>
     public bool HasClosed => _received.IsCompleted;
 
     public int Id => _process.Id;
@@ -65,17 +70,18 @@ internal sealed class ChildProcess<TReport> : IDisposable
                 _process.Refresh();
                 field = _process.TotalProcessorTime;
             }
-            catch (Exception error) when (MeansEnded(error))
+            catch (Exception error) when (MeansProcessEnded(error))
             {
-                // The last value stays.
+                // Keep the last known value.
             }
 
             return field;
         }
     }
 
-    /// <summary>Whether a thread of the process could run now.</summary>
-    /// <remarks>On a busy machine it may still get no processor time.</remarks>
+    /// <summary>Whether any thread of the process is runnable, in the scheduler's sense.</summary>
+    /// <remarks>On a busy machine, this distinguishes a process that is waiting for a free processor from a process that is
+    /// blocked.</remarks>
     public bool IsReady
     {
         get
@@ -85,44 +91,46 @@ internal sealed class ChildProcess<TReport> : IDisposable
                 _process.Refresh();
                 return _process.Threads.Cast<ProcessThread>().Any(thread => thread.ThreadState is ThreadState.Running or ThreadState.Ready);
             }
-            catch (Exception error) when (MeansEnded(error))
+            catch (Exception error) when (MeansProcessEnded(error))
             {
                 return false;
             }
         }
     }
 
-    /// <summary>Waits until the process has started or died, so that its start counts towards no limit of a submission.</summary>
-    /// <exception cref="GraderException">The process hangs.</exception>
+    /// <summary>Waits until the process has started or died, so that callers can keep its startup out of a submission's time
+    /// limits.</summary>
+    /// <exception cref="GraderException">The process hangs during startup.</exception>
     public void AwaitStart(CancellationToken cancel)
     {
-        if (!_start.Task.Wait(StartTimeMax, cancel))
+        if (!_startReported.Task.Wait(StartTimeMax, cancel))
             throw new GraderException($"a process of the grader has not started after {StartTimeMax.TotalMinutes} minutes; the machine may be overloaded\n{Output}".Trim());
     }
 
-    /// <summary>Sends a message.</summary>
-    /// <remarks>If the process has died, the next wait for a report notices it.</remarks>
-    public void Send<T>(T message) => Try(() => _outgoing.Write(message));
+    /// <summary>Sends an order. If the process has died, the order is dropped, and the next wait for a report notices the death.</summary>
+    public void Send<T>(T message) => IgnoreBrokenPipe(() => _outgoing.Write(message));
 
-    /// <summary>Waits for a report, up to a limit of wall-clock time, and returns whether one has come.</summary>
+    /// <summary>Waits for the next report. Returns false if the wall-clock limit expires first, or if <see cref="HasClosed"/>.</summary>
     public bool TryTake([NotNullWhen(true)] out TReport? report, TimeSpan limit, CancellationToken cancel) =>
         _received.TryTake(out report, (int)limit.TotalMilliseconds, cancel);
 
     /// <summary>Applies a method of <see cref="ProcessSignal"/> to the process.</summary>
     public void Signal(Action<Process> signal) => signal(_process);
 
-    /// <summary>Kills the process with the group that it leads, and waits for its end.</summary>
+    /// <summary>Kills the process, along with its process group if it leads one, and waits for it to exit.</summary>
     /// <returns>The process's exit status.</returns>
     public int Kill()
     {
-        // A process that ends itself closes its pipe first. Its exit status explains more than that of a kill.
+        // A closed pipe usually means that the process is already exiting. Let it finish, because its own exit status says more than the
+        // status of a kill.
         if (_received.IsCompleted && _process.WaitForExit(TimeSpan.FromSeconds(10))) return _process.ExitCode;
         if (!_process.HasExited) ProcessSignal.Kill(_process);
         _process.WaitForExit();
         return _process.ExitCode;
     }
 
-    /// <summary>Finds out how a process ended that has closed its pipe.</summary>
+    /// <summary>Collects the exit status and the output once <see cref="HasClosed"/> is true. Kills the process if it is still
+    /// alive.</summary>
     public ChildDeath Death()
     {
         int status = Kill();
@@ -139,10 +147,11 @@ internal sealed class ChildProcess<TReport> : IDisposable
         _process.Dispose();
     }
 
-    // .NET throws the second kind if the process disappears while it is being read.
-    private static bool MeansEnded(Exception error) => error is InvalidOperationException or Win32Exception;
+    // .NET throws InvalidOperationException if the process has exited, and Win32Exception if it disappears while being inspected.
+    private static bool MeansProcessEnded(Exception error) => error is InvalidOperationException or Win32Exception;
 
-    private static void Try(Action write)
+    // Writing to a dead child fails. That can be ignored, because the death also closes the pipe for reports.
+    private static void IgnoreBrokenPipe(Action write)
     {
         try
         {
@@ -157,18 +166,18 @@ internal sealed class ChildProcess<TReport> : IDisposable
     {
         try
         {
-            _start.SetResult(_reports.ReadByte() == ChildSide.Started);
+            _startReported.SetResult(_reports.ReadByte() == ChildSide.Started);
             while (incoming.Read<TReport>() is { } report)
                 _received.Add(report);
         }
         catch (Exception error) when (error is InvalidDataException or IOException or ObjectDisposedException)
         {
-            // The report is damaged, so nothing else from this process can be trusted.
+            // Either the pipe is gone, or a report is invalid, in which case nothing else from this process can be trusted.
         }
         finally
         {
             _received.CompleteAdding();
-            _start.TrySetResult(false);
+            _startReported.TrySetResult(false);
         }
     }
 }

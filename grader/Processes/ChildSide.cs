@@ -7,7 +7,14 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>The pipes of a child process, as seen by the child.</summary>
+/// <summary>The startup code that runs inside every sandboxed child process of the grader, and the child's ends of its two pipes.</summary>
+/// <remarks>
+/// <para>The grader's end is <see cref="ChildProcess{TReport}"/>. It sends a random key and then <i>orders</i>. The child sends the byte
+/// <see cref="Started"/> and then <i>reports</i>.</para>
+/// <para>If the child dies, the grader uses the exit status to decide whether to blame the submission (<see cref="ChildDeath"/>). So this
+/// class watches all exceptions as they are thrown, before a submission can catch them, and exits with a distinct status if the heap is
+/// full or the machine is at fault.</para>
+/// </remarks>
 internal sealed class ChildSide : IDisposable
 {
     /// <summary>The first byte that a child sends, to report its start.</summary>
@@ -15,11 +22,12 @@ internal sealed class ChildSide : IDisposable
 
     private const int ReserveBytes = 16 * 1024 * 1024;
 
-    // Released when memory runs out, so that the process can still exit with the right status.
+    // Never read. It is released when the heap is full, so that the process has enough memory left to exit with the right status.
     private static byte[]? _reserve = new byte[ReserveBytes];
 
+    // Keeps ExitIfAssemblyIsBroken from recursing when its own attempt to load the assembly throws.
     [ThreadStatic]
-    private static bool _isLoading;
+    private static bool _isRetryingLoad;
 
     private readonly AnonymousPipeClientStream _input;
     private readonly AnonymousPipeClientStream _output;
@@ -27,11 +35,12 @@ internal sealed class ChildSide : IDisposable
 
     private ChildSide(string orders, string reports, JsonSerializerContext json)
     {
+        // This must come first. On Linux, it restarts the program, and anything already read from the pipes would be lost.
         Sandbox = ProcessSandbox.Enter();
         // Ctrl-C reaches all processes of the terminal, but the grader decides when its children end.
         _interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
-        AppDomain.CurrentDomain.FirstChanceException += (_, raised) => EndWithoutMemory(raised.Exception);
-        AppDomain.CurrentDomain.FirstChanceException += (_, raised) => EndWithoutAssembly(raised.Exception);
+        AppDomain.CurrentDomain.FirstChanceException += (_, raised) => ExitIfOutOfMemory(raised.Exception);
+        AppDomain.CurrentDomain.FirstChanceException += (_, raised) => ExitIfAssemblyIsBroken(raised.Exception);
         _input = new AnonymousPipeClientStream(PipeDirection.In, orders);
         _output = new AnonymousPipeClientStream(PipeDirection.Out, reports);
         byte[] key = new byte[FrameStream.KeyLength];
@@ -51,7 +60,7 @@ internal sealed class ChildSide : IDisposable
     /// <summary>Enters the sandbox, opens both pipes, reports the start, and does the work of a child process.</summary>
     /// <param name="orders">The handle of the pipe for orders.</param>
     /// <param name="reports">The handle of the pipe for reports.</param>
-    /// <param name="work">The work, which returns the exit status.</param>
+    /// <param name="work">The child's main function, which returns the exit status.</param>
     public static int Run(string orders, string reports, JsonSerializerContext json, Func<ChildSide, int> work)
     {
         using var side = new ChildSide(orders, reports, json);
@@ -61,7 +70,8 @@ internal sealed class ChildSide : IDisposable
         }
         catch (Exception error)
         {
-            // An unhandled exception would count as the submission's. Closing the pipes would wait for the thread that reads orders.
+            // The grader would blame an unhandled exception on the submission. Exit right here, because disposing the pipes would block on
+            // the thread that reads orders. The throw is never reached.
             Fail(error.ToString());
             throw;
         }
@@ -75,45 +85,50 @@ internal sealed class ChildSide : IDisposable
         _interrupt.Dispose();
     }
 
-    // The submission could catch the exception and continue, but with a full heap its behaviour would not be reproducible.
-    private static void EndWithoutMemory(Exception error)
+    // The submission could catch an OutOfMemoryException and continue, but with a full heap its behaviour would not be reproducible.
+    private static void ExitIfOutOfMemory(Exception error)
     {
         if (error is not OutOfMemoryException) return;
         _reserve = null;
-        // The runtime throws the same exception if the system refuses a thread, which only the grader's own code may start.
+        // The runtime throws the same exception if the system refuses to create a thread. Only the grader's own code may start threads, so
+        // that is not the submission's fault.
         if (error.TargetSite?.DeclaringType == typeof(Thread)) Fail("The system refuses to start a thread.");
         Environment.Exit(ChildExit.Memory);
     }
 
-    // Assemblies are loaded when they are first used, often by a call of the submission, which would get the blame. A submission can throw
-    // the same exceptions, so the assembly is tried once more.
-    private static void EndWithoutAssembly(Exception error)
+    // Assemblies of .NET and of the grader are loaded on first use, often inside a call by the submission, which would then be blamed for a
+    // missing or damaged file. But a submission can also throw these exceptions itself. So load the named assembly again, and blame the
+    // machine only if that fails too.
+    private static void ExitIfAssemblyIsBroken(Exception error)
     {
         string? file = (error as FileNotFoundException)?.FileName ?? (error as FileLoadException)?.FileName
             ?? (error as BadImageFormatException)?.FileName;
-        if (file is null || _isLoading) return;
-        _isLoading = true;
+        if (file is null || _isRetryingLoad) return;
+        _isRetryingLoad = true;
         try
         {
+            // This property lists the paths of the assemblies of .NET and of the grader. The exception holds either a path or a full
+            // assembly name, such as "System.Linq, Version=...".
             foreach (string path in $"{AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")}".Split(Path.PathSeparator))
             {
                 string name = Path.GetFileNameWithoutExtension(path);
                 if (file == path || file.Split(',')[0] == name) Assembly.Load(new AssemblyName(name));
             }
         }
-        catch (Exception again) when (again is IOException or BadImageFormatException)
+        catch (Exception retryError) when (retryError is IOException or BadImageFormatException)
         {
             Fail(error.Message);
         }
         finally
         {
-            _isLoading = false;
+            _isRetryingLoad = false;
         }
     }
 
+    // Exits with the status that tells the grader that the submission is not to blame.
     private static void Fail(string reason)
     {
-        // The simulation redirects the console's writers.
+        // Bypass Console.Error, which the simulation redirects.
         using var console = Console.OpenStandardError();
         console.Write(Encoding.UTF8.GetBytes(reason));
         Environment.Exit(ChildExit.Failed);

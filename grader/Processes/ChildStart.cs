@@ -7,29 +7,33 @@ using System.Text;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>Starts child processes of the grader, isolated from the user's environment.</summary>
+/// <summary>Launches the grader's own executable as a child process for untrusted code, with two pipes and a limited heap.</summary>
+/// <remarks>One pipe carries the grader's <i>orders</i> to the child, and the other carries the child's <i>reports</i> back. The child
+/// inherits both, and finds their handles in its arguments. It gets only an allowlist of the user's environment variables, so that a
+/// submission can't read secrets from them. The child enters the rest of the sandbox by itself (<see cref="ProcessSandbox"/>).</remarks>
 internal static class ChildStart
 {
-    // A process inherits all inheritable pipe handles that are open when it starts. If it held the pipes of another child, that child's
-    // death would go unnoticed. So only one process starts at a time.
+    // A new process inherits every inheritable handle that is open at that moment. If it inherited the pipes of another child, those pipes
+    // would stay open after that child's death, which would go unnoticed. So only one child is started at a time.
     private static readonly Lock Starting = new();
 
     // With less memory, the runtime can't even start and report an error.
     private const long MemoryMin = 48L * 1024 * 1024;
 
-    // With the default of Windows, 4 KB, a few orders for a paused child would block the grader. Zero keeps the default elsewhere.
+    // A paused child doesn't read its pipe, so with the default buffer of Windows, 4 KB, a few orders would block the grader. Zero selects
+    // the system's default.
     private static readonly int PipeBytes = OperatingSystem.IsWindows() ? 64 * 1024 : 0;
 
-    // The variables that the runtime needs; none is private.
+    // The environment variables that .NET needs in order to run. A submission may see them, so add nothing that could be secret.
     private static readonly string[] InheritedVariables =
     [
         "PATH", "HOME", "TMPDIR", "TEMP", "SystemRoot", "LD_LIBRARY_PATH", "DYLD_LIBRARY_PATH",
         "DOTNET_ROOT", "DOTNET_ROOT_X64", "DOTNET_ROOT_ARM64", "DOTNET_ROLL_FORWARD", "DOTNET_ROLL_FORWARD_TO_PRERELEASE",
-        // The project's own tests turn this off, because their short processes then start faster.
+        // The project's own tests turn this off to make their short-lived processes start faster.
         "DOTNET_EnableWriteXorExecute",
     ];
 
-    private static readonly string[] SwitchedOff = ["DOTNET_gcServer", "DOTNET_gcConcurrent", "DOTNET_EnableDiagnostics"];
+    private static readonly string[] DisabledRuntimeFeatures = ["DOTNET_gcServer", "DOTNET_gcConcurrent", "DOTNET_EnableDiagnostics"];
 
     /// <summary>Starts a child process.</summary>
     /// <param name="memory">The heap's size limit, in bytes.</param>
@@ -46,7 +50,8 @@ internal static class ChildStart
             string[] arguments = [kind.Verb, orders.GetClientHandleAsString(), reports.GetClientHandleAsString()];
             try
             {
-                var process = Process.Start(Command(kind, CommandLine(arguments), memory))!;
+                var process = Process.Start(BuildStartInfo(kind, CommandLine(arguments), memory))!;
+                // On Windows, this has the child killed when the grader exits.
                 WindowsJob.Add(process);
                 process.StandardInput.Close();
                 return (process, orders, reports);
@@ -59,28 +64,30 @@ internal static class ChildStart
             }
             finally
             {
+                // Close the grader's copies of the child's ends, or the pipes would stay open after the child dies.
                 orders.DisposeLocalCopyOfClientHandle();
                 reports.DisposeLocalCopyOfClientHandle();
             }
         }
     }
 
-    /// <summary>Returns the program and all arguments that start the grader with some arguments.</summary>
+    /// <summary>Returns the command line, executable first, that starts another instance of the grader with the given arguments.</summary>
     public static string[] CommandLine(string[] arguments)
     {
         string program = Environment.ProcessPath ?? throw new InvalidOperationException("the path of the grader's program is unknown");
-        string own = typeof(ChildStart).Assembly.Location;
+        string graderAssembly = typeof(ChildStart).Assembly.Location;
+        // Repeat the way this process was started: through "dotnet" with the path of the assembly, or through the grader's own executable.
         if (Path.GetFileNameWithoutExtension(program).StartsWith("dotnet", StringComparison.OrdinalIgnoreCase))
-            return [program, own, .. arguments];
+            return [program, graderAssembly, .. arguments];
         if (Assembly.GetEntryAssembly() == typeof(ChildStart).Assembly) return [program, .. arguments];
 
-        // Another program has loaded the grader, such as testhost.exe on Windows.
-        return [Path.ChangeExtension(own, OperatingSystem.IsWindows() ? ".exe" : null), .. arguments];
+        // Another program has loaded the grader, such as testhost.exe on Windows. Use the executable next to the grader's assembly.
+        return [Path.ChangeExtension(graderAssembly, OperatingSystem.IsWindows() ? ".exe" : null), .. arguments];
     }
 
-    private static ProcessStartInfo Command(ChildKind kind, string[] line, long memory)
+    private static ProcessStartInfo BuildStartInfo(ChildKind kind, string[] commandLine, long memory)
     {
-        var command = new ProcessStartInfo(line[0], line[1..])
+        var command = new ProcessStartInfo(commandLine[0], commandLine[1..])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -90,11 +97,12 @@ internal static class ChildStart
             UseShellExecute = false,
             WorkingDirectory = AppContext.BaseDirectory,
         };
-        // Git Bash writes SYSTEMROOT in capitals. Without this variable, Windows opens no socket.
+        // Ignore case, because Git Bash spells SystemRoot in capitals, and without that variable Windows can't open sockets.
         foreach (string name in command.Environment.Keys.Except(InheritedVariables, StringComparer.OrdinalIgnoreCase).ToList())
             command.Environment.Remove(name);
-        foreach (string name in SwitchedOff)
+        foreach (string name in DisabledRuntimeFeatures)
             command.Environment[name] = "0";
+        // The runtime parses these settings as hexadecimal numbers.
         foreach (var (name, value) in kind.Settings.Append(("DOTNET_GCHeapHardLimit", memory)))
             command.Environment[name] = value.ToString("x", CultureInfo.InvariantCulture);
         kind.Access.WriteTo(command.Environment);

@@ -4,17 +4,19 @@ using System.Runtime.InteropServices;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>A process of the grader that outlives the command which started it, on Linux and macOS.</summary>
+/// <summary>Runs another instance of the grader as a daemon that outlives the command which started it, on Linux and macOS.</summary>
+/// <remarks>The command calls <see cref="Start"/>, and the new process must call <see cref="Detach"/>. Unlike a
+/// <see cref="ChildProcess{TReport}"/>, the daemon has no sandbox.</remarks>
 internal static class DetachedProcess
 {
-    private const int GetFlags = 1; // F_GETFD
-    private const int StandardFiles = 3;
+    private const int GetDescriptorFlags = 1; // F_GETFD
+    private const int StandardStreamCount = 3;
 
-    /// <summary>Starts the process, without the command's console and folder. It must call <see cref="Detach"/>.</summary>
+    /// <summary>Starts the daemon, without letting it hold on to the command's console or working directory.</summary>
     public static Process Start(params string[] arguments)
     {
-        string[] line = ChildStart.CommandLine(arguments);
-        var command = new ProcessStartInfo(line[0], line[1..])
+        string[] commandLine = ChildStart.CommandLine(arguments);
+        var command = new ProcessStartInfo(commandLine[0], commandLine[1..])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -25,19 +27,21 @@ internal static class DetachedProcess
         return Process.Start(command) ?? throw new InvalidOperationException("no process could be started");
     }
 
-    /// <summary>Leaves the terminal's session, and closes the files that this process has inherited.</summary>
-    /// <remarks>A script that waits for the end of a pipe, or for a lock, would otherwise wait for this process.</remarks>
+    /// <summary>Leaves the terminal's session, and closes inherited file descriptors other than the standard streams.</summary>
+    /// <remarks>The command may have been run by a script that holds a pipe or a lock. If the daemon kept that descriptor open, whoever
+    /// waits for the end of the pipe, or for the lock, would wait until the daemon exits.</remarks>
     public static void Detach()
     {
         _ = Libc.SetSid();
         foreach (string name in Directory.GetFileSystemEntries("/dev/fd"))
         {
-            // The runtime's own files have the flag that closes them when a program starts.
-            int file = int.Parse(Path.GetFileName(name), CultureInfo.InvariantCulture);
-            if (file >= StandardFiles && Fcntl(file, GetFlags) == 0) _ = Libc.Close(file);
+            // The runtime opens its own files with close-on-exec, and an inherited descriptor can't have that flag. So close the
+            // descriptors whose flags are 0.
+            int descriptor = int.Parse(Path.GetFileName(name), CultureInfo.InvariantCulture);
+            if (descriptor >= StandardStreamCount && Fcntl(descriptor, GetDescriptorFlags) == 0) _ = Libc.Close(descriptor);
         }
     }
 
     [DllImport("libc", EntryPoint = "fcntl")]
-    private static extern int Fcntl(int file, int command);
+    private static extern int Fcntl(int descriptor, int command);
 }

@@ -3,28 +3,31 @@ using System.Text;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>Finds the owner of a file, for which .NET has no method.</summary>
+/// <summary>Checks whether root owns a file, by calling Linux's <c>statx</c>, because .NET has no API for a file's owner.</summary>
 internal static class FileOwner
 {
     private const int WorkingDirectory = -100; // AT_FDCWD
-    private const uint WantsOwner = 8; // STATX_UID
+    private const uint RequestOwner = 8; // STATX_UID
 
-    // The size of 'struct statx' and the place of 'stx_uid', in words. They are the same on all processors.
+    // 'struct statx' is read as an array of 32-bit words. These are its size and the index of 'stx_uid', which are the same on all
+    // architectures.
     private const int StatusWords = 64;
-    private const int OwnerWord = 5;
+    private const int OwnerWordIndex = 5;
 
-    /// <summary>Whether a file is known to belong to root. Only Linux can tell.</summary>
+    /// <summary>Whether a file is known to belong to root. False on systems other than Linux, and if the owner can't be
+    /// determined.</summary>
     public static bool IsRoot(string path)
     {
         uint[] status = new uint[StatusWords];
         try
         {
             return OperatingSystem.IsLinux()
-                && Statx(WorkingDirectory, Encoding.UTF8.GetBytes(path + '\0'), 0, WantsOwner, status) == 0
-                && status[OwnerWord] == 0;
+                && Statx(WorkingDirectory, Encoding.UTF8.GetBytes(path + '\0'), 0, RequestOwner, status) == 0
+                && status[OwnerWordIndex] == 0;
         }
         catch (EntryPointNotFoundException)
         {
+            // This C library has no statx.
             return false;
         }
     }

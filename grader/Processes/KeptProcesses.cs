@@ -1,16 +1,19 @@
 namespace Labs.Grader.Processes;
 
-/// <summary>Child processes that a finished command leaves to the next command in the same program.</summary>
-/// <remarks>A process needs one or two seconds to start and warm up. Only programs that run many commands benefit, such as the grader's
-/// tests. A grading never shares a process with another submission.</remarks>
+/// <summary>A pool of idle child processes, which lets a program that runs many commands, such as the grader's tests, reuse them.</summary>
+/// <remarks>A new process needs one or two seconds to start and warm up. The pool is off by default, so in a real grading it never hands a
+/// process from one submission to another.</remarks>
 internal static class KeptProcesses
 {
     private static readonly List<(object Kind, IDisposable Process)> Kept = [];
 
+    /// <summary>Whether released processes are kept. If not, <see cref="Release"/> ends them, and the pool stays empty.</summary>
     public static bool IsOn { get; set; }
 
-    /// <summary>Takes the process of a kind that was released last, if there is one.</summary>
-    /// <param name="kind">A key that must equal the one given on release.</param>
+    /// <summary>Removes the most recently released process of a kind from the pool and returns it; null if there is none.</summary>
+    /// <param name="kind">Any value that identifies interchangeable processes, compared with <c>Equals</c>. Processes with different types
+    /// of report must have different kinds.</param>
+    /// <param name="except">Processes that the caller doesn't want to get.</param>
     public static ChildProcess<TReport>? Take<TReport>(object kind, params IEnumerable<ChildProcess<TReport>> except)
         where TReport : class
     {
@@ -24,7 +27,7 @@ internal static class KeptProcesses
         }
     }
 
-    /// <summary>Ends a process, or keeps it for later.</summary>
+    /// <summary>Keeps a process for reuse, or ends it if the pool is off or the process can no longer report.</summary>
     public static void Release<TReport>(ChildProcess<TReport> process, object kind)
         where TReport : class
     {

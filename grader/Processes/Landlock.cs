@@ -3,10 +3,17 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>The part of the sandbox that uses Linux's Landlock: for reading and changing files, TCP ports and signals.</summary>
+/// <summary>The part of the sandbox that limits access to files, TCP ports and signals, using Linux's Landlock.</summary>
+/// <remarks>
+/// <para>Landlock lets an unprivileged thread give up rights for good. The thread creates a <i>ruleset</i> that names the rights to deny
+/// (the <i>handled</i> rights), adds <i>rules</i> that allow them again for certain paths and ports, and applies the ruleset to itself.
+/// Threads that already exist are not affected; <see cref="ProcessSandbox"/> deals with those.</para>
+/// <para>Landlock's ABI has grown from version to version, and a kernel rejects a ruleset with rights that it doesn't know. So this class
+/// requests only what the running kernel supports, and returns which protections are active instead of failing.</para>
+/// </remarks>
 internal static class Landlock
 {
-    // The C library has no functions for these system calls. Their numbers are the same on all processors.
+    // The C library has no functions for these system calls. Their numbers are the same on all architectures.
     private const nint SysCreateRuleset = 444; // __NR_landlock_create_ruleset
     private const nint SysAddRule = 445; // __NR_landlock_add_rule
     private const nint SysRestrictSelf = 446; // __NR_landlock_restrict_self
@@ -39,59 +46,63 @@ internal static class Landlock
     private const ulong ScopeAbstractUnixSocket = 1 << 0; // LANDLOCK_SCOPE_ABSTRACT_UNIX_SOCKET
     private const ulong ScopeSignal = 1 << 1; // LANDLOCK_SCOPE_SIGNAL
 
-    // All rights to change files that version 1 of the ABI has.
-    private const ulong FsChanges =
+    // All the rights to change files that exist in version 1 of the ABI.
+    private const ulong FsChangeRights =
         FsWriteFile | FsRemoveDir | FsRemoveFile | FsMakeChar | FsMakeDir | FsMakeReg | FsMakeSock | FsMakeFifo | FsMakeBlock | FsMakeSym;
 
-    /// <summary>Restricts the current thread, and the threads and programs that it starts, as far as this kernel can.</summary>
+    /// <summary>Restricts the current thread, and the threads and programs that it starts later, as far as this kernel can.</summary>
+    /// <remarks>Reading stays unrestricted if the process would otherwise lose files that it needs.</remarks>
     /// <returns>The active features.</returns>
     public static SandboxFeatures RestrictThread(SandboxAccess access) =>
         Restrict(CanLimitReads(access) ? access : access with { Readable = null });
 
-    /// <summary>Keeps the readable paths open for the rest of this process's life, even across <c>execv</c>.</summary>
-    /// <remarks>A rule belongs to an inode. In <c>/proc</c>, and on the drives of Windows under WSL, a path keeps its inode only while it
-    /// is open.</remarks>
+    /// <summary>Keeps the allowed paths open for the rest of this process's life, even across <c>execv</c>, by deliberately leaking their
+    /// descriptors.</summary>
+    /// <remarks>A rule is attached to an inode, not to a path. In <c>/proc</c>, and on Windows drives under WSL, a path keeps its inode
+    /// only while it is open, so its rule could otherwise stop working.</remarks>
     public static void HoldPaths(SandboxAccess access)
     {
         foreach (string path in access.Readable ?? []) _ = Open(path, OpenPath);
         if (access.Folder is { } folder) _ = Open(folder, OpenPath);
     }
 
-    // On a file system whose rules don't work, the process couldn't load its own program. Test the ruleset on a throwaway thread,
-    // because it can't be undone. A folder may open although its files don't.
+    // On some file systems, rules have no effect, so limiting reads would keep the process from loading its own assemblies. A restriction
+    // can't be undone, so try it on a throwaway thread, and check that the paths which were readable before still are. The assemblies are
+    // checked one by one, because a folder may open although its files don't.
     private static bool CanLimitReads(SandboxAccess access)
     {
         if (access.Readable is null) return false;
         string[] paths =
             [.. access.Readable.Concat(ProgramPaths.Assemblies()).Append(access.Folder).OfType<string>().Where(CanRead)];
-        bool works = false;
-        var thread = new Thread(() => works = Restrict(access) != SandboxFeatures.None && Array.TrueForAll(paths, CanRead));
+        bool canStillRead = false;
+        var thread = new Thread(() => canStillRead = Restrict(access) != SandboxFeatures.None && Array.TrueForAll(paths, CanRead));
         thread.Start();
         thread.Join();
-        return works;
+        return canStillRead;
     }
 
     private static bool CanRead(string path) => Open(path, OpenCloseOnExec | OpenNonBlock) is >= 0 and var file && Libc.Close(file) == 0;
 
     private static SandboxFeatures Restrict(SandboxAccess access)
     {
+        // With this flag, the call creates nothing and returns the ABI version, or -1 if Landlock is unavailable.
         long version = Syscall(SysCreateRuleset, 0, 0, CreateRulesetVersion);
         if (version < 1) return SandboxFeatures.None;
         var (rules, active) = RulesFor(version, limitsReads: access.Readable is not null);
-        // Older kernels know only the first fields of the struct.
+        // Older kernels know only the first fields of the struct: version 4 added HandledAccessNet, and version 6 added Scoped.
         nint size = sizeof(ulong) * version switch { >= 6 => 3, >= 4 => 2, _ => 1 };
-        long handle = Syscall(SysCreateRuleset, ref rules, size, 0);
-        if (handle < 0) return SandboxFeatures.None;
-        AllowAccess((nint)handle, rules, access);
-        bool isApplied = Syscall(SysRestrictSelf, (nint)handle, 0) == 0;
-        _ = Libc.Close((int)handle);
+        long ruleset = Syscall(SysCreateRuleset, ref rules, size, 0);
+        if (ruleset < 0) return SandboxFeatures.None;
+        AllowAccess((nint)ruleset, rules, access);
+        bool isApplied = Syscall(SysRestrictSelf, (nint)ruleset, 0) == 0;
+        _ = Libc.Close((int)ruleset);
         return isApplied ? active : SandboxFeatures.None;
     }
 
-    // A "handled" right is denied, except where a rule allows it.
+    // Chooses the rights to deny under this version of the ABI, and returns the features that they amount to.
     private static (RulesetAttr Rules, SandboxFeatures Active) RulesFor(long version, bool limitsReads)
     {
-        var rules = new RulesetAttr { HandledAccessFs = FsChanges };
+        var rules = new RulesetAttr { HandledAccessFs = FsChangeRights };
         var active = SandboxFeatures.None;
         if (limitsReads)
         {
@@ -99,6 +110,8 @@ internal static class Landlock
             active |= SandboxFeatures.Reads;
         }
 
+        // "Refer" is the right to move or link a file into another folder. Files count as protected only from version 3 on, because earlier
+        // versions can't forbid truncating them.
         if (version >= 2) rules.HandledAccessFs |= FsRefer;
         if (version >= 3)
         {
@@ -114,6 +127,7 @@ internal static class Landlock
 
         if (version >= 6)
         {
+            // This forbids reaching processes outside the sandbox through abstract Unix sockets or signals.
             rules.Scoped = ScopeAbstractUnixSocket | ScopeSignal;
             active |= SandboxFeatures.Signals;
         }
@@ -121,26 +135,26 @@ internal static class Landlock
         return (rules, active);
     }
 
-    // If a path or port can't be allowed, it stays blocked, and the code that needs it reports the error.
+    // Adds the rules. Errors are ignored: the path or port then stays blocked, and the code that needs it reports the problem.
     private static void AllowAccess(nint ruleset, RulesetAttr rules, SandboxAccess access)
     {
         if (access.Folder is { } folder) AllowPath(ruleset, folder, rules.HandledAccessFs);
-        // The kernel refuses the right to list a file.
+        // The kernel rejects a rule that grants FsReadDir on anything but a directory.
         foreach (string path in access.Readable ?? [])
             AllowPath(ruleset, path, Directory.Exists(path) ? FsReadFile | FsReadDir : FsReadFile);
         foreach (int port in rules.HandledAccessNet == 0 ? [] : access.Ports)
         {
-            var on = new NetPortAttr { AllowedAccess = rules.HandledAccessNet, Port = (ulong)port };
-            _ = Syscall(SysAddRule, ruleset, RuleNetPort, ref on, 0);
+            var portRule = new NetPortAttr { AllowedAccess = rules.HandledAccessNet, Port = (ulong)port };
+            _ = Syscall(SysAddRule, ruleset, RuleNetPort, ref portRule, 0);
         }
     }
 
     private static void AllowPath(nint ruleset, string path, ulong rights)
     {
-        var below = new PathBeneathAttr { AllowedAccess = rights, ParentFd = Open(path, OpenPath | OpenCloseOnExec) };
-        if (below.ParentFd < 0) return;
-        _ = Syscall(SysAddRule, ruleset, RulePathBeneath, ref below, 0);
-        _ = Libc.Close(below.ParentFd);
+        var pathRule = new PathBeneathAttr { AllowedAccess = rights, ParentFd = Open(path, OpenPath | OpenCloseOnExec) };
+        if (pathRule.ParentFd < 0) return;
+        _ = Syscall(SysAddRule, ruleset, RulePathBeneath, ref pathRule, 0);
+        _ = Libc.Close(pathRule.ParentFd);
     }
 
     [DllImport("libc", EntryPoint = "syscall")]
@@ -150,7 +164,7 @@ internal static class Landlock
     private static extern long Syscall(nint number, ref RulesetAttr rules, nint size, nuint flags);
 
     [DllImport("libc", EntryPoint = "syscall")]
-    private static extern long Syscall(nint number, nint handle, nuint flags);
+    private static extern long Syscall(nint number, nint ruleset, nuint flags);
 
     [DllImport("libc", EntryPoint = "open", CharSet = CharSet.Ansi, BestFitMapping = false, ThrowOnUnmappableChar = true)]
     private static extern int Open([MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags);

@@ -4,7 +4,8 @@ using System.Runtime.InteropServices;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>The functions of the C library of Linux and macOS that several classes need.</summary>
+/// <summary>Imports of the C library functions that several classes share. They don't exist on Windows, and <c>prctl</c> exists only on
+/// Linux.</summary>
 internal static class Libc
 {
     [DllImport("libc", EntryPoint = "close")]

@@ -3,8 +3,11 @@ using System.Diagnostics;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>The queue of orders for a child process.</summary>
-/// <remarks>When the pipe closes, the process ends at once, so no child outlives the grader.</remarks>
+/// <summary>Runs inside a child process: queues the grader's messages (<i>orders</i>), and kills the process when the grader is
+/// gone.</summary>
+/// <remarks>A background thread keeps reading the pipe, so it notices that the pipe has closed even while the main thread is stuck in a
+/// submission's code. It then kills the process at once, dropping any queued orders, so that the child doesn't outlive the
+/// grader.</remarks>
 internal sealed class OrderInbox<TOrder>
     where TOrder : class
 {

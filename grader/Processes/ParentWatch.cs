@@ -3,10 +3,11 @@ using System.Runtime.InteropServices;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>Ends the command after its parent <c>dotnet run</c> was killed, because Ctrl-C would no longer reach it.</summary>
+/// <summary>Kills this process if the <c>dotnet run</c> that launched it dies.</summary>
+/// <remarks>Otherwise a long-running command would live on as an orphan, which Ctrl-C no longer reaches.</remarks>
 internal static class ParentWatch
 {
-    /// <summary>Starts to watch the parent, if it is <c>dotnet run</c>.</summary>
+    /// <summary>Starts watching in the background. Does nothing on Windows, or if the parent process is not <c>dotnet</c>.</summary>
     public static void Start()
     {
         if (OperatingSystem.IsWindows()) return;
@@ -14,18 +15,20 @@ internal static class ParentWatch
         if (NameOf(parent) != "dotnet") return;
         new Thread(() =>
         {
+            // When a parent dies, another process adopts its children, so the parent id changes.
             while (GetPpid() == parent) Thread.Sleep(200);
-            // The servers end with this process.
+            // No cleanup is needed: child processes, such as the servers of 'labs run', end when this process does.
             Process.GetCurrentProcess().Kill();
         })
         { IsBackground = true, Name = "parent" }.Start();
     }
 
-    private static string? NameOf(int process)
+    // Returns null if the process no longer exists.
+    private static string? NameOf(int processId)
     {
         try
         {
-            using var found = Process.GetProcessById(process);
+            using var found = Process.GetProcessById(processId);
             return found.ProcessName;
         }
         catch (Exception error) when (error is ArgumentException or InvalidOperationException)

@@ -2,8 +2,9 @@ using System.Text;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>The console output of a process, kept up to a limit.</summary>
-/// <remarks>Reading all of it keeps the process from blocking.</remarks>
+/// <summary>Collects the beginning of a child process's console output, for use in error messages.</summary>
+/// <remarks>One thread per stream appends to a shared buffer. Output beyond the limit is discarded, but must still be read, because the
+/// process would block once its pipe is full.</remarks>
 internal sealed class ProcessOutput
 {
     private const int CharactersMax = 16 * 1024;
@@ -20,7 +21,7 @@ internal sealed class ProcessOutput
     /// <summary>Waits for the rest of the output of a process that has ended.</summary>
     public void WaitForEnd()
     {
-        // A process that it has started may keep the pipe open.
+        // The timeout is needed because a process that the child started may still hold the pipe open.
         foreach (var reader in _readers) reader.Join(TimeSpan.FromSeconds(10));
     }
 

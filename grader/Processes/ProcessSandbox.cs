@@ -4,63 +4,73 @@ using Labs.Reporting;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>Restricts the current process, with all its threads, as far as the system allows.</summary>
-/// <remarks>Only Linux offers these restrictions, and they need no privileges. The verifier already refuses code that would need a sandbox.
-/// The sandbox stops what the verifier misses.</remarks>
+/// <summary>Lets a child process of the grader lock itself down, with all its threads, before it handles a submission.</summary>
+/// <remarks>
+/// <para>This is the second line of defence: the compile-time checks already refuse dangerous code, and the sandbox stops what they miss.
+/// It exists only on Linux. It combines a new session, <see cref="Landlock"/> (files, TCP ports and signals), a seccomp
+/// <see cref="SystemCallFilter"/> (programs, sockets and file metadata), and an empty network namespace. Only the last needs
+/// privileges.</para>
+/// <para>Each part is best effort. Instead of failing, the methods return the <see cref="SandboxFeatures"/> that are active, and the caller
+/// decides whether those are enough. So a feature must never be reported unless it is really in force.</para>
+/// </remarks>
 internal static class ProcessSandbox
 {
     /// <summary>The features that an official grade requires.</summary>
-    /// <remarks>A separate network is not one of them, because an ordinary user may not be allowed to create it.</remarks>
+    /// <remarks>A network namespace is not one of them, because an ordinary user may not be allowed to create it.</remarks>
     public const SandboxFeatures Needed =
-        AsStarted | SandboxFeatures.Session | SandboxFeatures.Files | SandboxFeatures.Programs | SandboxFeatures.Tcp
+        AlwaysActive | SandboxFeatures.Session | SandboxFeatures.Files | SandboxFeatures.Programs | SandboxFeatures.Tcp
         | SandboxFeatures.Signals | SandboxFeatures.Sockets;
 
-    /// <summary>The features whose absence a grade reports.</summary>
-    /// <remarks>Each kernel with the needed features can limit reads. Only an unusual file system prevents it, and that must not stop the
-    /// grading of a course.</remarks>
+    /// <summary>The features whose absence is worth a warning.</summary>
+    /// <remarks>Every kernel with the <see cref="Needed"/> features can also limit reads, but some unusual file systems prevent it. That
+    /// must not stop the grading of a course, so limiting reads is expected but not required.</remarks>
     public const SandboxFeatures Expected = Needed | SandboxFeatures.Reads;
 
-    // Every child process has these two from its start.
-    private const SandboxFeatures AsStarted = SandboxFeatures.Memory | SandboxFeatures.Environment;
+    // The grader sets up these two when it launches a child process, on every operating system.
+    private const SandboxFeatures AlwaysActive = SandboxFeatures.Memory | SandboxFeatures.Environment;
 
-    // Tells a restarted program which features it has inherited. A user's variables never reach a child process.
-    private const string InheritedVariable = "GRADER_SANDBOX";
+    // Marks the second run of the program (see Enter), and tells it which features the first run activated. A user can't set it from
+    // outside, because the grader passes only an allowlist of environment variables to a child.
+    private const string InheritedFeaturesVariable = "GRADER_SANDBOX";
 
     private const int SetNoNewPrivs = 38; // PR_SET_NO_NEW_PRIVS
     private const int CloneNewNet = 0x40000000; // CLONE_NEWNET
 
-    /// <summary>Enters the sandbox, with the access that the grader gave to this child process.</summary>
-    /// <remarks>Landlock and a separate network restrict only the calling thread and the threads that it starts, but the runtime has
-    /// started others before <c>Main</c>. So the restricted thread starts the program again in the same process, and this method returns
-    /// only in that second run. It must be called before the process reads from its pipes.</remarks>
+    /// <summary>Enters the sandbox, keeping the access that the grader granted to this child process.</summary>
+    /// <remarks>Landlock and the network namespace apply only to the calling thread and the threads that it starts later, but the runtime
+    /// has started other threads before <c>Main</c>. So the calling thread restricts itself, and then restarts the program with
+    /// <c>execv</c>, which ends all other threads. The second run calls this method again, adds the seccomp filter, and returns. The
+    /// restart discards all memory, so call this method before reading from the pipes.</remarks>
     /// <returns>The features that are active in all threads.</returns>
     public static SandboxFeatures Enter()
     {
-        if (!OperatingSystem.IsLinux()) return AsStarted;
+        if (!OperatingSystem.IsLinux()) return AlwaysActive;
         var access = SandboxAccess.OfThisProcess();
-        if (Environment.GetEnvironmentVariable(InheritedVariable) is { } inherited)
-            return WithFilter((SandboxFeatures)int.Parse(inherited, CultureInfo.InvariantCulture), access, isForAllThreads: true);
+        if (Environment.GetEnvironmentVariable(InheritedFeaturesVariable) is { } inherited)
+            return InstallFilter((SandboxFeatures)int.Parse(inherited, CultureInfo.InvariantCulture), access, isForAllThreads: true);
 
         var session = Libc.SetSid() > 0 ? SandboxFeatures.Session : SandboxFeatures.None;
         Landlock.HoldPaths(access);
         Restart(session | RestrictThread(access));
-        // The restart has failed, so some threads are still outside.
-        return WithFilter(session, access, isForAllThreads: true);
+        // Only reached if the restart failed. Other threads are then unrestricted, so the features of RestrictThread don't count.
+        return InstallFilter(session, access, isForAllThreads: true);
     }
 
-    /// <summary>Finds the sandbox features of this system, with a thread that enters the sandbox and ends.</summary>
+    /// <summary>Finds out which features this system offers, by restricting a throwaway thread. The rest of the process is
+    /// unaffected.</summary>
+    /// <remarks>A new session would affect the whole process, so that feature is assumed and not tested.</remarks>
     public static SandboxFeatures Probe()
     {
-        if (!OperatingSystem.IsLinux()) return AsStarted;
-        var (active, access) = (AsStarted, SandboxAccess.Reading());
+        if (!OperatingSystem.IsLinux()) return AlwaysActive;
+        var (active, access) = (AlwaysActive, SandboxAccess.Reading());
         var thread = new Thread(
-            () => active = WithFilter(SandboxFeatures.Session | RestrictThread(access), access, isForAllThreads: false));
+            () => active = InstallFilter(SandboxFeatures.Session | RestrictThread(access), access, isForAllThreads: false));
         thread.Start();
         thread.Join();
         return active;
     }
 
-    /// <summary>Warns an instructor who is about to run students' code; returns null if the system has all expected features.</summary>
+    /// <summary>Returns a warning for an instructor who is about to run students' code; null if no expected feature is missing.</summary>
     /// <param name="offered">The features of the system; see <see cref="Probe"/>.</param>
     public static string? WarningFor(SandboxFeatures offered) => (Expected & ~offered) is var missing and not SandboxFeatures.None
         ? $"This system lacks parts of the sandbox: {SandboxFeatureNames.Of(missing)}. In their place, only the compile-time checks protect "
@@ -69,27 +79,31 @@ internal static class ProcessSandbox
 
     private static SandboxFeatures RestrictThread(SandboxAccess access)
     {
-        // Without this, only root may use Landlock and filters.
+        // Without this, only root may use Landlock and seccomp.
         _ = Libc.Prctl(SetNoNewPrivs, 1, 0, 0, 0);
+        // A process that needs TCP ports must stay in the machine's network namespace.
         bool hasLeftNetwork = access.Ports.Count == 0 && Unshare(CloneNewNet) == 0;
         return (hasLeftNetwork ? SandboxFeatures.Network : SandboxFeatures.None) | Landlock.RestrictThread(access);
     }
 
-    // The filter comes last, because it forbids the restart.
-    private static SandboxFeatures WithFilter(SandboxFeatures active, SandboxAccess access, bool isForAllThreads)
+    // Installs the seccomp filter, and returns all features that are then active. This must be the last step, because the filter forbids
+    // the execv of the restart.
+    private static SandboxFeatures InstallFilter(SandboxFeatures active, SandboxAccess access, bool isForAllThreads)
     {
         bool needsTcp = access.Ports.Count > 0;
-        // Landlock protects the content of files, but not their modes, owners and times.
-        if (!SystemCallFilter.TryInstall(needsTcp, isForAllThreads)) return AsStarted | (active & ~SandboxFeatures.Files);
-        var filtered = SandboxFeatures.Programs | SandboxFeatures.Sockets | (needsTcp ? SandboxFeatures.None : SandboxFeatures.Tcp);
-        return AsStarted | active | filtered;
+        // Files are not fully protected without the filter, because Landlock doesn't cover their modes, owners and times.
+        if (!SystemCallFilter.TryInstall(needsTcp, isForAllThreads))
+            return AlwaysActive | (active & ~SandboxFeatures.Files);
+        var fromFilter = SandboxFeatures.Programs | SandboxFeatures.Sockets | (needsTcp ? SandboxFeatures.None : SandboxFeatures.Tcp);
+        return AlwaysActive | active | fromFilter;
     }
 
+    // Replaces the running program with a fresh copy of itself. Returns only on failure.
     private static void Restart(SandboxFeatures active)
     {
         string[] command = ChildStart.CommandLine(Environment.GetCommandLineArgs()[1..]);
-        // Environment.SetEnvironmentVariable would change only the runtime's copy.
-        if (SetEnv(InheritedVariable, ((int)active).ToString(CultureInfo.InvariantCulture), 1) == 0)
+        // Environment.SetEnvironmentVariable would change only the runtime's copy of the environment, which execv doesn't pass on.
+        if (SetEnv(InheritedFeaturesVariable, ((int)active).ToString(CultureInfo.InvariantCulture), 1) == 0)
             _ = Execv(command[0], [.. command, null]);
     }
 

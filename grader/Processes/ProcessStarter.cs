@@ -2,38 +2,40 @@ using System.Collections.Concurrent;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>Starts processes on a thread that never ends, because <see cref="ParentDeath"/> depends on the starting thread.</summary>
+/// <summary>Starts child processes from one dedicated thread, which lives as long as the grader.</summary>
+/// <remarks>Use it for children that call <see cref="ParentDeath.EndsThisProcess"/>. Linux kills such a child when the <i>thread</i> that
+/// started it ends, so a child started from a short-lived thread would die too early.</remarks>
 internal static class ProcessStarter
 {
-    private static readonly BlockingCollection<Task> Waiting = [];
+    private static readonly BlockingCollection<Task> PendingStarts = [];
 
-    static ProcessStarter() => new Thread(Work) { IsBackground = true, Name = "process starter" }.Start();
+    static ProcessStarter() => new Thread(RunPendingStarts) { IsBackground = true, Name = "process starter" }.Start();
 
-    /// <summary>Runs a function that starts a process.</summary>
+    /// <summary>Runs a function on the dedicated thread, waits for it, and passes on its result or exception.</summary>
     public static T Run<T>(Func<T> start)
     {
         var task = new Task<T>(start);
-        Waiting.Add(task);
+        PendingStarts.Add(task);
         return task.GetAwaiter().GetResult();
     }
 
-    private static void Work()
+    private static void RunPendingStarts()
     {
-        foreach (var start in Waiting.GetConsumingEnumerable()) start.RunSynchronously();
+        foreach (var start in PendingStarts.GetConsumingEnumerable()) start.RunSynchronously();
     }
 }
 
-/// <summary>Ends a process when its parent dies.</summary>
+/// <summary>Keeps a child process from outliving the grader on Linux.</summary>
 internal static class ParentDeath
 {
-    private const int SetSignal = 1; // PR_SET_PDEATHSIG
-    private const nuint Kill = 9; // SIGKILL
+    private const int SetParentDeathSignal = 1; // PR_SET_PDEATHSIG
+    private const nuint SigKill = 9; // SIGKILL
 
-    /// <summary>Lets Linux kill this process when its parent dies.</summary>
-    /// <remarks>This works even if the process is paused and can't notice that its pipe has closed. Linux watches the thread that started
-    /// the process, not the whole parent, so <see cref="ProcessStarter"/> uses a thread that never ends.</remarks>
+    /// <summary>Asks Linux to kill this process when its parent dies. Does nothing on other systems.</summary>
+    /// <remarks>A child normally exits when its pipe to the grader closes, but a paused child can't notice that. The parent must have
+    /// started this process through <see cref="ProcessStarter"/>.</remarks>
     public static void EndsThisProcess()
     {
-        if (OperatingSystem.IsLinux()) _ = Libc.Prctl(SetSignal, Kill, 0, 0, 0);
+        if (OperatingSystem.IsLinux()) _ = Libc.Prctl(SetParentDeathSignal, SigKill, 0, 0, 0);
     }
 }

@@ -3,40 +3,43 @@ using System.Security.Cryptography;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>The files and folders that each process of the grader reads on Linux, whatever its work is.</summary>
+/// <summary>Lists the files and folders that any process of the grader must be able to read on Linux in order to run at all.</summary>
+/// <remarks>The sandbox forbids reading everything else, apart from the files of the process's particular job. A folder includes all that
+/// is below it, and a submission can read these paths too. So keep each entry as narrow as possible.</remarks>
 internal static class ProgramPaths
 {
     // A path that this system lacks is ignored.
-    private static readonly string[] OfSystem =
+    private static readonly string[] SystemPaths =
     [
-        // Libraries, and how they are found.
+        // Shared libraries, and the files that say where libraries and .NET are installed.
         "/lib", "/lib64", "/usr/lib", "/usr/lib64", "/usr/local/lib", "/nix/store", "/gnu/store", "/etc/ld.so.cache", "/etc/dotnet",
-        // The settings of OpenSSL, but not the keys beside them.
+        // The settings of OpenSSL, but not the private keys beside them.
         "/etc/ssl/openssl.cnf", "/etc/pki/tls/openssl.cnf", "/etc/pki/tls/openssl.d", "/etc/crypto-policies", "/usr/share/crypto-policies",
         "/etc/localtime", "/usr/share/zoneinfo", "/dev/null", "/dev/random", "/dev/urandom",
-        // The process itself, and the processors and the memory that it may use.
+        // Information about the process itself, and about the processors and memory available to it.
         "/proc/self", "/proc/cpuinfo", "/proc/meminfo", "/proc/stat", "/proc/sys/crypto", "/proc/sys/vm",
         "/sys/devices/system", "/sys/fs/cgroup", "/sys/kernel/mm",
     ];
 
-    /// <summary>All paths; none on other systems.</summary>
+    /// <summary>All of these paths; empty on systems other than Linux.</summary>
     public static IReadOnlyList<string> All => field ??= OperatingSystem.IsLinux()
-        ? [.. OfSystem, AppContext.BaseDirectory, Environment.ProcessPath!, .. OfDotnet(), .. LoadedLibraries()]
+        ? [.. SystemPaths, AppContext.BaseDirectory, Environment.ProcessPath!, .. DotnetFolders(), .. LoadedLibraries()]
         : [];
 
     /// <summary>Lists the assemblies of the grader's program and of the runtime.</summary>
     public static IEnumerable<string> Assemblies() => ((string[])[AppContext.BaseDirectory, RuntimeEnvironment.GetRuntimeDirectory()])
         .SelectMany(folder => Directory.EnumerateFiles(folder, "*.dll"));
 
-    /// <summary>Returns the path that makes a file readable in each sandbox; null if there is none.</summary>
+    /// <summary>Returns the entry of <see cref="All"/> that exposes a file to every sandboxed process; null if there is none.</summary>
     public static string? Covering(string file) => All.FirstOrDefault(path => RealPath.IsIn(file, path));
 
-    // Only parts of .NET's folder, because it may have been unpacked into a folder with other files.
-    private static IEnumerable<string> OfDotnet()
+    // Allow only the needed subfolders of .NET's installation, because .NET may have been unpacked into a folder that holds other files.
+    private static IEnumerable<string> DotnetFolders()
     {
         string runtime = RuntimeEnvironment.GetRuntimeDirectory();
         string?[] roots =
         [
+            // The runtime is in <root>/shared/Microsoft.NETCore.App/<version>.
             Path.GetFullPath(Path.Combine(runtime, "../../..")),
             Path.GetFileName(Environment.ProcessPath) == "dotnet" ? Path.GetDirectoryName(Environment.ProcessPath) : null,
             Environment.GetEnvironmentVariable("DOTNET_ROOT"),
@@ -46,11 +49,13 @@ internal static class ProgramPaths
             .Append(runtime);
     }
 
-    // Conda, Homebrew and Snap have libraries in other places. A child process needs the same ones as this process.
+    // Conda, Homebrew and Snap keep shared libraries in unusual places. A child needs the same libraries as this process, so list those
+    // that are mapped into this process.
     private static IEnumerable<string> LoadedLibraries()
     {
-        // This loads OpenSSL.
+        // OpenSSL is loaded on first use. Force that, so that it appears in the list.
         _ = SHA256.HashData([]);
+        // A line that describes a mapped file ends with the file's absolute path.
         return File.ReadLines("/proc/self/maps")
             .Select(line => line.IndexOf('/', StringComparison.Ordinal) is >= 0 and var start ? line[start..] : "")
             .Where(path => path.EndsWith(".so", StringComparison.Ordinal) || path.Contains(".so.", StringComparison.Ordinal))

@@ -2,7 +2,10 @@ using System.Diagnostics;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>Waits for the reports of a child process within limits. Processor time counts from the creation of this object.</summary>
+/// <summary>Waits for the messages (<i>reports</i>) of a child process during one job, and notices if the child dies or exceeds a time
+/// limit.</summary>
+/// <remarks>Create one instance per job. The limit on processor time covers everything since this object was created, whereas the
+/// wall-clock limit applies to each wait separately. If a limit is exceeded, it is up to the caller to kill the process.</remarks>
 internal sealed class ReportWaiter<TReport>(ChildProcess<TReport> process, ProcessLimits limits)
     where TReport : class
 {
@@ -11,13 +14,13 @@ internal sealed class ReportWaiter<TReport>(ChildProcess<TReport> process, Proce
     private readonly TimeSpan _processorTimeAtStart = process.ProcessorTime;
     private readonly Stopwatch _sinceProcessorCheck = Stopwatch.StartNew();
 
-    /// <summary>Waits for the next report, which is set only if the wait ends with <see cref="WaitEnd.Report"/>.</summary>
+    /// <summary>Waits for the next report. The returned report is null unless the wait ends with <see cref="WaitEnd.Report"/>.</summary>
     public (WaitEnd End, TReport? Report) Await(CancellationToken cancel)
     {
         var waited = Stopwatch.StartNew();
         while (true)
         {
-            // Reports can come much more often than the processor time needs checking.
+            // Reports may arrive in quick succession, so query the processor time at most once per poll period.
             if (_sinceProcessorCheck.Elapsed >= PollPeriod)
             {
                 _sinceProcessorCheck.Restart();
@@ -31,7 +34,7 @@ internal sealed class ReportWaiter<TReport>(ChildProcess<TReport> process, Proce
     }
 }
 
-/// <summary>What has ended a wait for a report.</summary>
+/// <summary>Why a wait for a report ended.</summary>
 internal enum WaitEnd
 {
     Report,

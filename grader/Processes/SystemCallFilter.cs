@@ -2,8 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>The part of the sandbox that uses Linux's seccomp: it refuses the system calls that Landlock doesn't cover.</summary>
-/// <remarks>They start programs, open sockets, or change the mode, owner, times or attributes of a file.</remarks>
+/// <summary>The part of the sandbox that uses Linux's seccomp to refuse the system calls that <see cref="Landlock"/> doesn't cover:
+/// starting programs, opening sockets, and changing the mode, owner, times or attributes of a file.</summary>
+/// <remarks>
+/// <para>A seccomp filter is a small program in classic BPF, which the kernel runs on every system call. The program loads the call's
+/// number or an argument into its accumulator, compares the value, and skips forward until it returns a verdict. This filter is a denylist:
+/// a refused call fails with EPERM, and other calls are allowed.</para>
+/// <para>Most system calls have different numbers on x64 and Arm64, so a new entry usually belongs in both tables.</para>
+/// </remarks>
 internal static class SystemCallFilter
 {
     // From <linux/bpf_common.h>.
@@ -13,7 +19,7 @@ internal static class SystemCallFilter
     private const ushort JumpIfAtLeast = 0x35; // BPF_JMP | BPF_JGE | BPF_K
     private const ushort Return = 0x06; // BPF_RET | BPF_K
 
-    // From <linux/seccomp.h>; see seccomp(2). Each argument has 8 bytes, of which the first 4 are the lower half.
+    // From <linux/seccomp.h>; see seccomp(2). Each argument takes 8 bytes. The filter loads only the first 4, which are the lower half.
     private const uint NrOffset = 0; // offsetof(struct seccomp_data, nr)
     private const uint ArchOffset = 4; // offsetof(struct seccomp_data, arch)
     private const uint ArgsOffset = 16; // offsetof(struct seccomp_data, args)
@@ -43,8 +49,8 @@ internal static class SystemCallFilter
     private static readonly Instruction Allow = new(Return, 0, 0, RetAllow);
     private static readonly Instruction Refuse = new(Return, 0, 0, RetErrnoEperm);
 
-    // These have the same numbers on all processors. io_uring would bypass the filter.
-    private static readonly uint[] RefusedEverywhere =
+    // These calls have the same numbers on all architectures. io_uring is refused because its operations would bypass the filter.
+    private static readonly uint[] RefusedOnAllArchitectures =
     [
         425, // io_uring_setup
         452, // fchmodat2
@@ -52,7 +58,7 @@ internal static class SystemCallFilter
         469, // file_setattr
     ];
 
-    private static readonly Processor X64 = new(AuditArchX64, Seccomp: 317, Socket: 41, Ioctl: 16,
+    private static readonly SyscallTable X64 = new(AuditArchX64, Seccomp: 317, Socket: 41, Ioctl: 16,
     [
         59, 322, // execve, execveat
         53, // socketpair
@@ -63,7 +69,7 @@ internal static class SystemCallFilter
         197, 198, 199, // removexattr, lremovexattr, fremovexattr
     ]);
 
-    private static readonly Processor Arm64 = new(AuditArchArm64, Seccomp: 277, Socket: 198, Ioctl: 29,
+    private static readonly SyscallTable Arm64 = new(AuditArchArm64, Seccomp: 277, Socket: 198, Ioctl: 29,
     [
         221, 281, // execve, execveat
         199, // socketpair
@@ -74,56 +80,66 @@ internal static class SystemCallFilter
         14, 15, 16, // removexattr, lremovexattr, fremovexattr
     ]);
 
-    /// <summary>Installs the filter, which can't be removed.</summary>
+    /// <summary>Installs the filter, which can never be removed.</summary>
+    /// <param name="allowsTcp">Whether TCP sockets may be created. All other sockets are always refused.</param>
     /// <param name="isForAllThreads">Whether to filter all threads of the process, or only the current one.</param>
-    /// <returns>Whether the kernel and the processor support it.</returns>
+    /// <returns>False if the kernel rejects the filter, or the architecture is not supported.</returns>
     public static bool TryInstall(bool allowsTcp, bool isForAllThreads)
     {
-        var processor = RuntimeInformation.ProcessArchitecture switch { Architecture.X64 => X64, Architecture.Arm64 => Arm64, _ => null };
-        if (processor is null) return false;
-        var instructions = Instructions(processor, allowsTcp).ToArray();
+        var table = RuntimeInformation.ProcessArchitecture switch { Architecture.X64 => X64, Architecture.Arm64 => Arm64, _ => null };
+        if (table is null) return false;
+        var instructions = BuildProgram(table, allowsTcp).ToArray();
         var pinned = GCHandle.Alloc(instructions, GCHandleType.Pinned);
         var filter = new Filter((ushort)instructions.Length, pinned.AddrOfPinnedObject());
-        long result = Syscall(processor.Seccomp, SetModeFilter, isForAllThreads ? FilterFlagTsync : 0, ref filter);
+        long result = Syscall(table.Seccomp, SetModeFilter, isForAllThreads ? FilterFlagTsync : 0, ref filter);
         pinned.Free();
         return result == 0;
     }
 
-    private static List<Instruction> Instructions(Processor processor, bool allowsTcp)
+    private static List<Instruction> BuildProgram(SyscallTable table, bool allowsTcp)
     {
-        List<Instruction> filter = [Read(ArchOffset), .. RefuseUnless(processor.Id)];
+        // Refuse calls made through another ABI, such as 32-bit x86 or x32, because the tables don't apply to their numbers.
+        List<Instruction> filter = [Read(ArchOffset), .. RefuseUnless(table.Id)];
         filter.AddRange([Read(NrOffset), new(JumpIfAtLeast, 0, 1, X32SyscallBit), Refuse]);
-        foreach (uint call in processor.Refused) filter.AddRange(If(call, Refuse));
-        foreach (uint call in RefusedEverywhere) filter.AddRange(If(call, Refuse));
-        filter.AddRange(If(processor.Ioctl, [Argument(1), .. If(IocSetFlags, Refuse), .. If(IocFsSetXattr, Refuse), Allow]));
-        filter.AddRange(If(processor.Socket, allowsTcp ? OnlyTcp() : [Refuse]));
+        // From here on, the accumulator holds the call's number. A block that loads an argument overwrites the number, so every path
+        // through such a block must end in Allow or Refuse.
+        foreach (uint call in table.Refused) filter.AddRange(IfEqual(call, Refuse));
+        foreach (uint call in RefusedOnAllArchitectures) filter.AddRange(IfEqual(call, Refuse));
+        filter.AddRange(
+            IfEqual(table.Ioctl, [LoadArgument(1), .. IfEqual(IocSetFlags, Refuse), .. IfEqual(IocFsSetXattr, Refuse), Allow]));
+        filter.AddRange(IfEqual(table.Socket, allowsTcp ? AllowOnlyTcp() : [Refuse]));
         filter.Add(Allow);
         return filter;
     }
 
-    private static Instruction[] OnlyTcp() =>
+    // Checks the arguments of socket(domain, type, protocol). The mask strips flags such as SOCK_CLOEXEC from the type. Protocol 0 selects
+    // the default, which for these sockets is TCP.
+    private static Instruction[] AllowOnlyTcp() =>
     [
-        Argument(0), .. RefuseUnless(AfInet, AfInet6),
-        Argument(1), new(And, 0, 0, SockTypeMask), .. RefuseUnless(SockStream),
-        Argument(2), .. RefuseUnless(0, IpProtoTcp),
+        LoadArgument(0), .. RefuseUnless(AfInet, AfInet6),
+        LoadArgument(1), new(And, 0, 0, SockTypeMask), .. RefuseUnless(SockStream),
+        LoadArgument(2), .. RefuseUnless(0, IpProtoTcp),
         Allow,
     ];
 
-    private static Instruction Read(uint position) => new(Load, 0, 0, position);
+    // Loads the 32-bit word at an offset in struct seccomp_data into the accumulator.
+    private static Instruction Read(uint offset) => new(Load, 0, 0, offset);
 
-    private static Instruction Argument(uint index) => Read(ArgsOffset + (8 * index));
+    private static Instruction LoadArgument(uint index) => Read(ArgsOffset + (8 * index));
 
-    // These two test the value that was read last.
-    private static Instruction[] If(uint value, params Instruction[] then) => [new(JumpIfEqual, 0, (byte)then.Length, value), .. then];
+    // Runs 'then' if the accumulator equals the value, and skips it otherwise. A jump spans at most 255 instructions.
+    private static Instruction[] IfEqual(uint value, params Instruction[] then) =>
+        [new(JumpIfEqual, 0, (byte)then.Length, value), .. then];
 
+    // Continues if the accumulator equals one of the values: a match jumps over the remaining comparisons and the final Refuse.
     private static Instruction[] RefuseUnless(params uint[] values) =>
         [.. values.Select((value, index) => new Instruction(JumpIfEqual, (byte)(values.Length - index), 0, value)), Refuse];
 
     [DllImport("libc", EntryPoint = "syscall")]
     private static extern long Syscall(nint number, nint operation, nint flags, ref Filter filter);
 
-    // The id of a kind of processor in <linux/audit.h>, and its numbers of system calls.
-    private sealed record Processor(uint Id, nint Seccomp, uint Socket, uint Ioctl, uint[] Refused);
+    // One architecture: its id in <linux/audit.h>, its numbers for seccomp, socket and ioctl, and the numbers of the calls to refuse.
+    private sealed record SyscallTable(uint Id, nint Seccomp, uint Socket, uint Ioctl, uint[] Refused);
 
     // struct sock_filter: code, jt, jf, k
     [StructLayout(LayoutKind.Sequential)]
