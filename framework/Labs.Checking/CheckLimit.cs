@@ -1,22 +1,24 @@
 namespace Labs.Checking;
 
-/// <summary>The limits of a check.</summary>
+/// <summary>Limits the resources that a linearizability check may use, because its search can take exponential time.</summary>
+/// <remarks>A key whose search reaches a limit stays undecided, and is listed in <see cref="CheckResult.OutOf"/>.</remarks>
 public sealed record CheckLimit
 {
     /// <summary>No limit.</summary>
     public static CheckLimit None { get; } = new();
 
-    /// <summary>The largest number of configurations for one key.</summary>
-    /// <remarks>A configuration is a set of completed operations and the state after them. Their number is the same on every machine, so
-    /// trials use only this limit. The search for the evidence of a violation may visit more.</remarks>
+    /// <summary>The maximum number of configurations that the search may visit for one key.</summary>
+    /// <remarks>A configuration is a set of operations that have taken effect, together with the resulting state. The count is the same on
+    /// every machine, and a trial must be reproducible, so trials use only this limit. Once a violation is certain, the search for its
+    /// explanation may visit more configurations.</remarks>
     public long StatesMax { get; init; } = long.MaxValue;
 
-    /// <summary>The largest number of bytes for visited configurations.</summary>
+    /// <summary>The maximum memory for remembering visited configurations, in bytes, shared by all jobs.</summary>
     public long BytesMax { get; init; } = long.MaxValue;
 
-    /// <summary>Cancels the check.</summary>
+    /// <summary>Stops the check. The check doesn't throw, but reports the undecided keys as out of time.</summary>
     public CancellationToken Cancel { get; init; }
 
-    /// <summary>The number of keys to check at the same time.</summary>
+    /// <summary>The number of keys to check in parallel.</summary>
     public int Jobs { get; init; } = 1;
 }

@@ -1,21 +1,22 @@
 namespace Labs.Checking;
 
-/// <summary>The reason why a key's history is not linearizable.</summary>
-/// <param name="Prefix">
-/// The longest legal beginning of the key's history. It contains all operations that returned before <paramref name="Blocked"/>, and others
-/// that must have happened by then.
-/// </param>
-/// <param name="State">The state of the key after <paramref name="Prefix"/>, for the end of a sentence that begins with 'the key'. For a
-/// <see cref="Model{TState}"/>, the sentence begins with 'the state', and also names the results that the model allows.</param>
-/// <param name="Blocked">The first operation to return that can't follow in this order, nor in any other.</param>
-/// <param name="IsFirst">
-/// Whether <paramref name="Blocked"/> is certainly the first such operation. If not, a limit ended the search before it had tried all
-/// orders.
-/// </param>
+/// <summary>Explains why a key's history is not linearizable, by showing how far a legal order gets and which operation can't
+/// follow.</summary>
+/// <remarks>For example, a client puts "a", and a later get returns "b". Then the prefix is the put, the state is <c>holds "a"</c>, and the
+/// blocked operation is the get.</remarks>
+/// <param name="Prefix">The longest legal order that was found. It accounts for all operations that returned before
+/// <paramref name="Blocked"/>, and includes others that must have taken effect by then.</param>
+/// <param name="State">The state after <paramref name="Prefix"/>, as a phrase that completes "the key ...". For a
+/// <see cref="Model{TState}"/>, the phrase completes "the state ...", and also names the results that the model allows.</param>
+/// <param name="Blocked">The first operation, by return time, whose result neither this order nor any other can explain.</param>
+/// <param name="IsFirst">Whether <paramref name="Blocked"/> is certainly the first such operation. If false, the history is still illegal,
+/// but a limit ended the search for the explanation, so an untried order might get further.</param>
 public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, string State, Operation Blocked, bool IsFirst)
 {
-    /// <summary>The write whose effect <see cref="Blocked"/> lacks or shows twice: an append, or else the last write before it; null if
-    /// there is none.</summary>
+    /// <summary>A best guess at the write whose effect <see cref="Blocked"/> lacks or shows twice, so that a report can highlight
+    /// it.</summary>
+    /// <remarks>This is the append that explains a wrongly read value, or else the last write of <see cref="Prefix"/>. It is null if the
+    /// prefix has no write, and always for a <see cref="Model{TState}"/>.</remarks>
     public Operation? Missed
     {
         get
@@ -23,28 +24,31 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
             if (IsOfOwnModel) return null;
             var writes = Prefix.Where(operation => !operation.IsRead).ToList();
             if (Blocked is not { IsRead: true, Value: { } read }) return writes.LastOrDefault();
+            // The read should have returned the last put's value, followed by the appends since. Without a put, lastPut is -1, and the
+            // value starts out empty.
             int lastPut = writes.FindLastIndex(write => write.Kind != OperationKind.Append);
-            string start = writes.ElementAtOrDefault(lastPut)?.Value ?? "";
-            return new MissedAppend(start, writes[(lastPut + 1)..]).In(read) ?? writes.LastOrDefault();
+            string valueBeforeAppends = writes.ElementAtOrDefault(lastPut)?.Value ?? "";
+            return new MissedAppend(valueBeforeAppends, writes[(lastPut + 1)..]).In(read) ?? writes.LastOrDefault();
         }
     }
 
     /// <summary>The value that <see cref="Blocked"/> should have found, or the most similar result that the model allows.</summary>
+    /// <remarks>When a message shortens a long wrong value, it keeps the part that differs from this value.</remarks>
     internal string? RightValue { get; init; }
 
-    // The state of such a model is not that of one key.
+    // Whether the model is a Model<TState>, as opposed to a built-in one. Its state covers the whole service, so messages name no key.
     private bool IsOfOwnModel => Blocked.Kind == OperationKind.Defined;
 
-    /// <summary>Describes the contradiction in lines.</summary>
-    /// <param name="stepsMax">The largest number of operations to show; the last ones are shown.</param>
+    /// <summary>Describes the contradiction in several lines: the legal order, the state after it, and the blocked operation.</summary>
+    /// <param name="stepsMax">How many operations to show at most, from the end of the legal order.</param>
     /// <param name="place">Returns a text to write before an operation, such as its line in a file; by default, there is none.</param>
     /// <param name="time">Formats a time; by default, as a number.</param>
     public IEnumerable<string> Tell(int stepsMax = 10, Func<Operation, string>? place = null, Func<long, string>? time = null)
     {
         time ??= static number => $"{number}";
         string key = $"Key {OperationText.Quote(Key)}";
-        string Line(Operation operation, string? beside = null) =>
-            $"  {place?.Invoke(operation)}{OperationText.Sentence(operation, time, beside)}";
+        string Line(Operation operation, string? contrastWith = null) =>
+            $"  {place?.Invoke(operation)}{OperationText.Sentence(operation, time, contrastWith)}";
         if (Prefix.Count == 0 && IsFirst)
         {
             string start = IsOfOwnModel ? $"At the beginning, the state {State}" : $"{key} {State} at the beginning";

@@ -1,15 +1,17 @@
 namespace Labs.Checking;
 
-/// <summary>The operations of several clients, with their results.</summary>
+/// <summary>A record of what clients asked a service, when, and with which results, as the input for a consistency checker.</summary>
 /// <remarks>
-/// An operation comes before another if it returned before the other was called. If the times are equal, the clock was too
-/// coarse, and both orders are allowed.
+/// <para>An operation precedes another if it returned before the other was called. If those two times are equal, the clock was too coarse
+/// to tell, and overlap orders are allowed.</para>
+/// <para>The constructor checks only that the times are possible. Whether the results are right is for the checker to decide.</para>
 /// </remarks>
 public sealed class History
 {
     /// <summary>Creates a history.</summary>
     /// <param name="operations">The operations, in any order.</param>
-    /// <exception cref="HistoryException">An operation returned before its call, or a client had two at the same time.</exception>
+    /// <exception cref="HistoryException">An operation returned before its call, or two operations with the same client and
+    /// <see cref="Operation.Line"/> overlap.</exception>
     public History(IEnumerable<Operation> operations)
     {
         Operations = [.. operations];
@@ -19,33 +21,36 @@ public sealed class History
                 throw new HistoryException($"it returned at {Operations[i].Return}, before its call at {Operations[i].Call}", i);
         }
 
-        foreach (var client in Enumerable.Range(0, Operations.Count).GroupBy(i => (Operations[i].Client, Operations[i].Line)))
-            CheckTurns(client);
+        foreach (var indexes in Enumerable.Range(0, Operations.Count).GroupBy(i => (Operations[i].Client, Operations[i].Line)))
+            CheckNoOverlap(indexes);
     }
 
-    /// <summary>The operations, as they were given.</summary>
+    /// <summary>The operations, in the order in which they were given.</summary>
     public IReadOnlyList<Operation> Operations { get; }
 
-    /// <summary>Returns the operations of each key.</summary>
-    /// <remarks>If every operation concerns only one key, as in the built-in models, a history is linearizable if the history of each key
+    /// <summary>Groups the operations by key, so that each key can be checked separately.</summary>
+    /// <remarks>If every operation touches only one key, as in the built-in models, a history is linearizable if the history of each key
     /// is.</remarks>
-    /// <returns>The keys in ordinal order, each with its operations as they were given.</returns>
+    /// <returns>One list per key, in ordinal order of the keys. Each list keeps the order of <see cref="Operations"/>.</returns>
     public IReadOnlyList<IReadOnlyList<Operation>> ByKey() =>
         [.. Operations.GroupBy(operation => operation.Key).OrderBy(key => key.Key, StringComparer.Ordinal).Select(key => key.ToArray())];
 
-    private void CheckTurns(IEnumerable<int> client)
+    // Throws unless the operations at these indexes, which belong to one client, ran one after another.
+    private void CheckNoOverlap(IEnumerable<int> indexes)
     {
-        int last = -1;
-        foreach (int i in client.OrderBy(i => Operations[i].Call).ThenBy(i => Operations[i].Return ?? long.MinValue))
+        int previous = -1;
+        // With a coarse clock, several calls can have the same time. Order those so that they overlap only if they must: first the
+        // operations that never returned, and then the others by return time.
+        foreach (int i in indexes.OrderBy(i => Operations[i].Call).ThenBy(i => Operations[i].Return ?? long.MinValue))
         {
-            // If an operation never returned, the client has given it up, and can continue.
-            if (last >= 0 && Operations[last].Return > Operations[i].Call)
+            // A client may give up on an operation and start the next. Return is then null, which makes the comparison false.
+            if (previous >= 0 && Operations[previous].Return > Operations[i].Call)
             {
-                string both = $"called it at {Operations[i].Call}, before its operation of {Span(last)} had returned";
-                throw new HistoryException($"client {Operations[i].Client} {both}", i, last);
+                string overlap = $"called it at {Operations[i].Call}, before its operation of {Span(previous)} had returned";
+                throw new HistoryException($"client {Operations[i].Client} {overlap}", i, previous);
             }
 
-            last = i;
+            previous = i;
         }
     }
 

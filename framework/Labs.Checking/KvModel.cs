@@ -2,7 +2,10 @@ using Labs.Checking.Search;
 
 namespace Labs.Checking;
 
-/// <summary>A key with get, put and append.</summary>
+/// <summary>Specifies one key of a store with get, put and append, for the linearizability checker.</summary>
+/// <remarks>A key that was never written reads as the empty string. The search for a legal order runs on <see cref="KvAutomaton"/>.
+/// <see cref="Apply"/> then replays the order that it found, to explain a violation, so the two must allow exactly the same
+/// steps.</remarks>
 internal sealed class KvModel : SequentialModel
 {
     public override string Name => "kv";
@@ -15,6 +18,7 @@ internal sealed class KvModel : SequentialModel
     {
         OperationKind.Put => new KeyState(operation.Value, 0),
         OperationKind.Append => new KeyState(state.Value + operation.Value, 0),
+        // A get is legal only if it returned the current value. Null means illegal.
         _ => state.Value == operation.Value ? state : null,
     };
 
@@ -27,6 +31,7 @@ internal sealed class KvModel : SequentialModel
     {
         if (operation.Result != OperationResult.Ok)
             return $"a {OperationText.Name(operation.Kind)} of {Name} can't have the result '{OperationText.Name(operation.Result)}'";
+        // Only a get that never returned may lack a value.
         bool needsValue = !operation.IsRead || operation.Return is not null;
         return needsValue && operation.Value is null ? "it has no value" : null;
     }

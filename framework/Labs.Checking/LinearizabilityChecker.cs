@@ -2,13 +2,15 @@ using Labs.Checking.Search;
 
 namespace Labs.Checking;
 
-// A change must keep two rules. A shortcut in the search never changes a verdict; to test that, random histories are also given to a
-// checker that tries all orders. And in a trial, the search is limited by a number of states, never by time, so that the verdict is the
-// same on every machine.
+// A check has four stages. The model's ISearchModel splits the history into independent groups, usually one per key. It compiles each group
+// into an Automaton, a state machine over integers. A Problem adds the call and return times, and LinearizationSearch looks for a legal
+// order. KeyCheck runs the last three stages for one group, and explains a violation.
 //
-// A check has four stages. The model's ISearchModel splits the history into groups. It compiles each group into an Automaton. A Problem
-// adds the times, and LinearizationSearch looks for an order. So each built-in model exists twice: its Automaton decides the verdict, and
-// SequentialModel.Apply replays the evidence. The two must agree, or explaining a violation can throw.
+// A change must keep three rules:
+// - A shortcut in the search never changes a verdict. The tests compare verdicts on random histories with a brute-force checker.
+// - In a trial, the search is limited by a number of states, never by time, so that the verdict is the same on every machine.
+// - Each built-in model exists twice: its Automaton decides the verdict, and SequentialModel.Apply replays the order that explains a
+//   violation. The two must agree, or the replay can throw.
 
 /// <summary>
 /// Checks histories for linearizability: whether each operation can have taken effect at one instant between its call and its return.
@@ -29,11 +31,11 @@ public sealed class LinearizabilityChecker(ServiceModel model)
     {
     }
 
-    /// <summary>Checks a history.</summary>
+    /// <summary>Decides whether a history is linearizable, and explains each key that is not.</summary>
     /// <param name="limit">The limits of the check; none by default.</param>
-    /// <returns>The verdict and the evidence. They don't depend on the number of jobs, unless the jobs together reach
+    /// <returns>The verdict and the explanations. They don't depend on the number of parallel jobs, unless the jobs together reach
     /// <see cref="CheckLimit.BytesMax"/>.</returns>
-    /// <exception cref="HistoryException">The model doesn't know an operation of the history.</exception>
+    /// <exception cref="HistoryException">An operation of the history doesn't fit the model.</exception>
     public CheckResult Check(History history, CheckLimit? limit = null)
     {
         for (int i = 0; i < history.Operations.Count; i++)
@@ -42,33 +44,34 @@ public sealed class LinearizabilityChecker(ServiceModel model)
         }
 
         limit ??= CheckLimit.None;
-        var search = new SearchLimit(limit);
-        var keys = _searchModel.Split(history);
-        var findings = new KeyFinding[keys.Count];
-        // Long histories come first. Otherwise, one job might still check a long one when all others have ended.
-        int[] order = [.. Enumerable.Range(0, keys.Count).OrderByDescending(i => keys[i].Count)];
-        if (limit.Jobs == 1 || keys.Count == 1)
+        var sharedLimit = new SearchLimit(limit);
+        var groups = _searchModel.Split(history);
+        var findings = new KeyFinding[groups.Count];
+        // Start the longest groups first, so that one job is not left with a long group after all the others have finished.
+        int[] longestFirst = [.. Enumerable.Range(0, groups.Count).OrderByDescending(i => groups[i].Count)];
+        if (limit.Jobs == 1 || groups.Count == 1)
         {
-            foreach (int i in order) findings[i] = new KeyCheck(_searchModel, keys[i], search).Run();
+            foreach (int i in longestFirst) findings[i] = new KeyCheck(_searchModel, groups[i], sharedLimit).Run();
         }
         else
         {
             var jobs = new ParallelOptions { MaxDegreeOfParallelism = limit.Jobs };
-            Parallel.ForEach(order, jobs, i => findings[i] = new KeyCheck(_searchModel, keys[i], search).Run());
+            Parallel.ForEach(longestFirst, jobs, i => findings[i] = new KeyCheck(_searchModel, groups[i], sharedLimit).Run());
         }
 
-        return Sum(findings);
+        return Combine(findings);
     }
 
-    private static CheckResult Sum(KeyFinding[] findings)
+    private static CheckResult Combine(KeyFinding[] findings)
     {
         Contradiction[] contradictions = [.. findings.Select(finding => finding.Contradiction).OfType<Contradiction>()];
         var outOf = new List<(string Key, string Limit)>();
         foreach (var finding in findings)
         {
-            if (finding.OutOf is { } exhausted) outOf.Add((finding.Key, exhausted));
+            if (finding.OutOf is { } exhaustedLimit) outOf.Add((finding.Key, exhaustedLimit));
         }
 
+        // One illegal key makes the history illegal, even if other keys are undecided.
         var verdict = contradictions.Length > 0 ? CheckVerdict.Illegal : outOf.Count > 0 ? CheckVerdict.Unknown : CheckVerdict.Ok;
         return new CheckResult(verdict, contradictions, findings.Sum(finding => finding.States), outOf);
     }

@@ -3,9 +3,15 @@ using Labs.Checking.Search;
 
 namespace Labs.Checking;
 
-/// <summary>A model of your own: a state, and what each operation does if operations happen one after the other.</summary>
-/// <remarks>States and results are compared by the content of their declared types: records, tuples and collections. An operation's
-/// function must not change the state that it gets, and must always return the same for the same arguments.</remarks>
+/// <summary>A sequential specification that you write yourself, so that <see cref="LinearizabilityChecker"/> can check a service that no
+/// built-in model describes.</summary>
+/// <remarks>
+/// <para>You give an initial state, and for each operation a function that lists its possible results and next states, as if operations ran
+/// one at a time. The checker backtracks and reuses states, so a function must not mutate the state that it gets, and must always give the
+/// same outcomes for the same arguments.</para>
+/// <para>States and results are compared by content, and not with <c>Equals</c>. The declared type decides what the content is: the fields
+/// of a record or tuple, and the items of a collection. <see cref="CompareBy"/> overrides this for a type.</para>
+/// </remarks>
 /// <example>
 /// <code>
 /// var stack = new Model&lt;ImmutableStack&lt;int&gt;&gt;("stack", []);
@@ -19,7 +25,7 @@ namespace Labs.Checking;
 /// <typeparam name="TState">The state of the whole service.</typeparam>
 public sealed class Model<TState>(string name, TState initial) : ServiceModel
 {
-    private readonly CustomSearchModel _orders = new(initial, typeof(TState));
+    private readonly CustomSearchModel _searchModel = new(initial, typeof(TState));
 
     /// <inheritdoc/>
     public override string Name => name;
@@ -27,16 +33,16 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
     /// <inheritdoc/>
     public override IReadOnlyList<OperationKind> Kinds { get; } = [OperationKind.Defined];
 
-    internal override ISearchModel Orders => _orders;
+    internal override ISearchModel Orders => _searchModel;
 
-    internal ContentEquality Equality => _orders.Equality;
+    internal ContentEquality Equality => _searchModel.Equality;
 
-    /// <summary>States when two values of a type are equal, wherever a state or result has that type. Call it before you define
-    /// operations.</summary>
-    /// <param name="content">Returns what counts of a value that is not null, such as a tuple of some of its properties. States with
-    /// equal content must allow the same results from then on.</param>
+    /// <summary>Overrides how values of a type are compared, wherever that type occurs in a state or result.</summary>
+    /// <remarks>Call this before you define operations, because the analysis of a result's type is cached.</remarks>
+    /// <param name="content">Maps a non-null value to what should be compared, such as a tuple of some of its properties. States with equal
+    /// content are treated as one state, so the content must include everything that affects later results.</param>
     /// <typeparam name="T">The type, as it is declared.</typeparam>
-    /// <typeparam name="TContent">The type that is compared, and shown in messages, in its place.</typeparam>
+    /// <typeparam name="TContent">The type that is compared, and shown in messages, instead.</typeparam>
     public void CompareBy<T, TContent>(Func<T, TContent> content)
     {
         ArgumentNullException.ThrowIfNull(content);
@@ -45,10 +51,11 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
 
     /// <summary>Defines an operation that may change the state.</summary>
     /// <param name="name">The operation's name in messages.</param>
-    /// <param name="outcomes">Lists each possible result, with the state after it. A result such as <c>Maybe</c> is listed once for each
-    /// state that it can leave. If the list is empty, the operation must wait for another state.</param>
-    /// <param name="keys">Lists the keys that the operation reads or changes. Operations that no key connects are checked separately,
-    /// which is much faster. By default, it touches the whole state.</param>
+    /// <param name="outcomes">Given a state and an input, lists each possible result with the next state. If a result leaves the state
+    /// uncertain, as <c>Maybe</c> does, list it once for each possible next state. An empty list means that the operation blocks until the
+    /// state changes.</param>
+    /// <param name="keys">Lists the keys that the operation reads or changes. Operations that share no key, directly or through other
+    /// operations, are checked separately, which is much faster. An operation without keys, the default, touches the whole state.</param>
     /// <typeparam name="TInput">The input; a tuple for several values, and <see cref="ValueTuple"/> for none.</typeparam>
     /// <typeparam name="TResult">The result.</typeparam>
     public ModelOperation<TInput, TResult> Define<TInput, TResult>(
@@ -59,7 +66,7 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
 
     /// <summary>Defines an operation that changes nothing, and has one possible result.</summary>
     /// <param name="name">The operation's name in messages.</param>
-    /// <param name="result">Returns the result.</param>
+    /// <param name="result">Computes the result from the state and the input.</param>
     /// <param name="keys">Lists the keys that the operation reads. By default, it reads the whole state.</param>
     /// <typeparam name="TInput">The input; a tuple for several values, and <see cref="ValueTuple"/> for none.</typeparam>
     /// <typeparam name="TResult">The result.</typeparam>
@@ -72,11 +79,14 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
     {
         return new(name, Bind, Equality);
 
+        // Fixes the input, and erases the types for the search: states become objects, and results become texts, which are equal if the
+        // results have the same content.
         ModelCall Bind(TInput input) => new(this, name, isRead, [.. keys?.Invoke(input).Distinct() ?? []], state =>
             outcomes((TState)state!, input)
                 .Select(outcome => (Equality.TextOfResult(outcome.Item1, typeof(TResult)), (object?)outcome.Item2)));
     }
 
+    // Only an operation that this model has defined carries the function (its Meaning) that the search needs.
     private protected override string? Misuse(Operation operation) =>
         operation.Meaning?.Model == this ? null : $"{operation.Name} is not an operation of {Name}; create it with what Define returns";
 }

@@ -2,7 +2,9 @@ using Labs.Checking.Models;
 
 namespace Labs.Checking;
 
-/// <summary>An operation of a <see cref="Model{TState}"/>. It turns the calls that clients have made into entries of a history.</summary>
+/// <summary>An operation that a <see cref="Model{TState}"/> has defined, such as a stack's push. Use it to turn each call that a client
+/// made into an entry of a <see cref="History"/>.</summary>
+/// <remarks>An entry holds its input and result as text, and carries the model's function for that input, which the checker runs.</remarks>
 /// <typeparam name="TInput">The operation's input.</typeparam>
 /// <typeparam name="TResult">The operation's result.</typeparam>
 public sealed class ModelOperation<TInput, TResult>
@@ -25,6 +27,7 @@ public sealed class ModelOperation<TInput, TResult>
     public Operation Pending(long client, TInput input, long called)
     {
         var call = _bind(input);
+        // An entry has room for only one key, so it gets the first, or "" if there is none. Meaning keeps all of the keys.
         return new Operation(client, OperationKind.Defined, call.Keys is [var first, ..] ? first : "", called, null)
         {
             Name = _name,

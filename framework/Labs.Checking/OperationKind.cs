@@ -1,7 +1,8 @@
 namespace Labs.Checking;
 
-/// <summary>The kinds of operations.</summary>
-/// <remarks>Each model knows some of them.</remarks>
+/// <summary>What an <see cref="Operation"/> in a history asks the service to do.</summary>
+/// <remarks>Each model accepts only its own <see cref="ServiceModel.Kinds"/>. History files use the names of the built-in kinds in lower
+/// case, so renaming one changes the file format.</remarks>
 public enum OperationKind
 {
     /// <summary>Returns a key's value.</summary>
@@ -28,6 +29,6 @@ public enum OperationKind
 
 internal static class OperationKindExtensions
 {
-    /// <summary>Whether a kind is the read of a built-in model.</summary>
+    /// <summary>Whether a kind only reads. False for <c>Defined</c>, where that depends on the operation.</summary>
     public static bool IsRead(this OperationKind kind) => kind is OperationKind.Get or OperationKind.Read;
 }

@@ -1,21 +1,22 @@
 namespace Labs.Checking;
 
-/// <summary>The result of an operation that returned, besides its value.</summary>
+/// <summary>The status with which an <see cref="Operation"/> returned: whether it took effect, and if not, why.</summary>
 public enum OperationResult
 {
-    /// <summary>The operation was done.</summary>
+    /// <summary>The operation succeeded.</summary>
     Ok,
 
-    /// <summary>A compare-and-set was not done: the register had another value than expected.</summary>
+    /// <summary>A compare-and-set had no effect, because the register didn't hold the expected value.</summary>
     Refused,
 
-    /// <summary>A conditional put was not done: the key had another version.</summary>
+    /// <summary>A conditional put had no effect, because the key had a different version.</summary>
     Version,
 
-    /// <summary>The key doesn't exist, so a put was not done.</summary>
+    /// <summary>The key doesn't exist, so a get found nothing, or a conditional put had no effect.</summary>
     NoKey,
 
-    /// <summary>The operation was done before it returned, or never will be.</summary>
-    /// <remarks>The client can't know which.</remarks>
+    /// <summary>The client can't know whether the operation took effect.</summary>
+    /// <remarks>Unlike an operation that never returned, it can't take effect later: it either did so before it returned, or never
+    /// will.</remarks>
     Maybe,
 }

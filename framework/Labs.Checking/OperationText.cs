@@ -3,47 +3,50 @@ using Labs.Checking.Models;
 
 namespace Labs.Checking;
 
-/// <summary>Describes operations in words.</summary>
+/// <summary>Puts the operations of a history into words for failure messages, as in <c>client 1 got "ab" from "x", 30 to 41</c>.</summary>
+/// <remarks>Values can be very long, so they are shortened. But a message often contrasts a wrong value with the right one, and shortening
+/// must not hide the difference. So several methods take <c>beside</c>, the other value in the message (null if there is none), and keep
+/// the first difference between the two visible.</remarks>
 internal static class OperationText
 {
-    private const int CharsMax = 60;
+    // A shortened value keeps a third of this many characters from its start, and half of this many from its end.
+    private const int ShortenedLengthMax = 60;
 
-    // Up to this length, a cut would save less than its dots and its count add.
-    private const int WholeMax = 71;
+    // Up to this length, shortening would save nothing, because it adds " ... " and "(72 characters)".
+    private const int UncutLengthMax = 71;
 
-    /// <summary>Returns the name in history files.</summary>
+    /// <summary>Returns the name that history files use for a kind.</summary>
     public static string Name(OperationKind kind) => kind.ToString().ToLowerInvariant();
 
-    /// <summary>Returns the name in history files.</summary>
+    /// <summary>Returns the name that history files use for a result.</summary>
     public static string Name(OperationResult result) => result == OperationResult.NoKey ? "no-key" : result.ToString().ToLowerInvariant();
 
-    /// <summary>Describes an operation with its times, without a full stop.</summary>
+    /// <summary>Describes an operation with its times, which <paramref name="time"/> formats, and without a full stop.</summary>
     public static string Sentence(Operation operation, Func<long, string> time, string? beside = null) =>
         $"{WithoutTimes(operation, beside)}, {Span(operation, time)}";
 
     /// <summary>Describes what a client asked for, and the result.</summary>
-    /// <param name="beside">The value with which the message contrasts the operation's <see cref="Observed"/> value, if any.</param>
+    /// <param name="beside">The value to contrast with the operation's <see cref="Observed"/> value or its result, if any.</param>
     public static string WithoutTimes(Operation operation, string? beside = null) =>
         $"client {operation.Client} {DescribeAction(operation, beside)}";
 
-    /// <summary>Returns the value that an operation of a built-in model has found in its key, or has expected there.</summary>
+    /// <summary>Returns the value that a built-in read returned or a compare-and-set expected; null for other writes.</summary>
     public static string? Observed(Operation operation) => operation.IsRead ? operation.Value : operation.Expected;
 
     /// <summary>Writes the call of an operation that a <see cref="Model{TState}"/> defines, as in <c>transfer("a", "b", 5)</c>.</summary>
     public static string Call(Operation operation) => $"{operation.Name}({Shortening.InMiddle(operation.Input ?? "")})";
 
-    /// <summary>Quotes a value in one line, and shortens a long one in the middle.</summary>
-    /// <param name="beside">The value with which the message contrasts it, if any. Their first difference stays visible.</param>
+    /// <summary>Quotes a value on one line. A long value is shortened, and followed by its full length.</summary>
     public static string Quote(string? value, string? beside = null)
     {
         if (value is null) return "null";
-        if (value.Length <= WholeMax) return $"\"{Escape(value)}\"";
+        if (value.Length <= UncutLengthMax) return $"\"{Escape(value)}\"";
         return $"\"{Escape(TextContrast.Shorten(value, beside, CutMiddle))}\" ({value.Length:N0} characters)";
     }
 
-    // The end is more useful than the middle, because it shows the latest appends.
+    // Keeps more of the end than of the start, because the end shows the latest appends.
     private static string CutMiddle(string value) =>
-        value.Length <= WholeMax ? value : $"{value[..(CharsMax / 3)]} ... {value[^(CharsMax / 2)..]}";
+        value.Length <= UncutLengthMax ? value : $"{value[..(ShortenedLengthMax / 3)]} ... {value[^(ShortenedLengthMax / 2)..]}";
 
     private static string DescribeAction(Operation operation, string? beside)
     {
@@ -52,11 +55,12 @@ internal static class OperationText
         {
             OperationKind.Defined => $"called {Call(operation)}{(operation.Return is null ? "" : $" and got {Shortening.Beside(operation.Value!, beside)}")}",
             OperationKind.Get or OperationKind.Read => $"{DescribeRead(operation, beside)} from {key}",
+            // A plain put, or a conditional put that creates its key. Every other put falls through to the last case.
             OperationKind.Put when operation is { Result: OperationResult.Ok, Version: 0 } => $"put {Quote(operation.Value)} in {key}",
             OperationKind.Append => $"appended {Quote(operation.Value)} to {key}",
             OperationKind.Write => $"wrote {Quote(operation.Value)} to {key}",
-            OperationKind.Cas => $"{Change(operation)} {key} from {Quote(operation.Expected, beside)} to {Quote(operation.Value)}",
-            _ => $"put {Quote(operation.Value)} in {key} if its version was {operation.Version}{Outcome(operation)}",
+            OperationKind.Cas => $"{CasVerb(operation)} {key} from {Quote(operation.Expected, beside)} to {Quote(operation.Value)}",
+            _ => $"put {Quote(operation.Value)} in {key} if its version was {operation.Version}{PutResultSuffix(operation)}",
         };
     }
 
@@ -69,14 +73,14 @@ internal static class OperationText
         return operation.Kind == OperationKind.Get ? $"got {value}{version}" : $"read {value}";
     }
 
-    private static string Change(Operation operation) => (operation.Return, operation.Result) switch
+    private static string CasVerb(Operation operation) => (operation.Return, operation.Result) switch
     {
         (null, _) => "tried to change",
         (_, OperationResult.Ok) => "changed",
         _ => "could not change",
     };
 
-    private static string Outcome(Operation operation) => (operation.Return, operation.Result) switch
+    private static string PutResultSuffix(Operation operation) => (operation.Return, operation.Result) switch
     {
         (null, _) => "",
         (_, OperationResult.Version) => " and got 'another version'",
@@ -90,15 +94,17 @@ internal static class OperationText
         ? $"{time(operation.Call)} to {time(end)}"
         : $"called at {time(operation.Call)} and never returned";
 
+    // Writes control characters and surrogates as \uXXXX, so that the text stays on one line, and is valid even if a cut has split a
+    // surrogate pair.
     private static string Escape(string text)
     {
-        var plain = new StringBuilder(text.Length);
-        foreach (char letter in text)
+        var escaped = new StringBuilder(text.Length);
+        foreach (char character in text)
         {
-            if (char.IsControl(letter) || char.IsSurrogate(letter)) plain.Append($"\\u{(int)letter:x4}");
-            else plain.Append(letter);
+            if (char.IsControl(character) || char.IsSurrogate(character)) escaped.Append($"\\u{(int)character:x4}");
+            else escaped.Append(character);
         }
 
-        return plain.ToString();
+        return escaped.ToString();
     }
 }

@@ -2,7 +2,9 @@ using Labs.Checking.Search;
 
 namespace Labs.Checking;
 
-/// <summary>A register with compare-and-set.</summary>
+/// <summary>Specifies a register with read, write and compare-and-set, for the linearizability checker.</summary>
+/// <remarks>A register initially holds null. The search for a legal order runs on <see cref="RegisterAutomaton"/>. <see cref="Apply"/> then
+/// replays the order that it found, to explain a violation, so the two must allow exactly the same steps.</remarks>
 internal sealed class RegisterModel : SequentialModel
 {
     public override string Name => "register";
@@ -11,10 +13,13 @@ internal sealed class RegisterModel : SequentialModel
 
     public override KeyState Initial => default;
 
+    // Returns null if the operation can't have had its result in this state.
     public override KeyState? Apply(KeyState state, Operation operation) => operation.Kind switch
     {
         OperationKind.Write => new KeyState(operation.Value, 0),
         OperationKind.Read => state.Value == operation.Value ? state : null,
+        // The rest is compare-and-set. A refusal is legal only if the register didn't hold the expected value. A compare-and-set that never
+        // returned is treated as successful here; the search also tries leaving it out.
         _ when operation is { Return: not null, Result: OperationResult.Refused } => state.Value != operation.Expected ? state : null,
         _ => state.Value == operation.Expected ? new KeyState(operation.Value, 0) : null,
     };

@@ -2,7 +2,10 @@ using Labs.Checking.Search;
 
 namespace Labs.Checking;
 
-/// <summary>The legal behaviour of one key when operations are done one after the other.</summary>
+/// <summary>A built-in specification for the linearizability checker: how one key behaves when operations run one at a time.</summary>
+/// <remarks>Each model states its behaviour twice. <see cref="Compile"/> builds the fast automaton on which the search decides the verdict,
+/// and <see cref="Apply"/> replays the order that explains a violation. The two must agree, or the replay can throw. To specify a service
+/// of your own, use <see cref="Model{TState}"/>.</remarks>
 public abstract class SequentialModel : ServiceModel
 {
     private protected SequentialModel()
@@ -20,7 +23,7 @@ public abstract class SequentialModel : ServiceModel
     /// <remarks>A get returns both. A put names the version to replace, and 0 creates the key.</remarks>
     public static SequentialModel VersionedKv { get; } = new VersionedKvModel();
 
-    /// <summary>All models.</summary>
+    /// <summary>All built-in sequential models.</summary>
     public static IReadOnlyList<SequentialModel> All { get; } = [Kv, Register, VersionedKv];
 
     /// <summary>The state of a key before the first operation.</summary>
@@ -28,17 +31,17 @@ public abstract class SequentialModel : ServiceModel
 
     internal override ISearchModel Orders => new BuiltInSearchModel(this);
 
-    /// <summary>Applies an operation to the state of its key.</summary>
-    /// <param name="state">The state before it.</param>
-    /// <param name="operation">The operation. An uncertain one is assumed to be done.</param>
-    /// <returns>The state after it; null if the operation can't have its result in this state.</returns>
+    /// <summary>Applies an operation to the state of its key, and checks the operation's recorded result against that state.</summary>
+    /// <remarks>An operation that is <see cref="Operation.IsUncertain"/> is assumed to have taken effect.</remarks>
+    /// <returns>The next state; null if the operation can't have had its result in this state.</returns>
     public abstract KeyState? Apply(KeyState state, Operation operation);
 
-    /// <summary>Describes the state of a key, for the end of a sentence that begins with 'the key'.</summary>
-    /// <param name="beside">The value with which the sentence contrasts the state's value, if any.</param>
+    /// <summary>Describes a state with a phrase that completes "the key ...", such as <c>holds "a"</c> or <c>is empty</c>.</summary>
+    /// <param name="beside">Another value in the same message, if any. Shortening a long value keeps their first difference
+    /// visible.</param>
     internal abstract string Describe(KeyState state, string? beside);
 
-    /// <summary>Compiles the model for the search.</summary>
+    /// <summary>Builds the automaton that the search uses for one key, specialized to the operations that occur.</summary>
     /// <param name="operations">One key's operations, without the reads that never returned.</param>
     internal abstract Automaton Compile(IReadOnlyList<Operation> operations);
 }

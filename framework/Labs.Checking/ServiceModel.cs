@@ -3,31 +3,36 @@ using Labs.Checking.Search;
 
 namespace Labs.Checking;
 
-/// <summary>The legal behaviour of a service: its operations, and how a history of them is checked.</summary>
+/// <summary>The specification against which a service's history is checked: which operations exist, and which results are legal.</summary>
+/// <remarks>A <see cref="SequentialModel"/> (built in) or a <see cref="Model{TState}"/> (written by a lab's author) demands
+/// linearizability. <see cref="Sessions"/> demands less, and has a checker of its own.</remarks>
 public abstract class ServiceModel
 {
     private protected ServiceModel()
     {
     }
 
-    /// <summary>Keys on several replicas that may show old values, but keep the four session guarantees: see
-    /// <see cref="SessionChecker"/>.</summary>
+    /// <summary>The model of a replicated store that may return stale values, but keeps the four session guarantees, such as read your
+    /// writes. See <see cref="SessionChecker"/>.</summary>
     public static ServiceModel Sessions { get; } = new SessionModel();
 
-    /// <summary>The model's name.</summary>
+    /// <summary>The model's name in messages and history files.</summary>
     public abstract string Name { get; }
 
-    /// <summary>The operations that it knows.</summary>
+    /// <summary>The kinds of operations that the model accepts.</summary>
     public abstract IReadOnlyList<OperationKind> Kinds { get; }
 
-    /// <summary>The model as the search for a legal order needs it; null if histories need not be linearizable.</summary>
+    /// <summary>The adapter through which the linearizability search uses this model; null if the model doesn't demand
+    /// linearizability.</summary>
     internal virtual ISearchModel? Orders => null;
 
-    /// <summary>Returns the problem of an operation that no history can contain; null if there is none.</summary>
+    /// <summary>Says why an operation is malformed for this model, or returns null if it is well-formed.</summary>
+    /// <remarks>This looks at the operation alone, and finds, for example, a put without a value. It doesn't judge whether the result was
+    /// right.</remarks>
     public string? Objection(Operation operation) => Kinds.Contains(operation.Kind)
         ? Misuse(operation)
         : $"{Name} has no operation {OperationText.Name(operation.Kind)}, only {string.Join(", ", Kinds.Select(OperationText.Name))}";
 
-    /// <summary>Returns the problem of an operation whose kind the model knows; null if there is none.</summary>
+    /// <summary>The model's own part of <see cref="Objection"/>, called only for an operation of an accepted kind.</summary>
     private protected abstract string? Misuse(Operation operation);
 }

@@ -2,11 +2,13 @@ using Labs.Checking.Search;
 
 namespace Labs.Checking;
 
-/// <summary>A key whose value has a version, with get and conditional put.</summary>
+/// <summary>Specifies one key of a store with versioned values, get and conditional put, for the linearizability checker.</summary>
 /// <remarks>
-/// The model follows MIT 6.5840, lab 2. A put with the key's version replaces the value and adds 1 to the version, and a put with version 0
-/// creates the key. Any other put does nothing, and its result says that the key has another version or doesn't exist. Unlike in MIT's lab,
-/// the versions that gets return are checked, too.
+/// <para>The model follows MIT 6.5840, lab 2. A put that names the key's current version replaces the value and increments the version. A
+/// missing key has version 0, so a put with version 0 creates it. Any other put does nothing, and its result says that the key has another
+/// version or doesn't exist. Unlike in MIT's lab, the versions that gets return are checked too.</para>
+/// <para>The search for a legal order runs on <see cref="VersionedKvAutomaton"/>. <see cref="Apply"/> then replays the order that it found,
+/// to explain a violation, so the two must allow exactly the same steps.</para>
 /// </remarks>
 internal sealed class VersionedKvModel : SequentialModel
 {
@@ -16,20 +18,24 @@ internal sealed class VersionedKvModel : SequentialModel
 
     public override KeyState Initial => default;
 
+    // Returns null if the operation can't have had its result in this state.
     public override KeyState? Apply(KeyState state, Operation operation)
     {
         bool exists = state.Version > 0;
         if (operation.Kind == OperationKind.Get)
         {
+            // "No such key" is legal only for a missing key. Any other get must have returned the current value and version.
             return operation.Result == OperationResult.NoKey
                 ? exists ? null : state
                 : exists && state.Version == operation.Version && state.Value == operation.Value ? state : null;
         }
 
-        bool isRight = state.Version == operation.Version;
+        bool versionMatches = state.Version == operation.Version;
+        // A put whose outcome the client doesn't know is treated as successful here; the search also tries leaving it out.
         if (operation.IsUncertain || operation.Result == OperationResult.Ok)
-            return isRight ? new KeyState(operation.Value, state.Version + 1) : null;
-        return !isRight && exists == (operation.Result == OperationResult.Version) ? state : null;
+            return versionMatches ? new KeyState(operation.Value, state.Version + 1) : null;
+        // A refused put needs a version mismatch, and must give the right reason: Version if the key exists, and NoKey if it doesn't.
+        return !versionMatches && exists == (operation.Result == OperationResult.Version) ? state : null;
     }
 
     internal override string Describe(KeyState state, string? beside) =>
@@ -37,14 +43,15 @@ internal sealed class VersionedKvModel : SequentialModel
 
     internal override Automaton Compile(IReadOnlyList<Operation> operations) => new VersionedKvAutomaton(operations);
 
+    // Says what makes an operation malformed regardless of the state, or returns null if it is well-formed.
     private protected override string? Misuse(Operation operation)
     {
         if (operation.Version < 0) return $"{operation.Version} is not a version; versions start at 0, for a key that doesn't exist";
         if (operation.Return is null) return null;
-        return operation.Kind == OperationKind.Get ? MisusedGet(operation) : MisusedPut(operation);
+        return operation.Kind == OperationKind.Get ? MisuseOfGet(operation) : MisuseOfPut(operation);
     }
 
-    private static string? MisusedGet(Operation operation) => operation.Result switch
+    private static string? MisuseOfGet(Operation operation) => operation.Result switch
     {
         OperationResult.NoKey => null,
         OperationResult.Ok when operation.Value is null => "it has no value",
@@ -54,7 +61,7 @@ internal sealed class VersionedKvModel : SequentialModel
         _ => $"a get can't have the result '{OperationText.Name(operation.Result)}', only 'ok' or 'no-key'",
     };
 
-    private static string? MisusedPut(Operation operation) => operation.Result switch
+    private static string? MisuseOfPut(Operation operation) => operation.Result switch
     {
         OperationResult.Refused => $"a put can't have the result '{OperationText.Name(operation.Result)}'",
         _ => operation.Value is null ? "it has no value" : null,

@@ -7,16 +7,25 @@ using System.Text;
 
 namespace Labs.Checking.Models;
 
-/// <summary>Writes the content of a value by its actual classes, where <see cref="ContentText"/> can't go by the declared types.</summary>
-/// <remarks>The histories of release 1.4.0 have these texts for all results, so the texts must never change.</remarks>
+/// <summary>The fallback for <see cref="ContentText"/>: writes a value as text by its run-time types, where the declared types don't say
+/// what to compare.</summary>
+/// <remarks>
+/// <para>The checker compares a model's states and results by their texts, such as <c>Cart([2, 1], {"a", "b"})</c>. This writer shows all
+/// fields of an object, including private ones, but only the items of a collection. It sorts the items of a set or dictionary by their
+/// texts. It throws for a value that is not <i>plain data</i>: one with a delegate, a <c>Type</c>, a task or a cycle.</para>
+/// <para>History files from release 1.4.0 have all of their results in this format, and must still pass. So the output must never change,
+/// even where it differs from that of <see cref="ContentText"/>.</para>
+/// </remarks>
+/// <param name="writeString">Appends a string or character: quoted for readers, or in a cheaper form if the text is only hashed.</param>
 internal sealed class ActualContentText(StringBuilder text, Action<StringBuilder, string> writeString)
 {
-    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+    private const BindingFlags OwnInstanceFields =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     private static readonly Type[] SetTypes =
         [typeof(ISet<>), typeof(IReadOnlySet<>), typeof(IDictionary<,>), typeof(IReadOnlyDictionary<,>)];
 
-    private static readonly ConcurrentDictionary<Type, FieldInfo[]> Fields = new();
+    private static readonly ConcurrentDictionary<Type, FieldInfo[]> FieldsByType = new();
 
     /// <summary>Returns the text of a value.</summary>
     /// <exception cref="InvalidOperationException">The value is not plain data.</exception>
@@ -27,7 +36,7 @@ internal sealed class ActualContentText(StringBuilder text, Action<StringBuilder
         return text.ToString();
     }
 
-    /// <summary>Whether a value has a text. A value that is not plain data has none.</summary>
+    /// <summary>Whether this class would write the value as the given text. False if the value is not plain data.</summary>
     public static bool Matches(string? text, object? value, Type declared)
     {
         try
@@ -40,9 +49,10 @@ internal sealed class ActualContentText(StringBuilder text, Action<StringBuilder
         }
     }
 
-    /// <summary>Appends a value.</summary>
-    /// <param name="declared">The type of its variable, if known. A set whose variable is a list's interface is written as a list.</param>
-    /// <param name="depth">The number of values that it is a part of.</param>
+    /// <summary>Appends the text of a value.</summary>
+    /// <param name="declared">The declared type, or null if unknown. It matters only if it is an interface, and then decides whether a
+    /// collection is a set. For example, a <c>SortedSet</c> declared as <c>IEnumerable</c> is written as a list.</param>
+    /// <param name="depth">How deeply the value is nested.</param>
     /// <exception cref="InvalidOperationException">The value is not plain data.</exception>
     public void Write(object? value, Type? declared, int depth = 0)
     {
@@ -50,7 +60,7 @@ internal sealed class ActualContentText(StringBuilder text, Action<StringBuilder
         switch (value)
         {
             case null: text.Append("null"); break;
-            case bool truth: text.Append(truth ? "true" : "false"); break;
+            case bool flag: text.Append(flag ? "true" : "false"); break;
             case string or char: writeString(text, value.ToString()!); break;
             case ReadOnlyMemory<byte> bytes: Write(bytes.ToArray(), declared: null, depth); break;
             case ITuple tuple: WriteItems('(', Enumerable.Range(0, tuple.Length).Select(i => tuple[i]), ')', depth); break;
@@ -63,6 +73,7 @@ internal sealed class ActualContentText(StringBuilder text, Action<StringBuilder
         }
     }
 
+    // Visited objects are not tracked, so a cycle shows up as excessive depth.
     private static void RefuseDelegateOrCycle(object value, int depth)
     {
         if (depth > ContentText.DepthMax)
@@ -71,8 +82,10 @@ internal sealed class ActualContentText(StringBuilder text, Action<StringBuilder
             throw new InvalidOperationException($"Labs can't compare the type {NameOf(value)}; use a record or a collection, or define its equality with CompareBy");
     }
 
+    // Drops the arity from a generic type's name, as in "Box`1".
     private static string NameOf(object value) => value.GetType().Name.Split('`')[0];
 
+    // "G29" drops trailing zeros, so that 1.0 equals 1.00. "O" keeps the fractions of a second, which the default format loses.
     private static string? FormatOf(IFormattable value) => value switch
     {
         decimal => "G29",
@@ -81,31 +94,34 @@ internal sealed class ActualContentText(StringBuilder text, Action<StringBuilder
     };
 
     private static bool IsSet(Type type) =>
-        type.GetInterfaces().Append(type).Any(one => one.IsGenericType && SetTypes.Contains(one.GetGenericTypeDefinition()));
+        type.GetInterfaces().Append(type)
+            .Any(candidate => candidate.IsGenericType && SetTypes.Contains(candidate.GetGenericTypeDefinition()));
 
+    // Lists the fields of base classes first. Reflection promises no order, so sort by metadata token, which is the declaration order.
     private static FieldInfo[] FieldsOf(Type? type) =>
-        type is null ? [] : [.. FieldsOf(type.BaseType), .. type.GetFields(Declared).OrderBy(field => field.MetadataToken)];
+        type is null ? [] : [.. FieldsOf(type.BaseType), .. type.GetFields(OwnInstanceFields).OrderBy(field => field.MetadataToken)];
 
     private void WriteItems(char open, IEnumerable items, char close, int depth)
     {
         text.Append(open);
-        foreach (var (place, item) in items.Cast<object?>().Index())
+        foreach (var (index, item) in items.Cast<object?>().Index())
         {
-            if (place > 0) text.Append(", ");
+            if (index > 0) text.Append(", ");
             Write(item, declared: null, depth + 1);
         }
 
         text.Append(close);
     }
 
+    // Writes an object as Point(1, 2), but a dictionary's entry as "a": 1.
     private void WriteFields(object value, int depth)
     {
         var type = value.GetType();
         bool isPair = type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>);
         if (!isPair) text.Append(NameOf(value)).Append('(');
-        foreach (var (place, field) in Fields.GetOrAdd(type, FieldsOf).Index())
+        foreach (var (index, field) in FieldsByType.GetOrAdd(type, FieldsOf).Index())
         {
-            if (place > 0) text.Append(isPair ? ": " : ", ");
+            if (index > 0) text.Append(isPair ? ": " : ", ");
             Write(field.GetValue(value), field.FieldType, depth + 1);
         }
 

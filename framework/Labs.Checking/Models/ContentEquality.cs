@@ -3,31 +3,35 @@ using System.Text;
 
 namespace Labs.Checking.Models;
 
-/// <summary>The way in which a model compares its states and results: by their declared types, unless its author says otherwise.</summary>
+/// <summary>Decides when two states or two results of a <see cref="Model{TState}"/> are equal, by turning each into a canonical
+/// text.</summary>
 /// <remarks>
-/// <para>Values are compared by their texts, which <see cref="ContentText"/> writes. <see cref="ActualContentText"/> takes over in two
-/// cases: for a result whose declared type has an <i>opaque</i> part, which doesn't say what its values contain, and for any value that
-/// turns out to hold a delegate or a cycle. That writer skips the fields of collections, and throws if it still meets the delegate or the
-/// cycle. It ignores what the author has stated with <c>CompareBy</c>, so both cases get a warning.</para>
-/// <para>To change how a type is compared, an author supplies a function that returns the content to compare. A function that compares
-/// two values wouldn't do: the search needs a hash of each state, and messages and history files need its text.</para>
+/// <para><c>Equals</c> won't do, because it compares collections by reference. So <see cref="ContentText"/> writes a value's content,
+/// guided by its declared type: an array and a list that are both declared as <c>IReadOnlyList&lt;int&gt;</c> give <c>[1, 2]</c>. The
+/// model's author can override this for a type with <c>CompareBy</c>. That takes a function from a value to its content, and not a
+/// comparer, because the search needs a hash of each state, and messages and history files need its text.</para>
+/// <para>In two cases, <see cref="ActualContentText"/> takes over, and goes by run-time types. The first is a result whose declared type
+/// has an <i>opaque</i> part: a type that doesn't reveal its content, such as <c>StringBuilder</c>. The second is any value that turns out
+/// to hold a delegate or a cycle. The fallback skips the fields of collections, which may avoid the delegate or cycle, and otherwise
+/// throws. It also ignores <c>CompareBy</c>, so the author gets a warning in both cases.</para>
 /// </remarks>
 internal sealed class ContentEquality
 {
-    // A generic type can contain ever larger instances of itself.
+    // Bounds the walk over a type's parts, which can be endless, as for a Nest<T> with a field of type Nest<List<T>>.
     private const int TypesMax = 1000;
 
+    // Caches FindOpaque. The answers depend on Stated and are never invalidated, so Stated must be complete before the first lookup.
     private readonly ConcurrentDictionary<Type, Type?> _opaqueParts = new();
 
-    /// <summary>For each type whose equality the author has stated, the content that is compared in its place.</summary>
+    /// <summary>The author's <c>CompareBy</c> overrides: for each type, the function that returns the content to compare instead.</summary>
     public Dictionary<Type, ContentMember> Stated { get; } = [];
 
-    /// <summary>The declared type of the last value in which <see cref="ContentText"/> met a delegate or a cycle; null if no value
-    /// had.</summary>
+    /// <summary>The declared type of the last value in which <see cref="ContentText"/> met a delegate or a cycle, kept for
+    /// <see cref="Warnings"/>; null if it has met none.</summary>
     public Type? TypeWithDelegateOrCycle { get; set; }
 
     /// <summary>Returns the text of a value. Two values of a declared type are equal if their texts are.</summary>
-    /// <exception cref="InvalidOperationException">The value is not plain data.</exception>
+    /// <exception cref="InvalidOperationException">The value holds a delegate or a cycle that the fallback can't avoid.</exception>
     public string TextOf(object? value, Type declared)
     {
         var text = new StringBuilder();
@@ -35,13 +39,14 @@ internal sealed class ContentEquality
         return text.ToString();
     }
 
-    /// <summary>Returns the text of a result. If its declared type doesn't say what counts, its actual classes decide.</summary>
-    /// <remarks>A state needs no such care. If equal states seem to differ, the check only takes longer.</remarks>
-    /// <exception cref="InvalidOperationException">The value is not plain data.</exception>
+    /// <summary>Returns the text of a result, which goes by run-time types if the declared type has an opaque part.</summary>
+    /// <remarks>States don't need this care. A result with the wrong text can change the verdict, but if equal states seem to differ, the
+    /// check only takes longer.</remarks>
+    /// <exception cref="InvalidOperationException">The value holds a delegate or a cycle that the fallback can't avoid.</exception>
     public string TextOfResult(object? value, Type declared) =>
         OpaquePartOf(declared) is null ? TextOf(value, declared) : ActualContentText.Of(value, declared);
 
-    /// <summary>Says which results and values are compared by their actual classes, and what to do about it.</summary>
+    /// <summary>Tells the model's author which results and values need the fallback, and how to avoid that.</summary>
     public IEnumerable<string> Warnings(IEnumerable<(string Name, Type Result)> operations)
     {
         foreach (var (operation, result) in operations)
@@ -61,34 +66,39 @@ internal sealed class ContentEquality
 
     private Type? OpaquePartOf(Type type) => _opaqueParts.GetOrAdd(type, static (type, self) => self.FindOpaque(type, []), this);
 
-    /// <summary>Returns the first opaque type among a type and all its parts; null if there is none.</summary>
+    /// <summary>Searches a type and its parts depth-first, and returns the first opaque type; null if there is none.</summary>
     private Type? FindOpaque(Type type, HashSet<Type> seen)
     {
         if (seen.Contains(type) || seen.Count > TypesMax || type.IsGenericParameter) return null;
         seen.Add(type);
         var shape = ContentShape.Of(type);
+        // With an override, only the type that its function returns matters. If that is the same type again, inspect it as usual.
         if (Stated.TryGetValue(shape.Type, out var content) && content.Type != shape.Type) return FindOpaque(content.Type, seen);
         if (IsOpaque(type, shape)) return type;
         var opaque = PartsOf(shape).Select(part => FindOpaque(part, seen)).FirstOrDefault(part => part is not null);
 
-        // A warning names the library's struct, which the author has written down, and not the type of one of its private fields.
-        return opaque is not null && IsLibraryRecord(shape) ? shape.Type : opaque;
+        // If the opaque part is inside a .NET struct, report the struct. The author wrote that type, and wouldn't recognize the type of one
+        // of its private fields.
+        return opaque is not null && IsLibraryTypeComparedByFields(shape) ? shape.Type : opaque;
     }
 
     private static bool IsOpaque(Type type, ContentShape shape)
     {
         if (type.IsAssignableTo(typeof(Delegate))) return true;
 
-        // The private fields of a library's class, such as StringBuilder, differ between equal values.
-        if (IsLibraryRecord(shape)) return type.IsClass && type != typeof(object);
+        // The private fields of a .NET class, such as StringBuilder, can differ between equal values. A .NET struct is judged by its fields
+        // instead, and "object" stands for the value's run-time class.
+        if (IsLibraryTypeComparedByFields(shape)) return type.IsClass && type != typeof(object);
 
-        // An interface without properties or known implementations says nothing about its values.
+        // An interface with neither properties (IsOpen) nor known implementations (Cases) says nothing about its values.
         return shape is { IsOpen: true, Type.IsInterface: true, Family.Cases: [] };
     }
 
-    private static bool IsLibraryRecord(ContentShape shape) =>
+    // Whether this is a class or struct of .NET that has no special treatment, and so would be compared field by field.
+    private static bool IsLibraryTypeComparedByFields(ContentShape shape) =>
         shape.Kind == ContentKind.Record && TypeOrigin.IsLibrary(shape.Type) && !shape.Family.IsException;
 
+    // Lists the types of the members, of a collection's items, and of the known subclasses if those are told apart.
     private static IEnumerable<Type> PartsOf(ContentShape shape) =>
         shape.Members.Select(member => member.Type).Append(shape.Item).Concat(shape.IsOpen ? shape.Family.Cases : []).OfType<Type>();
 }

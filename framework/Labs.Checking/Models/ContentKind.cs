@@ -3,7 +3,9 @@ using System.Collections.Immutable;
 
 namespace Labs.Checking.Models;
 
-/// <summary>The ways in which content is written.</summary>
+/// <summary>The notation in which <see cref="ContentText"/> writes the values of a type.</summary>
+/// <remarks>The checker compares a model's states and results by these texts, so the kind also decides what is equal: for example, whether
+/// the order of items matters. History files store the texts, so moving a type to another kind can change their verdicts.</remarks>
 internal enum ContentKind
 {
     /// <summary>A string, number, enum or the like: <c>"a"</c>, <c>1.5</c>, <c>true</c>.</summary>
@@ -21,17 +23,17 @@ internal enum ContentKind
     /// <summary>A <c>Memory</c> or <c>ReadOnlyMemory</c>, which is written as a list.</summary>
     Memory,
 
-    /// <summary>A collection whose order counts: <c>[2, 1]</c>.</summary>
+    /// <summary>A collection whose order matters: <c>[2, 1]</c>.</summary>
     List,
 
-    /// <summary>A set or dictionary, whose order doesn't count: <c>{1, 2}</c>.</summary>
+    /// <summary>A set or dictionary, whose order doesn't matter, so its items are sorted by their texts: <c>{1, 2}</c>.</summary>
     Set,
 
     /// <summary>A sorted collection, which is written as a set if its keys are simple and ascending, and otherwise as a list.</summary>
     Sorted,
 }
 
-/// <summary>Decides in which way a type is written.</summary>
+/// <summary>Classifies a type by its <see cref="ContentKind"/>.</summary>
 internal static class ContentKinds
 {
     private static readonly Type[] SetTypes =
@@ -43,12 +45,14 @@ internal static class ContentKinds
         typeof(ImmutableSortedDictionary<,>),
     ];
 
-    // The first rule that fits decides. For example, a string is also a list, and a SortedSet also a set.
+    // The order of the tests matters: a string is also an IEnumerable, and a SortedSet also an ISet. family.Is(...) asks whether the type
+    // is, extends or implements any of the given types, whatever their type arguments.
     public static ContentKind Of(TypeFamily family)
     {
         bool isLibrary = TypeOrigin.IsLibrary(family.Type);
         if (family.Type.IsArray) return ContentKind.List;
         if (family.Is(typeof(string), typeof(bool), typeof(Enum))) return ContentKind.Simple;
+        // Numbers, times, Guid and the like. A formattable type from outside .NET is compared by its fields, and not by its ToString.
         if (isLibrary && family.Is(typeof(IFormattable))) return ContentKind.Simple;
         if (isLibrary && family.Name is nameof(ValueTuple) or nameof(Tuple)) return ContentKind.Tuple;
         if (family.Is(typeof(KeyValuePair<,>))) return ContentKind.Pair;

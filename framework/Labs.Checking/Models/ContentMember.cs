@@ -3,35 +3,43 @@ using System.Reflection;
 
 namespace Labs.Checking.Models;
 
-/// <summary>A part of a value, with its declared type.</summary>
+/// <summary>A part of a value, such as a field or property, that counts when the checker compares a model's states or results by
+/// content.</summary>
+/// <remarks>The static members select these parts for a <see cref="ContentShape"/>. Values are compared by texts that list the parts in
+/// order, and history files store those texts, so the selection and its order must stay stable. Reflection promises no order, so members
+/// are sorted by metadata token, which is their declaration order.</remarks>
+/// <param name="Type">The part's declared type, which decides how the part is compared in turn.</param>
+/// <param name="Read">Gets the part from the value that contains it.</param>
 internal sealed record ContentMember(Type Type, Func<object, object?> Read)
 {
-    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+    private const BindingFlags OwnInstanceMembers =
+        BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
     public static ContentMember MessageOfException { get; } = new(typeof(string), error => ((Exception)error).Message);
 
-    /// <summary>The length of each dimension, for an array such as <c>int[,]</c>.</summary>
+    /// <summary>The dimensions of an array such as <c>int[,]</c>, whose items alone don't tell 2 by 3 from 3 by 2.</summary>
     public static ContentMember LengthsOfArray { get; } = new(typeof(int[]), array => LengthsOf((Array)array));
 
-    /// <summary>Lists the fields that count, including private ones, beginning with those of the topmost base class.</summary>
+    /// <summary>Lists the fields to compare, including private ones, beginning with those of the topmost base class.</summary>
     public static IEnumerable<ContentMember> FieldsOf(TypeFamily family, ContentKind kind)
     {
         if (kind == ContentKind.Simple) return [];
 
-        // The library's fields of a collection or an exception are its machinery, such as a capacity or a stack trace.
+        // In a collection or an exception, the fields that .NET declares are implementation details, such as a capacity or a stack trace.
         bool skipsLibraryFields = kind.IsCollection() || family.IsException;
         var owners = TypeFamily.ClassesOf(family.Type).Where(owner => !(skipsLibraryFields && TypeOrigin.IsLibrary(owner)));
-        FieldInfo[] fields = [.. owners.SelectMany(owner => owner.GetFields(Declared).OrderBy(field => field.MetadataToken))];
+        FieldInfo[] fields = [.. owners.SelectMany(owner => owner.GetFields(OwnInstanceMembers).OrderBy(field => field.MetadataToken))];
         if (fields is [var only] && HoldsOnlyItems(family, only)) return [];
         return fields.Select(field => new ContentMember(field.FieldType, field.GetValue));
     }
 
     /// <summary>Lists the properties of an interface, or the abstract properties of a class, including inherited ones.</summary>
-    /// <remarks>Of the library's properties, only a group's key counts. Others, such as <c>Count</c>, add nothing to the items.</remarks>
+    /// <remarks>Of the properties that .NET declares, only <c>IGrouping.Key</c> is included. Others, such as <c>Count</c>, add nothing
+    /// to the items. Indexers are left out too.</remarks>
     public static IEnumerable<ContentMember> AbstractPropertiesOf(TypeFamily family) => family.Supertypes
         .Where(owner => owner.IsInterface == family.Type.IsInterface)
         .Where(owner => !TypeOrigin.IsLibrary(owner) || TypeFamily.DefinitionOf(owner) == typeof(IGrouping<,>))
-        .SelectMany(owner => owner.GetProperties(Declared).OrderBy(property => property.MetadataToken))
+        .SelectMany(owner => owner.GetProperties(OwnInstanceMembers).OrderBy(property => property.MetadataToken))
         .Where(property => property.GetMethod is { IsAbstract: true } && property.GetIndexParameters().Length == 0)
         .Select(Of);
 
@@ -40,8 +48,9 @@ internal sealed record ContentMember(Type Type, Func<object, object?> Read)
 
     private static int[] LengthsOf(Array array) => [.. Enumerable.Range(0, array.Rank).Select(array.GetLength)];
 
-    // Whether a collection with this single field only wraps another one, like a class Bag : IEnumerable<int> around a List<int>.
-    // If the class that declares the field extends a collection, that base class holds the items, and the field is further content.
+    // Whether a collection with this single field merely wraps another collection, like a class Bag : IEnumerable<int> around a List<int>.
+    // The field would then only repeat the items. But if the field's class extends a collection, that base class holds the items, and the
+    // field is additional content.
     private static bool HoldsOnlyItems(TypeFamily family, FieldInfo field) =>
         family.FindSupertype(typeof(IEnumerable<>)) is { } sequence
         && field.FieldType.IsAssignableTo(sequence)

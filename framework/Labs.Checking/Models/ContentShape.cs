@@ -2,10 +2,15 @@ using System.Collections.Concurrent;
 
 namespace Labs.Checking.Models;
 
-/// <summary>The parts of a declared type that count when two of its values are compared.</summary>
-/// <remarks>A type is classified in two ways: its <see cref="ContentKind"/> says how it is written, and its <see cref="SubclassRule"/> what
-/// a value of a subclass counts as. Its members follow from these. Stored histories contain the resulting texts, so a change of a shape can
-/// change their verdicts.</remarks>
+/// <summary>Describes which parts of a declared type count when the checker compares two of its values by content.</summary>
+/// <remarks>
+/// <para>The checker compares a model's states and results by texts such as <c>Point(1, 2)</c>, which <see cref="ContentText"/> writes from
+/// the shapes of their types. Going by the declared type keeps a student's choice of implementation out of the comparison: an array equals
+/// a list if both are declared as <c>IReadOnlyList&lt;int&gt;</c>.</para>
+/// <para>A shape answers two questions, from which its members follow. Its <see cref="ContentKind"/> gives the notation, and its
+/// <see cref="SubclassRule"/> says how to treat a value whose run-time type differs from the declared one. History files store the texts,
+/// so changing a shape can change their verdicts.</para>
+/// </remarks>
 internal sealed class ContentShape
 {
     private static readonly ConcurrentDictionary<Type, ContentShape> Shapes = new();
@@ -24,19 +29,20 @@ internal sealed class ContentShape
 
     private enum SubclassRule
     {
-        /// <summary>The value counts as one of the declared type, which is sealed or a collection of the library. For example, a subclass
-        /// of <c>List&lt;int&gt;</c> is written as <c>[1, 2]</c>.</summary>
+        /// <summary>The run-time type is ignored, because the declared type is sealed or a collection of .NET. For example, a subclass of
+        /// <c>List&lt;int&gt;</c> is written as <c>[1, 2]</c>.</summary>
         DeclaredType,
 
-        /// <summary>The value counts as one of the declared type, with that type's abstract properties. For example, any implementation
+        /// <summary>The run-time type is ignored, and the declared type's abstract properties are compared. For example, any implementation
         /// of an interface <c>IPoint</c> with two numbers is written as <c>IPoint(1, 2)</c>.</summary>
         AbstractProperties,
 
-        /// <summary>The subclass counts, with its name and fields. For example, a <c>Result</c> is written as <c>Found(1)</c> or
-        /// <c>Missing()</c>.</summary>
+        /// <summary>The subclass is written with its own name and fields, like a case of a discriminated union. For example, a
+        /// <c>Result</c> is written as <c>Found(1)</c> or <c>Missing()</c>.</summary>
         OwnCase,
     }
 
+    /// <summary>The type with its supertypes and its known subclasses, which are its <c>Cases</c>.</summary>
     public TypeFamily Family { get; }
 
     public Type Type { get; }
@@ -48,19 +54,22 @@ internal sealed class ContentShape
     /// <summary>The declared type of a collection's items; null for other types.</summary>
     public Type? Item { get; }
 
-    /// <summary>The fields or properties that count, besides the items, in the order in which they are written.</summary>
+    /// <summary>The fields or properties to compare, besides a collection's items, in the order in which they are written.</summary>
     public List<ContentMember> Members { get; }
 
-    /// <summary>Whether subclasses are different cases of the type. A type can be open without any known subclass, as <c>object</c>
+    /// <summary>Whether values are told apart by their subclass. A type can be open without any known subclass, as <c>object</c>
     /// is.</summary>
     public bool IsOpen => _subclassRule == SubclassRule.OwnCase;
 
+    /// <summary>Returns the cached shape of a type. A nullable value type has the shape of its underlying type.</summary>
     public static ContentShape Of(Type type) =>
         Shapes.GetOrAdd(type, static type => new ContentShape(new TypeFamily(Nullable.GetUnderlyingType(type) ?? type)));
 
-    /// <summary>Returns the shape with which a value of this declared type is written.</summary>
-    /// <remarks>Only an open type gives way to the value's class. A student's subclass counts as the lab's class that it
-    /// extends, if there is one.</remarks>
+    /// <summary>Returns the shape with which to write a value of this declared type: this shape or, for an open type, a
+    /// subclass's.</summary>
+    /// <remarks>A student may subclass one of the lab's classes, and the added name and fields must not make a right result look wrong. So
+    /// the value counts as its most derived class from outside the submission. If that is only <c>object</c>, or is not of the declared
+    /// type, the student's own class is used.</remarks>
     public ContentShape CaseOf(object value)
     {
         if (!IsOpen || value.GetType() == Type) return this;
@@ -69,18 +78,20 @@ internal sealed class ContentShape
         return Of(isLabCase ? labClass : value.GetType());
     }
 
+    // The items of a non-generic collection count as "object".
     private static Type ItemTypeOf(TypeFamily family) =>
         family.FindSupertype(typeof(IEnumerable<>), typeof(Memory<>), typeof(ReadOnlyMemory<>))?.GenericTypeArguments[0] ?? typeof(object);
 
     private static SubclassRule SubclassRuleOf(TypeFamily family, ContentKind kind)
     {
         var type = family.Type;
+        // Type.IsAbstract is also true for interfaces.
         if (type.IsAbstract && (kind.IsCollection() || IsDescribedByProperties(family))) return SubclassRule.AbstractProperties;
         if (type.IsSealed || (kind.IsCollection() && TypeOrigin.IsLibrary(type))) return SubclassRule.DeclaredType;
         return SubclassRule.OwnCase;
     }
 
-    // An abstract type with two or more known subclasses is a choice between them, even if they have properties in common.
+    // An abstract type with two or more known subclasses is a union of them, so the subclass matters even if they share properties.
     private static bool IsDescribedByProperties(TypeFamily family) =>
         family.Cases.Length < 2 && ContentMember.AbstractPropertiesOf(family).Any();
 
