@@ -1,8 +1,9 @@
 namespace Labs.Framework;
 
-/// <summary>A lock for code that contains an <c>await</c>: only one activity of the node at a time can be in it.</summary>
+/// <summary>A lock for code that contains an <c>await</c>: only one activity of the node can hold it at a time.</summary>
 /// <remarks>
-/// You rarely need it, because code without an <c>await</c> is already atomic. Waiting activities enter in the order of their calls.
+/// An activity is one chain of <c>await</c>s, such as the handling of a request or a background loop. You rarely need this lock, because
+/// code without an <c>await</c> is already atomic. Waiting activities enter in the order in which they called <see cref="EnterAsync"/>.
 /// <code>
 /// using (await _sending.EnterAsync())
 /// {
@@ -12,11 +13,12 @@ namespace Labs.Framework;
 /// </remarks>
 public sealed class AsyncLock
 {
+    // For the maintainers of Labs: the simulator's WaitText reads these two fields by name, through reflection, so don't rename them.
     private readonly Queue<TaskCompletionSource<IDisposable>> _waiting = new();
     private bool _isHeld;
 
-    /// <summary>Waits until the section is free, and enters it.</summary>
-    /// <returns>An object that leaves the section when you dispose it. Disposing it again does nothing.</returns>
+    /// <summary>Waits until the lock is free, and takes it.</summary>
+    /// <returns>An object that releases the lock when you dispose it. Disposing it again does nothing.</returns>
     public Task<IDisposable> EnterAsync()
     {
         if (!_isHeld)
@@ -25,26 +27,28 @@ public sealed class AsyncLock
             return Task.FromResult<IDisposable>(new Section(this));
         }
 
-        var turn = new TaskCompletionSource<IDisposable>();
-        _waiting.Enqueue(turn);
-        return turn.Task;
+        var entered = new TaskCompletionSource<IDisposable>();
+        _waiting.Enqueue(entered);
+        return entered.Task;
     }
 
-    private void Leave()
+    private void Release()
     {
+        // Hand the lock directly to the first waiter. It stays held meanwhile, so a new caller can't jump the queue.
         if (_waiting.TryDequeue(out var next))
             next.SetResult(new Section(this));
         else
             _isHeld = false;
     }
 
+    // One holder's critical section. It forgets the lock when it is disposed, so that disposing it again can't release another holder.
     private sealed class Section(AsyncLock owner) : IDisposable
     {
         private AsyncLock? _owner = owner;
 
         public void Dispose()
         {
-            _owner?.Leave();
+            _owner?.Release();
             _owner = null;
         }
     }

@@ -2,14 +2,17 @@ using System.Runtime.CompilerServices;
 
 namespace Labs.Framework;
 
-// For the maintainers of Labs: the same solution runs on two implementations of this interface, the simulated Incarnation and the RealNode
-// of a real process. So a change must keep each promise below true in both. A new member needs a default body, as Show has, because some
-// labs' tests implement the interface, and those of instructors must still compile after an upgrade.
+// For the maintainers of Labs: the same solution runs on two implementations of this interface, Incarnation in the simulator and RealNode
+// in a real process. So a change must keep each promise below true in both. A new member needs a default body, as Show has, because some
+// labs' tests implement the interface too, and tests that instructors have written must still compile after an upgrade.
 
 /// <summary>The machine that your code runs on: its clock, randomness, disk, peers and request handlers.</summary>
-/// <remarks>A node is one logical thread. Between two <c>await</c>s nothing else of this node runs, so you need no locks. During an
-/// <c>await</c> everything can change, so check term, role and indexes again after it. A crash erases everything except the
-/// <see cref="Persister"/>. A restart runs your constructor again, with a new <see cref="INode"/>.</remarks>
+/// <remarks>
+/// <para>A node is one logical thread. Between two <c>await</c>s nothing else on this node runs, so you need no locks. During an
+/// <c>await</c> everything can change, so afterwards check again what you rely on, such as term, role and indexes.</para>
+/// <para>A crash erases everything except the <see cref="Persister"/>. A restart runs your constructor again, with a new
+/// <see cref="INode"/>.</para>
+/// </remarks>
 public interface INode
 {
     /// <summary>This node's number in its group, counted from 0.</summary>
@@ -27,10 +30,10 @@ public interface INode
     /// <summary>This node's clock. In a simulation it is virtual, and can run faster or slower than another node's.</summary>
     /// <remarks>Two nodes can read exactly the same time, so don't use it as an id or a seed. The time of day can jump, so measure
     /// durations with <c>GetTimestamp</c> and <c>GetElapsedTime</c>. <c>CreateTimer</c> returns a timer that you can reset and stop. Its
-    /// callback never interrupts other code of this node, and a crash ends it.</remarks>
+    /// callback never interrupts other code on this node, and a crash ends the timer.</remarks>
     TimeProvider Clock { get; }
 
-    /// <summary>This node's random numbers. The seed of the run decides them. Use no other source.</summary>
+    /// <summary>This node's random numbers. The seed of the run determines them. Use no other source of randomness.</summary>
     Random Random { get; }
 
     /// <summary>This node's disk: the only thing that survives a crash.</summary>
@@ -41,9 +44,9 @@ public interface INode
     /// <exception cref="ArgumentException">The address has another form, or there is no such node.</exception>
     IPeer Connect(string address);
 
-    /// <summary>Waits for a time by this node's clock.</summary>
+    /// <summary>Waits for the given time, as measured by this node's clock.</summary>
     /// <remarks>If the clock changes its speed meanwhile, the delay ends early or late by that clock, and so does any timer. To be sure
-    /// that a time has passed, wait in a loop for the rest:
+    /// that the whole time has passed, wait for the remainder in a loop:
     /// <code>
     /// while (node.Clock.GetElapsedTime(start) &lt; timeout)
     ///     await node.Delay(timeout - node.Clock.GetElapsedTime(start));
@@ -54,11 +57,14 @@ public interface INode
     /// <param name="cancel">Ends the wait early with an <see cref="OperationCanceledException"/>.</param>
     Task Delay(TimeSpan time, CancellationToken cancel = default);
 
-    /// <summary>Starts an activity that runs beside the current code, such as a loop that sends heartbeats.</summary>
-    /// <remarks>The activity begins after the current code has reached an <c>await</c> or its end, never inside this call. Other code of
-    /// this node can run first: the handler of a request, a call of one of your public methods, or an activity that was started later. This
-    /// also holds for an activity that a constructor starts. If the activity throws, the trial fails with your stack trace. An exception in
-    /// a task that is never awaited would be lost.</remarks>
+    /// <summary>Starts an activity: code that runs in the background on this node, such as a loop that sends heartbeats.</summary>
+    /// <remarks>
+    /// <para>The activity begins after the current code has reached an <c>await</c> or its end, never inside this call. Other code on this
+    /// node can run first: the handler of a request, a call of one of your public methods, or an activity that was started later. This also
+    /// holds for an activity that a constructor starts.</para>
+    /// <para>If the activity throws, the trial fails with your stack trace. In contrast, an exception in a task that you simply never await
+    /// would be lost.</para>
+    /// </remarks>
     void Start(Func<Task> activity);
 
     /// <summary>Registers the handler for one type of request. Call it in the constructor, once for each type.</summary>
@@ -71,8 +77,8 @@ public interface INode
         where TRequest : IRequest<TReply>
         where TReply : class;
 
-    /// <summary>Registers the handler for one type of request, if the handler has to wait for something.</summary>
-    /// <remarks>Handlers of several requests can be under way at once, each at its own <c>await</c>.</remarks>
+    /// <summary>Registers an asynchronous handler for one type of request. Use this overload if the handler has to wait.</summary>
+    /// <remarks>Handlers of several requests can be in progress at once, each waiting at its own <c>await</c>.</remarks>
     /// <param name="handler">Runs for each request that arrives, including duplicates. Its task must return a reply, not
     /// <see langword="null"/>. If it throws, the trial fails.</param>
     /// <exception cref="InvalidOperationException">This type of request already has a handler.</exception>
@@ -81,7 +87,7 @@ public interface INode
         where TRequest : IRequest<TReply>
         where TReply : class;
 
-    /// <summary>Whether this run keeps its log. The algorithm must not depend on it.</summary>
+    /// <summary>Whether this run keeps its log. Your algorithm must not depend on this value.</summary>
     bool IsLogging { get; }
 
     /// <summary>Writes a line to the log. A replay shows it at its virtual time.</summary>
@@ -92,8 +98,8 @@ public interface INode
     /// log.</param>
     void Log([InterpolatedStringHandlerArgument("")] ref LogMessage message);
 
-    /// <summary>Adds a part of your state to the picture of a run, which then shows each change of it. Call it once, in the
-    /// constructor.</summary>
+    /// <summary>Adds a value from your state to the picture of a run (the web page that draws the run), which then shows each change of
+    /// the value. Call it once, in the constructor.</summary>
     /// <remarks>For example: <c>node.Show("nextIndex", () =&gt; _nextIndex);</c>. A run that keeps no log never reads the value, and
     /// neither does a real process.</remarks>
     /// <param name="name">The name in the picture. A second call with the same name replaces the first.</param>

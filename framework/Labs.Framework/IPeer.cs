@@ -8,9 +8,9 @@ public interface IPeer
 
     /// <summary>Sends a request and waits for the reply.</summary>
     /// <remarks>
-    /// <see langword="null"/> means that no reply came. Then you can't know whether the request was executed: the request may be lost,
-    /// or its reply; the other node may have crashed before or after it did the work; or it may be slow. After the <c>await</c>, check
-    /// again everything that you rely on.
+    /// <para>A result of <see langword="null"/> means that no reply came. Then you can't know whether the request was executed: the request
+    /// or its reply may have been lost, the other node may have crashed before or after it did the work, or that node may be slow.</para>
+    /// <para>After the <c>await</c>, check again everything that you rely on.</para>
     /// </remarks>
     /// <param name="request">A record. It is serialized before this method returns, so later changes to it are not sent.</param>
     /// <param name="timeout">The longest time to wait, by this node's clock; 10 seconds by default. Must be positive.</param>

@@ -1,10 +1,10 @@
 namespace Labs.Framework;
 
-/// <summary>A node's disk. A crash erases everything else.</summary>
+/// <summary>A node's disk, for the data that must survive a crash. A crash erases everything else.</summary>
 /// <remarks>
-/// The disk holds one state and one snapshot. A save is atomic: after a crash you find either all of it or the previous save. It is
-/// durable when the call returns. The Raft paper calls this stable storage (figure 2: "Updated on stable storage before responding to
-/// RPCs").
+/// <para>The disk holds one state, which is a record, and one snapshot, which is plain bytes. The Raft paper calls this stable storage
+/// (figure 2: "Updated on stable storage before responding to RPCs").</para>
+/// <para>A save is atomic: after a crash you find either all of it or the previous save. It is durable when the call returns.</para>
 /// </remarks>
 public interface IPersister
 {
@@ -15,7 +15,7 @@ public interface IPersister
     T? Load<T>()
         where T : class;
 
-    /// <summary>Saves a state, which replaces the previous one, and keeps the snapshot.</summary>
+    /// <summary>Saves a state in place of the previous state, and leaves the snapshot unchanged.</summary>
     /// <param name="state">A record. The rules for messages apply: see <see cref="IRequest{TReply}"/>.</param>
     /// <exception cref="MessageException">The state's type has a member that can't be serialized.</exception>
     void Save<T>(T state)
@@ -28,11 +28,11 @@ public interface IPersister
     void Save<T>(T state, ReadOnlyMemory<byte> snapshot)
         where T : class;
 
-    /// <summary>The snapshot that was saved last, or no bytes if there is none.</summary>
+    /// <summary>The snapshot that was saved last, or empty if there is none.</summary>
     ReadOnlyMemory<byte> Snapshot { get; }
 
     /// <summary>The size of the saved state in bytes, without the snapshot. 0 if nothing was saved.</summary>
-    /// <remarks>Counted by content, not by encoding: a number or an enum counts 8, a string or bytes 4 and its length in UTF-8,
-    /// a collection 4 and its elements.</remarks>
+    /// <remarks>The size counts content, not encoded bytes: 8 for a number or an enum; 4 plus the length for bytes and for a string in
+    /// UTF-8; 4 plus its elements for a collection.</remarks>
     long Size { get; }
 }

@@ -7,12 +7,12 @@ namespace Labs.Framework;
 /// still reaches them.
 /// </para>
 /// <para>
-/// A write is not atomic. Others can see a file while only the first part of its lines is there, and if the writer crashes, the file stays
-/// like that. A rename is atomic: others see the old file or the new one.
+/// A write is not atomic. Others can see a file while only its first lines are there, and if the writer crashes, the file stays
+/// incomplete. A rename is atomic: others see either the old file or the new one.
 /// </para>
 /// <para>
 /// Names are case-sensitive and have at most 200 characters. They can't begin with a dot, and can't contain slashes, backslashes, colons
-/// or control characters. Another name is an <see cref="ArgumentException"/>.
+/// or control characters. Any other name causes an <see cref="ArgumentException"/>.
 /// </para>
 /// </remarks>
 public interface ISharedFolder
@@ -26,11 +26,11 @@ public interface ISharedFolder
     /// <returns>The whole text, or <see langword="null"/> if there is no such file.</returns>
     Task<string?> ReadAsync(string name);
 
-    /// <summary>Writes a file, and replaces the one that has this name. Not atomic.</summary>
+    /// <summary>Writes a file, replacing any existing file with this name. Not atomic.</summary>
     /// <param name="text">The whole new text.</param>
     Task WriteAsync(string name, string text);
 
-    /// <summary>Renames a file, and replaces the one that has the new name. Atomic.</summary>
+    /// <summary>Renames a file, replacing any existing file with the new name. Atomic.</summary>
     /// <param name="name">The current name.</param>
     /// <exception cref="ArgumentException">There is no file with the current name.</exception>
     Task RenameAsync(string name, string newName);

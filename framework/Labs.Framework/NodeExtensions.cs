@@ -1,6 +1,6 @@
 namespace Labs.Framework;
 
-/// <summary>Methods that repeat an action on a node.</summary>
+/// <summary>Methods that run an action periodically on a node, such as sending heartbeats.</summary>
 public static class NodeExtensions
 {
     /// <summary>Runs an action repeatedly: first after one period, then one period after each run.</summary>

@@ -12,7 +12,7 @@ public static class TimeExtensions
     /// <summary>Returns the given number of seconds.</summary>
     public static TimeSpan Seconds(this int count) => TimeSpan.FromTicks(count * TimeSpan.TicksPerSecond);
 
-    /// <summary>Returns a random length of time, evenly distributed over a range, in steps of 100 ns.</summary>
+    /// <summary>Returns a random length of time, uniformly distributed over a range, in steps of 100 ns.</summary>
     /// <param name="random">The source of randomness, such as <see cref="INode.Random"/>.</param>
     /// <param name="least">The shortest possible length.</param>
     /// <param name="most">The upper end of the range. The result is always less, unless both ends are equal.</param>

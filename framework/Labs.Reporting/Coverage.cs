@@ -1,6 +1,9 @@
 namespace Labs.Reporting;
 
-/// <summary>What a result covers, if that is less than the whole lab.</summary>
+/// <summary>Says how much of a lab was graded when only some parts or scenarios were selected, so that a reader doesn't mistake the points
+/// for a grade of the whole lab.</summary>
+/// <remarks>A result for the whole lab has no coverage. This record is written to the result file as it is, so its property names are part
+/// of that format. The <c>Description</c> attributes go into the published JSON schema.</remarks>
 internal sealed record Coverage
 {
     [Description("The parts that were graded; empty if single scenarios were selected.")]
@@ -9,11 +12,12 @@ internal sealed record Coverage
     [Description("The points of the whole lab, with those of its hidden scenarios.")]
     public required int LabMaxScore { get; init; }
 
-    /// <summary>Names some parts, as in <c>part C</c> or <c>parts E, F and G</c>.</summary>
+    /// <summary>Names one or more parts, as in <c>part C</c> or <c>parts E, F and G</c>. The list must not be empty.</summary>
     public static string NameOf(IReadOnlyList<string> parts) =>
         parts is [var only] ? $"part {only}" : $"parts {string.Join(", ", parts.SkipLast(1))} and {parts[^1]}";
 
-    /// <summary>Returns the words that follow the points, such as <c> (only part A)</c>; none for a whole lab.</summary>
+    /// <summary>Returns the suffix for a result's points, such as <c> (only part A)</c> with its leading space; empty for a whole
+    /// lab.</summary>
     public static string RemarkOn(LabResult result) => result.Coverage is { } coverage ? $" (only {coverage.Name()})" : "";
 
     /// <summary>Names what was graded, as in <c>parts A and B</c>.</summary>

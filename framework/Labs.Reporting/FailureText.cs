@@ -1,8 +1,17 @@
 namespace Labs.Reporting;
 
-/// <summary>The lines that a report has about a bug. They are safe to print, and all but the reason are indented.</summary>
+/// <summary>Lays out the description of one bug as lines of plain text, so that all formats of report files describe it in the same
+/// way.</summary>
+/// <remarks>
+/// <para>A <i>bug</i> is a group of scenarios that failed for the same cause, represented by one failed trial. A report uses
+/// <see cref="Whole"/> or the shorter <see cref="Brief"/>. The commands are separate, so that each format can place them as it likes. All
+/// lines but the first, the reason, are indented.</para>
+/// <para>A submission controls many of these texts. So pass each through <see cref="PlainText"/>, directly or with
+/// <see cref="ReportText.SafeLine"/>, before it becomes part of a line.</para>
+/// </remarks>
 internal sealed class FailureText(ReportText report, FailureGroup bug)
 {
+    // How many of the bug's other scenarios are listed by name. The rest are only counted.
     private const int OthersMax = 5;
 
     private readonly FailureWords _words = report.WordsOf(bug.Test, bug.Failure);
@@ -10,16 +19,17 @@ internal sealed class FailureText(ReportText report, FailureGroup bug)
     /// <summary>Whether the student should begin with this bug.</summary>
     public bool IsFirst { get; init; }
 
-    /// <summary>The scenario and its part, after the words that say when to look at it.</summary>
+    /// <summary>The heading, such as <c>Start here: Elects a leader (part A)</c>. Its label tells the student when to look at this
+    /// bug.</summary>
     public string Heading => $"{Label}: {ReportText.TitleOf(bug.Test)} (part {PlainText.Line(bug.Test.Part)})";
 
-    /// <summary>The timeline; empty if the failure has none.</summary>
+    /// <summary>The lines that list the events leading up to the failure; empty if the result stores no timeline for it.</summary>
     public string[] Timeline => bug.Failure.Evidence is { Timeline: [_, ..] rows } ? PlainText.Lines(rows).Split('\n') : [];
 
     /// <summary>The command that repeats the trial; null if its seed is secret.</summary>
     public string? Command => report.Replay(bug.Test.Name, bug.Failure.Seed);
 
-    /// <summary>The file beside the report that shows the run; null if there is none.</summary>
+    /// <summary>The file beside the report that draws the failed run as a diagram; null if there is none.</summary>
     public string? Picture => report.PictureOf(bug.Test);
 
     public string Scenario => bug.Test.Name;
@@ -29,10 +39,11 @@ internal sealed class FailureText(ReportText report, FailureGroup bug)
 
     private string Reason => ReportText.SafeLine(_words.Reason);
 
-    private IEnumerable<string> During => _words.During.Select(ReportText.SafeLine);
+    private IEnumerable<string> ScenarioContext => _words.During.Select(ReportText.SafeLine);
 
-    // A timeline ends with the rule, and with the limit that its check has applied.
-    private IEnumerable<string> Links =>
+    // The broken rule, and where to read more. A timeline already ends with the rule, including the limit that the check applied, so the
+    // rule is left out if there is a timeline.
+    private IEnumerable<string> RuleAndLinks =>
         (Timeline.Length > 0 ? _words.ToRead : _words.Rule.Concat(_words.ToRead)).Select(ReportText.SafeLine);
 
     private string Trial =>
@@ -47,20 +58,22 @@ internal sealed class FailureText(ReportText report, FailureGroup bug)
         }
     }
 
-    /// <summary>Returns what is wrong and where, without the timeline.</summary>
-    public IEnumerable<string> Brief() => [Reason, .. During, .. Code(), .. Links, .. Others()];
+    /// <summary>Returns the lines that say what is wrong and where, without the timeline and the trial's number.</summary>
+    public IEnumerable<string> Brief() => [Reason, .. ScenarioContext, .. StackTrace(), .. RuleAndLinks, .. OtherScenarios()];
 
-    /// <summary>Returns all lines except the commands.</summary>
-    public IEnumerable<string> Whole() => [Reason, .. During, .. Timeline, .. Code(), .. Links, Trial, .. Others()];
+    /// <summary>Returns the full description, except for the heading and the commands.</summary>
+    public IEnumerable<string> Whole() =>
+        [Reason, .. ScenarioContext, .. Timeline, .. StackTrace(), .. RuleAndLinks, Trial, .. OtherScenarios()];
 
-    /// <summary>Returns the commands as lines. There is none with a secret seed.</summary>
+    /// <summary>Returns the lines with the replay command, unless the seed is secret, and with the <see cref="Model"/> suggestion, if
+    /// any.</summary>
     public IEnumerable<string> CommandLines()
     {
         if (Command is { } replay) yield return $"  {replay}";
         if (Model is var (purpose, command)) yield return $"  {purpose}: {command}";
     }
 
-    private IEnumerable<string> Code()
+    private IEnumerable<string> StackTrace()
     {
         var innermost = bug.Failure.Place;
         for (var place = innermost; place is not null; place = place.Caller)
@@ -71,7 +84,7 @@ internal sealed class FailureText(ReportText report, FailureGroup bug)
         }
     }
 
-    private IEnumerable<string> Others()
+    private IEnumerable<string> OtherScenarios()
     {
         var tests = bug.Others;
         if (tests.Count == 0) return [];

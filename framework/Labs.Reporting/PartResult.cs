@@ -1,6 +1,8 @@
 namespace Labs.Reporting;
 
-/// <summary>The scenarios of one part, summed up for a line of a report.</summary>
+/// <summary>Sums up the scenarios of one part of a lab, such as part A, for that part's line in a student's report.</summary>
+/// <remarks>The scenarios come from a redacted report (see <see cref="StudentReport.Redacted"/>), in which a hidden scenario may have only
+/// its points and verdict left, and no trials.</remarks>
 /// <param name="Name">The part's letter.</param>
 internal sealed record PartResult(string Name, IReadOnlyList<TestResult> Tests)
 {
@@ -13,31 +15,38 @@ internal sealed record PartResult(string Name, IReadOnlyList<TestResult> Tests)
 
     public int MaxScore => Tests.Sum(StudentReport.PointsOf);
 
-    /// <summary>The points in words, such as <c>3 of 5</c>.</summary>
+    /// <summary>The points in words, such as <c>3 of 5</c>, or <c>optional</c> if the part is worth no points.</summary>
     public string Points => MaxScore > 0 ? $"{Score} of {MaxScore}" : "optional";
 
     public bool IsPassed => Lost.Count == 0;
 
-    public bool IsUnwritten => Lost.Count == Tests.Count && LosesOnlyUnwritten;
+    /// <summary>Whether no scenario passed, and the only known reason is that the student hasn't written the code yet.</summary>
+    public bool IsUnwritten => Lost.Count == Tests.Count && FailsOnlyOnUnwrittenCode;
 
+    /// <summary>The outcome in a few words, such as <c>2 of 5 scenarios failed</c>.</summary>
+    /// <remarks>A scenario can pass <i>within tolerance</i> although a few of its trials did not. A scenario is <i>inconclusive</i> if too
+    /// many of its trials ended without a verdict.</remarks>
     public string Outcome
     {
         get
         {
-            string all = Tests.Count == 1 ? "1 scenario" : $"{Tests.Count} scenarios";
-            if (IsPassed) return Tests.Any(test => test.Passed < test.Trials) ? "passed, within tolerance" : $"{all} passed";
+            string scenarioCount = Tests.Count == 1 ? "1 scenario" : $"{Tests.Count} scenarios";
+            if (IsPassed) return Tests.Any(test => test.Passed < test.Trials) ? "passed, within tolerance" : $"{scenarioCount} passed";
             if (IsUnwritten) return "not written yet";
-            if (LosesOnlyUnwritten) return $"{Lost.Count} of {Tests.Count} not written yet";
+            if (FailsOnlyOnUnwrittenCode) return $"{Lost.Count} of {Tests.Count} not written yet";
             int failed = Lost.Count(test => test.Failed > 0 || IsConcealed(test));
-            if (failed > 0) return $"{failed} of {all} failed";
+            if (failed > 0) return $"{failed} of {scenarioCount} failed";
             return Lost.Any(test => test.Inconclusive > 0) ? $"{Lost.Count} of {Tests.Count} inconclusive" : "not finished";
         }
     }
 
+    // The scenarios that did not pass, for whatever reason.
     private List<TestResult> Lost => [.. Tests.Where(test => test.Verdict != TestVerdict.Passed)];
 
-    private bool LosesOnlyUnwritten => Lost.Any(test => test.IsUnwritten) && Lost.All(test => test.IsUnwritten || IsConcealed(test));
+    // The reason why a concealed scenario failed is unknown, so assume that it needs the same missing code as the visible scenarios.
+    private bool FailsOnlyOnUnwrittenCode =>
+        Lost.Any(test => test.IsUnwritten) && Lost.All(test => test.IsUnwritten || IsConcealed(test));
 
-    // A student's report doesn't know why a hidden scenario has failed.
+    // Recognizes a hidden scenario whose trials have been redacted, so that the report knows its verdict but not the reason.
     private static bool IsConcealed(TestResult test) => test is { IsHidden: true, Trials: 0 };
 }

@@ -1,14 +1,19 @@
 namespace Labs.Reporting;
 
-/// <summary>The figures and sentences that all report files share.</summary>
-/// <remarks>It keeps only the <see cref="StudentReport.Redacted"/> copy of its report, so a file that is made from it can't show a
-/// concealed scenario's details. That copy still has the seeds, which may be shown only if <see cref="ShowsSeeds"/> is set.</remarks>
+/// <summary>Puts a student's result into the figures and sentences that all report formats (text, HTML, JUnit and so on) share, so that
+/// they agree with each other.</summary>
+/// <remarks>
+/// <para>Hidden scenarios must not leak. This class keeps only the <see cref="StudentReport.Redacted"/> copy of its report, in which a
+/// <i>concealed</i> (hidden and not yet released) scenario has no details, so a format that reads from here can't show them.</para>
+/// <para>That copy still has the seeds, which may be shown only if <see cref="ShowsSeeds"/> is set. Also, a submission controls many texts
+/// in <see cref="Result"/>, so they must go through <see cref="PlainText"/> before they are printed.</para>
+/// </remarks>
 internal sealed class ReportText(StudentReport unredacted)
 {
-    private const int RefusalMax = 4000;
+    private const int RefusalLengthMax = 4000;
 
-    // A result has up to 500 characters of a reason, and as many of its cause.
-    private const int LineMax = 1100;
+    // A line about a failure can hold both its reason and its cause, and a result stores up to about 500 characters of each.
+    private const int FailureLineLengthMax = 1100;
 
     private readonly StudentReport _report = unredacted.Redacted();
 
@@ -16,7 +21,7 @@ internal sealed class ReportText(StudentReport unredacted)
 
     public IReadOnlyList<TestResult> Tests => Result.Tests;
 
-    /// <summary>The bugs, in the order in which to fix them.</summary>
+    /// <summary>The failures, grouped by cause into <i>bugs</i>, in the order in which the student should fix them.</summary>
     public IReadOnlyList<FailureGroup> Bugs => _report.Bugs!;
 
     public IReadOnlyList<PartResult> Parts =>
@@ -38,17 +43,19 @@ internal sealed class ReportText(StudentReport unredacted)
     /// <summary>Whether the submission was not run, for the reason in <see cref="RefusalText"/>.</summary>
     public bool IsRefused => Result.Refusal is not null;
 
-    public string RefusalText => PlainText.Lines(Result.Refusal ?? "", RefusalMax);
+    public string RefusalText => PlainText.Lines(Result.Refusal ?? "", RefusalLengthMax);
 
-    /// <summary>The points that count under the course's rules, such as <c>24 of 30 points (only part A)</c>.</summary>
+    /// <summary>The points that count after the course's rules, such as a late penalty, as in <c>24 of 30 points (only part
+    /// A)</c>.</summary>
     public string FinalPoints => PlainText.Line(_report.FinalPoints ?? SumInWords) + Coverage.RemarkOn(Result);
 
-    /// <summary>The sum of the scenarios, before the course's rules. It also says if the submission was not run.</summary>
+    /// <summary>The sum of the scenarios' points in words, before the course's rules. It also says if the submission was not run.</summary>
     public string ScenarioPoints => $"{SumInWords}{Coverage.RemarkOn(Result)}{(IsRefused ? ": the submission was not run" : "")}";
 
     private string SumInWords => LabResult.DescribePoints(Score, MaxScore, Result.HiddenPoints);
 
-    /// <summary>The notes on how the submission was read, each in one line.</summary>
+    /// <summary>The result's notes, one line each, preceded by a note for each earlier lab that was replaced by the tests' stand-in (its
+    /// <i>model</i>).</summary>
     public IEnumerable<string> Notes => Result.Models
         .Select(lab => $"The scenarios ran on the model of {lab}, and not on your own {lab}.")
         .Concat(Result.Notes).Select(note => PlainText.Line(note));
@@ -63,7 +70,7 @@ internal sealed class ReportText(StudentReport unredacted)
         yield return $"This grade used secret seeds, so its trials differ from those at home; {advice}.";
     }
 
-    /// <summary>Returns the seeds and versions that are needed to repeat the grade.</summary>
+    /// <summary>Returns the seeds, hashes and versions that identify the grade and are needed to repeat it. A value can be empty.</summary>
     public IEnumerable<(string Name, string Value)> Receipt()
     {
         yield return ("seedSet", Hex.Format(Result.BaseSeed));
@@ -81,7 +88,8 @@ internal sealed class ReportText(StudentReport unredacted)
 
     public bool IsPassed(TestResult test) => _report.IsPassed(test);
 
-    /// <summary>Describes the result of a scenario's trials in one line.</summary>
+    /// <summary>Describes the result of a scenario's trials in one line, such as <c>2 failed in 100 trials, 1 not checked</c>.</summary>
+    /// <remarks>A trial is <i>not checked</i> if it ended without a verdict.</remarks>
     public string Outcome(TestResult test)
     {
         if (IsRefused) return "not run";
@@ -90,23 +98,23 @@ internal sealed class ReportText(StudentReport unredacted)
         string trials = test.Trials == 1 ? "1 trial" : $"{test.Trials} trials";
         if (test.Failed == 0 && test.NotChecked == 0) return $"no failure in {trials}";
         string failed = test.Failed == 0 ? "no failure" : $"{test.Failed} failed";
-        string undecided = test.NotChecked == 0 ? "" : $", {test.NotChecked} not checked";
-        return $"{failed} in {trials}{undecided}{(IsPassed(test) ? "; within its tolerance" : "")}";
+        string notChecked = test.NotChecked == 0 ? "" : $", {test.NotChecked} not checked";
+        return $"{failed} in {trials}{notChecked}{(IsPassed(test) ? "; within its tolerance" : "")}";
     }
 
-    /// <summary>Returns the file beside the report that shows a scenario's failed run; null if there is none.</summary>
+    /// <summary>Returns the file beside the report that draws a scenario's failed run as a diagram; null if there is none.</summary>
     public string? PictureOf(TestResult test) => _report.Pictures.GetValueOrDefault(test.Name);
 
     // ---- Failures and advice --------------------------------------------------------------------------------------------------------
 
     public IReadOnlyList<FailureText> BugTexts() => [.. Bugs.Select((bug, index) => new FailureText(this, bug) { IsFirst = index == 0 })];
 
-    /// <summary>Describes one failure of each kind in a scenario.</summary>
+    /// <summary>Describes a single scenario's failures in full, one for each kind of failure, without grouping them into bugs.</summary>
     public IEnumerable<string> FailureLines(TestResult test) => test.OneFailureOfEachKind()
         .Select(failure => new FailureText(this, new FailureGroup(test, failure, Others: [])))
         .SelectMany(text => text.Whole().Concat(text.CommandLines()));
 
-    /// <summary>Returns the advice, each with its <see cref="Replay"/> command.</summary>
+    /// <summary>Returns the findings that cost no points, each with its <see cref="Replay"/> command.</summary>
     public IEnumerable<(string[] Lines, string? Command)> AdviceTexts() =>
         from advice in _report.Words?.AdviceIn([.. Tests.Where(test => !_report.IsConcealed(test))]) ?? []
         select (advice.Lines.Select(SafeLine).ToArray(), Replay(advice.Scenario, advice.Seed));
@@ -119,13 +127,14 @@ internal sealed class ReportText(StudentReport unredacted)
         return PlainText.Line(ReplayCommand.For("replay", Result.Lab, scenario, seed, Result.Framework) + models);
     }
 
-    /// <summary>Returns the words of a failure, which are not yet safe to print.</summary>
+    /// <summary>Returns the grader's wording of a failure or, if the report has none, the stored kind and reason. The text is not yet safe
+    /// to print.</summary>
     public FailureWords WordsOf(TestResult test, TrialFailure failure) =>
         _report.Words?.Of(test, failure) ?? new FailureWords($"{failure.Kind}: {failure.Reason}");
 
     /// <summary>Returns the kind and the reason of a failure in one line.</summary>
     public string ReasonLine(TestResult test, TrialFailure failure) => SafeLine(WordsOf(test, failure).Reason);
 
-    /// <summary>Makes a line about a failure safe to print. It may be longer than other lines.</summary>
-    public static string SafeLine(string text) => PlainText.Line(text, LineMax);
+    /// <summary>Makes a line about a failure safe to print, with a higher length limit than other lines have.</summary>
+    public static string SafeLine(string text) => PlainText.Line(text, FailureLineLengthMax);
 }
