@@ -5,7 +5,10 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Labs.Analyzers;
 
-/// <summary>Warns of a token in a channel's read or write. A cancelled wait for a channel continues on the thread pool.</summary>
+/// <summary>Warns when a student passes a cancellation token to a read or a write of <c>System.Threading.Channels</c>.</summary>
+/// <remarks>Channels normally work on the simulator's single thread. But if a token cancels a pending read or write, .NET resumes the
+/// waiting code on the thread pool, outside the simulation, and the trial fails. This is only a warning, because the token may never be
+/// cancelled during a wait.</remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class ChannelTokenAnalyzer : DiagnosticAnalyzer
 {
@@ -22,26 +25,28 @@ internal sealed class ChannelTokenAnalyzer : DiagnosticAnalyzer
     {
         var call = (IInvocationOperation)context.Operation;
         string name = call.TargetMethod.Name;
-        string? ending = name switch
+        // The message advises closing the channel instead, and says what the method then does. Null means that the method is not checked.
+        string? behaviorWhenClosed = name switch
         {
             "ReadAsync" or "WriteAsync" => "throws a ChannelClosedException",
             "WaitToReadAsync" or "WaitToWriteAsync" => "returns false",
             _ => null,
         };
-        if (ending is null || call.TargetMethod.ContainingNamespace.ToDisplayString() != "System.Threading.Channels")
+        if (behaviorWhenClosed is null || call.TargetMethod.ContainingNamespace.ToDisplayString() != "System.Threading.Channels")
             return;
         var token = call.Arguments.FirstOrDefault(argument => argument.Parameter?.Name == "cancellationToken");
-        if (token is not { ArgumentKind: ArgumentKind.Explicit } || IsNone(token.Value))
+        if (token is not { ArgumentKind: ArgumentKind.Explicit } || CanNeverFire(token.Value))
             return;
         string message = $"If this token is cancelled while {name} waits, your code continues on another thread, and the trial fails; "
-            + $"remove the token, and end the wait with writer.TryComplete(). {name} then {ending}. "
+            + $"remove the token, and end the wait with writer.TryComplete(). {name} then {behaviorWhenClosed}. "
             + "For a timeout, await WaitToReadAsync() or WaitToWriteAsync() in an async method, and pass its task to Task.WhenAny with a node.Delay.";
         context.ReportDiagnostic(Diagnostic.Create(Rules.ChannelToken, token.Syntax.GetLocation(), message));
     }
 
-    private static bool IsNone(IOperation token) => token switch
+    // Recognizes CancellationToken.None, default and new CancellationToken(...). None of these has a source that could cancel it later.
+    private static bool CanNeverFire(IOperation token) => token switch
     {
-        IConversionOperation { OperatorMethod: null } conversion => IsNone(conversion.Operand),
+        IConversionOperation { OperatorMethod: null } conversion => CanNeverFire(conversion.Operand),
         IPropertyReferenceOperation { Property: { Name: "None", ContainingType.Name: "CancellationToken" } } => true,
         _ => token is IDefaultValueOperation or IObjectCreationOperation,
     };

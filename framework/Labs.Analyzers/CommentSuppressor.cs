@@ -4,7 +4,10 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Labs.Analyzers;
 
-/// <summary>Lifts the bans for a name in an XML comment, which a grade doesn't read.</summary>
+/// <summary>Lets an XML comment mention a banned API, as in <c>&lt;see cref="Thread"/&gt;</c>, without failing the student's
+/// build.</summary>
+/// <remarks>The banned-API analyzer (RS0030) reports a name in a comment like any other use. The grader doesn't read comments, so without
+/// this suppressor a student's build would refuse code that the grader accepts.</remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class CommentSuppressor : DiagnosticSuppressor
 {
@@ -14,11 +17,12 @@ internal sealed class CommentSuppressor : DiagnosticSuppressor
 
     public override void ReportSuppressions(SuppressionAnalysisContext context)
     {
-        foreach (var ban in context.ReportedDiagnostics)
+        foreach (var diagnostic in context.ReportedDiagnostics)
         {
-            var root = ban.Location.SourceTree?.GetRoot(context.CancellationToken);
-            if (root?.FindTrivia(ban.Location.SourceSpan.Start).HasStructure == true)
-                context.ReportSuppression(Suppression.Create(InComment, ban));
+            var root = diagnostic.Location.SourceTree?.GetRoot(context.CancellationToken);
+            // Roslyn represents an XML comment as structured trivia. A position in ordinary code is not in any trivia.
+            if (root?.FindTrivia(diagnostic.Location.SourceSpan.Start).HasStructure == true)
+                context.ReportSuppression(Suppression.Create(InComment, diagnostic));
         }
     }
 }

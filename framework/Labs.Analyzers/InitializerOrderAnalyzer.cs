@@ -4,7 +4,12 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Labs.Analyzers;
 
-/// <summary>Warns of a static initializer that reads a static field of its class before that field is set.</summary>
+/// <summary>Warns when a static initializer reads another static field of its class that is still zero or null.</summary>
+/// <remarks>
+/// <para>Static initializers run in textual order, so in <c>static readonly int Wait = 3 * Beat, Beat = 100;</c> the value of <c>Wait</c>
+/// is silently 0. In a partial class, the order of the files matters too. Auto-properties are treated like fields.</para>
+/// <para>Reads of other classes' fields are ignored, because the runtime initializes another class before its fields are read.</para>
+/// </remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class InitializerOrderAnalyzer : DiagnosticAnalyzer
 {
@@ -24,34 +29,39 @@ internal sealed class InitializerOrderAnalyzer : DiagnosticAnalyzer
         if (!StaticReads.IsStaticField(reader))
             return;
         var reads = new StaticReads(context.Compilation, context.CancellationToken).In(context.Operation);
-        foreach (var read in reads.Where(read => SymbolEqualityComparer.Default.Equals(read.ContainingType, reader.ContainingType)))
+        foreach (var dependency in reads.Where(
+            dependency => SymbolEqualityComparer.Default.Equals(dependency.ContainingType, reader.ContainingType)))
         {
-            if (Explain(reader, read) is { } message)
+            if (DescribeEarlyRead(reader, dependency) is { } message)
                 context.ReportDiagnostic(Diagnostic.Create(Rules.InitializerOrder, reader.Locations[0], message));
         }
     }
 
-    // Returns null if the field is set in time.
-    private static string? Explain(ISymbol reader, ISymbol read)
+    // The initializer of "reader" reads "dependency". Returns the warning, or null if the dependency has its value by then.
+    private static string? DescribeEarlyRead(ISymbol reader, ISymbol dependency)
     {
-        string problem = $"'{read.Name}' is still zero or null when '{reader.Name}' reads it";
-        if (StaticReads.InitializerOf(read) is null)
+        string problem = $"'{dependency.Name}' is still zero or null when '{reader.Name}' reads it";
+        // A field without an initializer may be set by the static constructor, which runs after all initializers. If there is no such
+        // constructor, the default value is taken to be intended.
+        if (StaticReads.InitializerOf(dependency) is null)
         {
-            bool hasConstructor = read.ContainingType.StaticConstructors.Any(constructor => !constructor.IsImplicitlyDeclared);
+            bool hasConstructor = dependency.ContainingType.StaticConstructors.Any(constructor => !constructor.IsImplicitlyDeclared);
             return hasConstructor ? $"{problem}, because the static constructor runs later; set '{reader.Name}' there, too" : null;
         }
 
-        var here = reader.Locations[0];
-        var there = read.Locations[0];
-        if (here.SourceTree == there.SourceTree)
-            return here.SourceSpan.Start < there.SourceSpan.Start ? $"{problem}; move '{read.Name}' above '{reader.Name}'" : null;
+        var readerAt = reader.Locations[0];
+        var dependencyAt = dependency.Locations[0];
+        if (readerAt.SourceTree == dependencyAt.SourceTree)
+            return readerAt.SourceSpan.Start < dependencyAt.SourceSpan.Start
+                ? $"{problem}; move '{dependency.Name}' above '{reader.Name}'"
+                : null;
 
-        // An editor may have the files in any order, so the paths decide, as in a grade.
-        if (string.CompareOrdinal(PathOf(there), PathOf(here)) < 0)
+        // The grader compiles the files in the ordinal order of their paths. An editor may list them in any order, so compare the paths.
+        if (string.CompareOrdinal(PathOf(dependencyAt), PathOf(readerAt)) < 0)
             return null;
-        string file = Path.GetFileName(PathOf(there));
+        string file = Path.GetFileName(PathOf(dependencyAt));
         return $"{problem}, because {file} is compiled after this file; "
-            + $"move '{reader.Name}' below '{read.Name}' in {file}, or make it a static property with '=>'";
+            + $"move '{reader.Name}' below '{dependency.Name}' in {file}, or make it a static property with '=>'";
     }
 
     private static string PathOf(Location place) => place.GetLineSpan().Path.Replace('\\', '/');

@@ -3,16 +3,20 @@ using Microsoft.CodeAnalysis;
 
 namespace Labs.Analyzers;
 
-/// <summary>Finds the data of a type that System.Text.Json leaves out, or doesn't read back.</summary>
-/// <remarks>It walks the type and all its parts. For example, a property <c>List&lt;(int, int)&gt; Log</c> of a class <c>State</c> gives
-/// a message that begins with "State.Log contains a tuple".</remarks>
+/// <summary>Finds the data that a round trip through System.Text.Json would lose, and words a warning for each loss.</summary>
+/// <remarks>
+/// <para>The serializer drops some data without an exception, so a student would notice only much later, as when a restarted server has
+/// lost its state. This class walks a type, its members and its collections' elements, as the serializer would. For example, a property
+/// <c>List&lt;(int, int)&gt; Log</c> of a class <c>State</c> gives a message that begins with "State.Log contains a tuple".</para>
+/// <para>Each message must have the form "what is wrong; what to do instead", because the grader splits it at the first "; ".</para>
+/// </remarks>
 internal sealed class JsonLosses
 {
-    // A generic type can contain itself with ever longer type arguments.
+    // A generic type can expand forever, as in "record Endless<T>(Endless<List<T>> Next)". The walk silently stops at these limits.
     private const int DepthMax = 12;
     private const int TypesMax = 256;
 
-    // LabCodec also refuses fields, stacks and the like, so these losses have their own advice.
+    // LabCodec is the course's own serializer. It refuses public fields, stacks and the like, so those losses get other advice.
     private const string UseLabCodec = "use LabCodec.Encode and LabCodec.Decode instead";
 
     private readonly HashSet<ITypeSymbol> _seen = new(SymbolEqualityComparer.Default);
@@ -22,27 +26,30 @@ internal sealed class JsonLosses
 
     private JsonLosses(bool isDeserialized, DeclaredTypes declared) => (_isDeserialized, _declared) = (isDeserialized, declared);
 
-    /// <summary>Returns a message for each loss.</summary>
-    /// <param name="isDeserialized">Whether the type is read. Some data is written correctly, and lost only when it is read.</param>
+    /// <summary>Returns a message for each loss in a type.</summary>
+    /// <param name="isDeserialized">Whether the call deserializes the type. Some data is written correctly and lost only on reading, so it
+    /// is reported only for such a call.</param>
     public static IEnumerable<string> Of(ITypeSymbol type, bool isDeserialized, DeclaredTypes declared)
     {
         var search = new JsonLosses(isDeserialized, declared);
-        search.CheckValue(type, new Holder("The value"), depth: 0);
+        search.CheckValue(type, new Subject("The value"), depth: 0);
         return search._losses;
     }
 
-    private void CheckValue(ITypeSymbol type, Holder holder, int depth)
+    // The order of the cases matters: a tuple is also a type of the base library, and a collection of the base library is checked through
+    // its type arguments. That leaves only custom collections, such as "class Log : List<Entry>", for the next case.
+    private void CheckValue(ITypeSymbol type, Subject subject, int depth)
     {
         if (depth > DepthMax || _seen.Count > TypesMax || type.TypeKind is TypeKind.Enum or TypeKind.Error or TypeKind.Delegate)
             return;
         if (type is IArrayTypeSymbol array)
-            CheckValue(array.ElementType, holder.OfItems, depth + 1);
+            CheckValue(array.ElementType, subject.OfItems, depth + 1);
         else if (type is INamedTypeSymbol { IsTupleType: true })
-            _losses.Add($"{holder.Name} {holder.Verb} a tuple, which comes back from JsonSerializer empty; {UseLabCodec}.");
+            _losses.Add($"{subject.Name} {subject.Verb} a tuple, which comes back from JsonSerializer empty; {UseLabCodec}.");
         else if (type is INamedTypeSymbol named && JsonTypes.IsFromBaseLibrary(named))
-            CheckLibraryType(named, holder, depth);
+            CheckLibraryType(named, subject, depth);
         else if (type is INamedTypeSymbol collection && JsonTypes.Element(collection) is { } element)
-            CheckValue(element, holder.OfItems, depth + 1);
+            CheckValue(element, subject.OfItems, depth + 1);
         else if (type is INamedTypeSymbol custom)
             CheckCustomType(custom, depth);
     }
@@ -57,19 +64,22 @@ internal sealed class JsonLosses
         CheckMembers(type, depth);
     }
 
-    private void CheckLibraryType(INamedTypeSymbol type, Holder holder, int depth)
+    private void CheckLibraryType(INamedTypeSymbol type, Subject subject, int depth)
     {
         if (_isDeserialized && type is { IsGenericType: true, Name: "Stack" or "ImmutableStack" or "IImmutableStack" })
-            _losses.Add($"{holder.Name} {holder.Verb} a stack, which comes back from JsonSerializer in reverse order; use a List instead.");
+            _losses.Add($"{subject.Name} {subject.Verb} a stack, which comes back from JsonSerializer in reverse order; use a List instead.");
+        // A dictionary's keys become JSON property names, so they can't be tuples or records. Such a key is reported here, and skipped
+        // below.
         bool hasCompositeKeys = type.Arity == 2 && JsonTypes.Element(type)?.Name == "KeyValuePair"
             && type.TypeArguments[0] is { IsTupleType: true } or { IsRecord: true };
         if (hasCompositeKeys)
-            _losses.Add($"{holder.Name} has a tuple or a record as its key, which JsonSerializer can't write; {UseLabCodec}.");
+            _losses.Add($"{subject.Name} has a tuple or a record as its key, which JsonSerializer can't write; {UseLabCodec}.");
         foreach (var argument in type.TypeArguments.Skip(hasCompositeKeys ? 1 : 0))
-            CheckValue(argument, type.Name == "Nullable" ? holder : holder.OfItems, depth + 1);
+            CheckValue(argument, type.Name == "Nullable" ? subject : subject.OfItems, depth + 1);
     }
 
-    // JSON has only the members of the declared type, unless that type lists those that derive from it.
+    // The serializer writes only the members of the declared type, unless that type lists its subtypes with [JsonDerivedType]. If none are
+    // listed, the warning names one subtype as an example, preferably a concrete one.
     private void CheckDerivedTypes(INamedTypeSymbol type, int depth)
     {
         var listed = ListedDerivedTypes(type).ToList();
@@ -87,7 +97,8 @@ internal sealed class JsonLosses
         }
     }
 
-    // Reads each attribute such as [JsonDerivedType(typeof(Put), "put")]. By the optional discriminator, a reader tells the types apart.
+    // Reads each attribute such as [JsonDerivedType(typeof(Put), "put")]. The optional second argument is the discriminator, which tells
+    // the deserializer which subtype to create.
     private static IEnumerable<(INamedTypeSymbol? Type, bool HasDiscriminator)> ListedDerivedTypes(INamedTypeSymbol type) =>
         from attribute in type.GetAttributes()
         let arguments = attribute.ConstructorArguments
@@ -107,7 +118,7 @@ internal sealed class JsonLosses
             }
 
             var memberType = (member as IPropertySymbol)?.Type ?? ((IFieldSymbol)member).Type;
-            CheckValue(memberType, new Holder(NameOf(member)), depth + 1);
+            CheckValue(memberType, new Subject(NameOf(member)), depth + 1);
         }
     }
 
@@ -122,13 +133,14 @@ internal sealed class JsonLosses
     private static string NameOf(ISymbol member) =>
         $"{(member.ContainingType.IsAnonymousType ? "The value" : JsonTypes.Name(member.ContainingType))}.{member.Name}";
 
-    /// <summary>What holds the value that is being checked. It gives a message its first words, such as "State.Log contains".</summary>
-    private readonly struct Holder(string name, string verb = "is")
+    /// <summary>The member (or top-level value) that is being checked, as the first words of a message: "State.Log is" for the member
+    /// itself, and "State.Log contains" for its elements.</summary>
+    private readonly struct Subject(string name, string verb = "is")
     {
         public string Name => name;
 
         public string Verb => verb;
 
-        public Holder OfItems => new(name, "contains");
+        public Subject OfItems => new(name, "contains");
     }
 }

@@ -3,11 +3,16 @@ using Microsoft.CodeAnalysis;
 
 namespace Labs.Analyzers;
 
-/// <summary>Says which fields and properties of a type System.Text.Json writes, and which it reads back, with its default
-/// options.</summary>
+/// <summary>Predicts which fields and properties of one type System.Text.Json writes, and which it reads back, so that
+/// <see cref="JsonLosses"/> can warn a student of lost data.</summary>
+/// <remarks>It models the serializer's default options: public properties are written, and each is read back through a public setter or a
+/// constructor parameter of the same name. Not every omission is a mistake, as with a computed property or a private cache. So heuristics
+/// pick the members that the student probably wants to keep.</remarks>
 internal sealed class JsonMembers
 {
     private readonly INamedTypeSymbol _type;
+
+    // Includes the backing fields of auto-properties.
     private readonly List<IFieldSymbol> _fields;
 
     public JsonMembers(INamedTypeSymbol type)
@@ -20,18 +25,22 @@ internal sealed class JsonMembers
         Written = members.FindAll(IsWritten);
     }
 
-    /// <summary>The properties with a public getter, and the members with <c>[JsonInclude]</c>, unless they are ignored.</summary>
+    /// <summary>The members that are serialized: properties with a public getter, and members with <c>[JsonInclude]</c>, unless they have a
+    /// plain <c>[JsonIgnore]</c>.</summary>
     public List<ISymbol> Written { get; }
 
     /// <summary>Lists the fields whose data is left out, although the student probably wants it to be written.</summary>
     public IEnumerable<IFieldSymbol> LeftOutFields() => _fields.Where(field => IsLeftOut(DeclarationOf(field)));
 
-    /// <summary>Returns the member that the source declares for a field: the auto-property that it backs, or else the field.</summary>
-    /// <remarks>A struct of another assembly doesn't say to which property a field belongs, so the property is found by its name.</remarks>
+    /// <summary>Returns the auto-property that a field backs, or else the field itself.</summary>
+    /// <remarks>In a struct from another assembly, Roslyn doesn't link a backing field to its property. The property is then found by the
+    /// name inside <c>&lt;Name&gt;k__BackingField</c>.</remarks>
     public static ISymbol DeclarationOf(IFieldSymbol field) =>
         field.AssociatedSymbol ?? field.ContainingType.GetMembers(FieldView.SourceNameOf(field.Name)).FirstOrDefault() ?? field;
 
-    /// <summary>Whether a written property loses its value when it is read, as <c>public int Term { get; private set; }</c> does.</summary>
+    /// <summary>Whether a property is written but not read back, as with <c>public int Term { get; private set; }</c>.</summary>
+    /// <remarks>An abstract type is never reported, because the serializer creates a subtype, whose constructor may take the
+    /// value.</remarks>
     public bool IsLostOnReading(IPropertySymbol property) => !_type.IsAbstract && !IsReadBack(property) && CanVary(property);
 
     private static bool IsWritten(ISymbol member) => !JsonTypes.IsIgnored(member)
@@ -42,7 +51,8 @@ internal sealed class JsonMembers
         if (IsWritten(member) || JsonTypes.IsIgnored(member))
             return false;
 
-        // A private field beside public properties usually holds the value of one, or something computed from them.
+        // A private field usually backs a public property, or caches something computed from one. So it counts as lost only if nothing at
+        // all is written.
         return member.DeclaredAccessibility is Accessibility.Public or Accessibility.Internal || Written.Count == 0;
     }
 
@@ -50,29 +60,31 @@ internal sealed class JsonMembers
     {
         bool hasUsableSetter = property.SetMethod is { } setter
             && (setter.DeclaredAccessibility == Accessibility.Public || Has(property, "JsonIncludeAttribute"));
-        return hasUsableSetter || (ConstructorForJson() is { } constructor && Takes(constructor, property));
+        return hasUsableSetter || (ConstructorForJson() is { } constructor && HasParameterFor(constructor, property));
     }
 
-    // A property that is computed, or always the same, has no value to lose. Without a setter, a stored one can vary if it is a collection,
-    // or if a constructor takes it.
+    // Whether instances can differ in this property. A computed or constant property has no value to lose. A get-only auto-property can
+    // differ if it is a collection, which can be filled in place, or if a constructor takes its value.
     private bool CanVary(IPropertySymbol property)
     {
         if (property.SetMethod is not null)
             return true;
         bool isStored = _fields.Exists(field => SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));
         bool isCollection = property.Type is IArrayTypeSymbol || property.Type.AllInterfaces.Any(type => type.Name == "ICollection");
-        return isStored && (isCollection || _type.InstanceConstructors.Any(constructor => Takes(constructor, property)));
+        return isStored && (isCollection || _type.InstanceConstructors.Any(constructor => HasParameterFor(constructor, property)));
     }
 
+    // Approximates the serializer's choice of a constructor; null if it has none to call.
     private IMethodSymbol? ConstructorForJson()
     {
-        var visible = _type.InstanceConstructors.Where(constructor => constructor.DeclaredAccessibility == Accessibility.Public).ToList();
+        var publicConstructors = _type.InstanceConstructors
+            .Where(constructor => constructor.DeclaredAccessibility == Accessibility.Public).ToList();
         return _type.InstanceConstructors.FirstOrDefault(constructor => Has(constructor, "JsonConstructorAttribute"))
-            ?? visible.Find(constructor => constructor.Parameters.Length == 0)
-            ?? visible.FirstOrDefault();
+            ?? publicConstructors.Find(constructor => constructor.Parameters.Length == 0)
+            ?? publicConstructors.FirstOrDefault();
     }
 
-    private static bool Takes(IMethodSymbol constructor, IPropertySymbol property) =>
+    private static bool HasParameterFor(IMethodSymbol constructor, IPropertySymbol property) =>
         constructor.Parameters.Any(parameter => string.Equals(parameter.Name, property.Name, StringComparison.OrdinalIgnoreCase));
 
     private static bool Has(ISymbol member, string name) => member.GetAttributes().Any(attribute => attribute.AttributeClass?.Name == name);

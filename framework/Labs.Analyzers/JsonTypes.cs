@@ -2,14 +2,21 @@ using Microsoft.CodeAnalysis;
 
 namespace Labs.Analyzers;
 
-/// <summary>Decides from its type whether a value is plain data, so that a serializer can write all its public members.</summary>
+/// <summary>Decides whether a type is plain data, which a student may pass to System.Text.Json.</summary>
+/// <remarks>
+/// <para>The serializer writes all public properties of any object, and some of these differ between runs, such as a task's <c>Id</c>. So
+/// this class walks a type as the serializer would. It accepts only scalars, JSON values, collections of plain data, and types from outside
+/// the base library whose public properties are plain data.</para>
+/// <para>The simulator's <c>JsonContent</c> makes the corresponding check at run time, so keep the two consistent.</para>
+/// </remarks>
 internal static class JsonTypes
 {
-    // A generic type can contain itself with ever longer type arguments.
+    // A generic type can expand forever, as in "record Endless<T>(Endless<List<T>> Next)". A type that exceeds this limit is refused.
     private const int TypesMax = 512;
 
-    /// <summary>Returns the part of a type that is not plain data; null if there is none.</summary>
-    /// <remarks>A type parameter counts as data, because it is checked at run time.</remarks>
+    /// <summary>Names the first part of a type that is not plain data, such as "Note.Work (Task)"; null if there is none.</summary>
+    /// <remarks>The text becomes the subject of the error message. A type parameter is accepted, because the actual type is checked at run
+    /// time.</remarks>
     public static string? Problem(ITypeSymbol type)
     {
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
@@ -22,23 +29,26 @@ internal static class JsonTypes
             return Problem(array.ElementType, seen);
         if (type is ITypeParameterSymbol || IsLeaf(type) || seen.Count > TypesMax || !seen.Add(type))
             return null;
+        // A value that is declared as "object" could be anything at run time.
         if (type is not INamedTypeSymbol named || type.TypeKind is TypeKind.Delegate || type.SpecialType is SpecialType.System_Object)
             return Name(type);
-        if (IsCollection(named))
+        if (IsLibraryContainer(named))
             return named.TypeArguments.Select(argument => Problem(argument, seen)).FirstOrDefault(found => found is not null);
         if (IsFromBaseLibrary(named))
             return Name(named);
+        // A custom collection is written as its elements, and its properties are ignored.
         if (Element(named) is { } element)
             return Problem(element, seen);
+        // A subclass of a library type, such as Exception, inherits properties that are not known to be plain data.
         return WithBaseTypes(named).Any(IsFromBaseLibrary) ? Name(named) : ProblemOfMember(named, seen);
     }
 
     private static string? ProblemOfMember(INamedTypeSymbol type, HashSet<ITypeSymbol> seen)
     {
-        var shown = MembersOf(type).OfType<IPropertySymbol>()
+        var serialized = MembersOf(type).OfType<IPropertySymbol>()
             .Where(property => property is { IsStatic: false, IsIndexer: false, DeclaredAccessibility: Accessibility.Public })
             .Where(property => !IsIgnored(property));
-        foreach (var property in shown)
+        foreach (var property in serialized)
         {
             if (Problem(property.Type, seen) is { } found)
                 return $"{type.Name}.{property.Name} ({found})";
@@ -47,28 +57,32 @@ internal static class JsonTypes
         return null;
     }
 
+    /// <summary>Whether a member has a plain <c>[JsonIgnore]</c>. With a <c>Condition</c>, the member may still be written.</summary>
     public static bool IsIgnored(ISymbol member) => member.GetAttributes().Any(attribute =>
         attribute is { AttributeClass.Name: "JsonIgnoreAttribute", NamedArguments.Length: 0 });
 
+    // The types that are accepted without looking inside.
     private static bool IsLeaf(ITypeSymbol type) =>
         Immutability.IsScalar(type)
         || (NamespaceOf(type), type.Name) is ("System.Text.Json", "JsonElement" or "JsonDocument")
             or ("System.Text.Json.Nodes", "JsonNode" or "JsonObject" or "JsonArray" or "JsonValue");
 
     // Collections, tuples and the like of the base library, which are plain data if their type arguments are.
-    private static bool IsCollection(INamedTypeSymbol type) => type.IsGenericType && NamespaceOf(type) switch
+    private static bool IsLibraryContainer(INamedTypeSymbol type) => type.IsGenericType && NamespaceOf(type) switch
     {
         "System" => type.Name is "Nullable" or "ValueTuple" or "Tuple" or "Memory" or "ReadOnlyMemory",
-        // Sorted and grouped sequences.
+        // The results of OrderBy, GroupBy and the like.
         "System.Linq" => Element(type) is not null,
         var space => space.StartsWith("System.Collections.", StringComparison.Ordinal)
             && (type.Name is "KeyValuePair" || Element(type) is not null),
     };
 
+    /// <summary>Returns the <c>T</c> of a type that is or implements <c>IEnumerable&lt;T&gt;</c>; null for any other type.</summary>
     public static ITypeSymbol? Element(INamedTypeSymbol type) => type.AllInterfaces.Concat([type])
         .FirstOrDefault(one => one.OriginalDefinition.SpecialType == SpecialType.System_Collections_Generic_IEnumerable_T)
         ?.TypeArguments[0];
 
+    /// <summary>Whether a type belongs to .NET itself, judging by the name of its assembly.</summary>
     public static bool IsFromBaseLibrary(INamedTypeSymbol type) => !type.Locations.Any(location => location.IsInSource)
         && type.ContainingAssembly is { Name: var name }
         && (name.StartsWith("System", StringComparison.Ordinal) || name is "mscorlib" or "netstandard");
@@ -77,6 +91,7 @@ internal static class JsonTypes
     public static IEnumerable<ISymbol> MembersOf(INamedTypeSymbol type) =>
         WithBaseTypes(type).Concat(type.TypeKind == TypeKind.Interface ? type.AllInterfaces : []).SelectMany(level => level.GetMembers());
 
+    // Lists a type and its base types, except object and ValueType.
     private static IEnumerable<INamedTypeSymbol> WithBaseTypes(INamedTypeSymbol? type)
     {
         for (; type is { SpecialType: not (SpecialType.System_Object or SpecialType.System_ValueType) }; type = type.BaseType)

@@ -2,7 +2,9 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Labs.Analyzers;
 
-/// <summary>Keeps the rules for servers and contracts away from <c>my-tests</c>, whose build loads this assembly, too.</summary>
+/// <summary>Registers an analyzer's actions for all code except a student's own tests.</summary>
+/// <remarks>The rules are meant for a student's servers and for the types that a lab gives them. The project with the student's tests,
+/// <c>my-tests</c>, also loads this assembly, for its source generator. But tests may use static state and the like.</remarks>
 internal static class ServerCode
 {
     public static void Register(AnalysisContext context, Action<CompilationStartAnalysisContext> register) =>

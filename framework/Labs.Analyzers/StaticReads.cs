@@ -4,10 +4,13 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Labs.Analyzers;
 
-/// <summary>Finds the static fields that some code reads, also in the methods, properties and constructors that it calls.</summary>
+/// <summary>Finds the static fields that a piece of code reads, directly or through the methods, getters and constructors that it calls, so
+/// that <see cref="InitializerOrderAnalyzer"/> can warn of a field that is read before it is set.</summary>
+/// <remarks>It is a breadth-first search over Roslyn's operation trees, and only an approximation. It follows every branch, doesn't resolve
+/// virtual calls, can't see into other assemblies, and counts any reference to a field as a read.</remarks>
 internal sealed class StaticReads(Compilation compilation, CancellationToken cancel)
 {
-    /// <summary>Whether a member is a static field, or a static property that stores its value.</summary>
+    /// <summary>Whether a member is a static field other than a constant, or a static property with a backing field.</summary>
     public static bool IsStaticField(ISymbol member) => member switch
     {
         IFieldSymbol { IsStatic: true, IsConst: false } => true,
@@ -24,28 +27,29 @@ internal sealed class StaticReads(Compilation compilation, CancellationToken can
         _ => null,
     };
 
-    /// <summary>Lists each static field that the code reads once.</summary>
+    /// <summary>Lists, without duplicates, the static fields and auto-properties that the code may read when it runs.</summary>
     public IEnumerable<ISymbol> In(IOperation code)
     {
         var seen = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
-        List<IOperation> reached = [code];
-        for (int i = 0; i < reached.Count; i++)
+        List<IOperation> worklist = [code];
+        for (int i = 0; i < worklist.Count; i++)
         {
-            if (!RunsNow(reached[i]))
+            if (!RunsNow(worklist[i]))
                 continue;
-            reached.AddRange(reached[i].ChildOperations);
-            var used = UsedBy(reached[i])?.OriginalDefinition;
+            worklist.AddRange(worklist[i].ChildOperations);
+            var used = ReferencedMember(worklist[i])?.OriginalDefinition;
             if (used is null || seen.Contains(used))
                 continue;
             seen.Add(used);
             if (IsStaticField(used))
                 yield return used;
             else
-                reached.AddRange(CodeOf(used).Select(Bind).OfType<IOperation>());
+                worklist.AddRange(CodeRunBy(used).Select(OperationOf).OfType<IOperation>());
         }
     }
 
-    // A method usually calls the lambda that it gets. A lambda that is only stored runs later.
+    // Guesses whether an operation runs as part of the surrounding code. A delegate that is passed to a method, as in Sum(n => n * Beat),
+    // is usually called at once. One that is stored or passed to a constructor, as in new Lazy<int>(() => Beat), runs later.
     private static bool RunsNow(IOperation operation) => operation switch
     {
         INameOfOperation => false,
@@ -53,7 +57,7 @@ internal sealed class StaticReads(Compilation compilation, CancellationToken can
         _ => true,
     };
 
-    private static ISymbol? UsedBy(IOperation operation) => operation switch
+    private static ISymbol? ReferencedMember(IOperation operation) => operation switch
     {
         IMemberReferenceOperation reference => reference.Member,
         IInvocationOperation call => call.TargetMethod,
@@ -61,7 +65,9 @@ internal sealed class StaticReads(Compilation compilation, CancellationToken can
         _ => null,
     };
 
-    private static IEnumerable<SyntaxNode?> CodeOf(ISymbol member) => member switch
+    // Lists the code that runs when a member is used. A constructor also runs its type's instance initializers. Entries are null where
+    // there is no source or no initializer.
+    private static IEnumerable<SyntaxNode?> CodeRunBy(ISymbol member) => member switch
     {
         IMethodSymbol { MethodKind: MethodKind.Constructor } =>
             [DeclarationOf(member), .. member.ContainingType.GetMembers().Where(other => !other.IsStatic).Select(InitializerOf)],
@@ -72,8 +78,9 @@ internal sealed class StaticReads(Compilation compilation, CancellationToken can
 
     private static SyntaxNode? DeclarationOf(ISymbol member) => member.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax();
 
-    // In an editor, a member of another project has a syntax, too.
-    private IOperation? Bind(SyntaxNode? code) => code is not null && compilation.ContainsSyntaxTree(code.SyntaxTree)
+    // In an editor, a member of another project also has source code. But that code is not in this compilation, and asking for its semantic
+    // model would throw.
+    private IOperation? OperationOf(SyntaxNode? code) => code is not null && compilation.ContainsSyntaxTree(code.SyntaxTree)
         ? compilation.GetSemanticModel(code.SyntaxTree).GetOperation(code, cancel)
         : null;
 }
