@@ -118,7 +118,7 @@ internal sealed class SingleRun
         return new TrialResult(world.Seed, Verdict.Inconclusive, emptyRun, console) { UncheckedCause = UncheckedCause.SuiteException };
     }
 
-    // Translates the trial's options and the scenario's settings. WorldOptions documents each of them.
+    // WorldOptions documents each of these options.
     private static WorldOptions WorldOptionsFor(Scenario scenario, Subject submission, ulong seed, TrialOptions options)
     {
         // A run of a hidden scenario, which students don't get, never records the fields of the student's objects.

@@ -10,7 +10,7 @@ public enum Verdict
     /// <summary>The submission is wrong.</summary>
     Failed,
 
-    /// <summary>The run stopped before its checks were decided, so it can't show whether the submission is correct. This never counts as
-    /// passed. Messages call it "not checked".</summary>
+    /// <summary>The checks were not decided, for example because the run was stopped early, so the submission may or may not be correct.
+    /// This never counts as passed. Messages call it "not checked".</summary>
     Inconclusive,
 }

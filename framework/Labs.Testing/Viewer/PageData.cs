@@ -27,7 +27,7 @@ internal static partial class PageData
     /// <param name="See">A link to the section of the lab's handout that explains the failure.</param>
     /// <param name="Details">The failure's longer text, such as a stack trace.</param>
     /// <param name="Hint">The heading and the paragraphs of the section in <paramref name="See"/>.</param>
-    /// <param name="Without">If the page includes a passing run for comparison, the fault that this passing run lacks.</param>
+    /// <param name="Without">If the page includes a passing run for comparison, the fault or step that this passing run lacks.</param>
     /// <param name="Replays">The commands that repeat the trial.</param>
     /// <param name="Story">The run in plain sentences, each as <c>[event, seconds, text]</c>.</param>
     /// <param name="First">The number that reports show for the event with the index 0. A long trace lacks its beginning.</param>

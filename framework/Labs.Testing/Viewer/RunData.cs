@@ -8,11 +8,10 @@ namespace Labs.Testing;
 /// <summary>Turns a traced run and its <see cref="Diagnosis"/> into the JSON from which an HTML page draws the run and explains its
 /// failure.</summary>
 /// <remarks>
-/// <para><see cref="PageData"/> defines the format and explains each member. This class has a method for each of its parts: the head, the
-/// diagram and the panels.</para>
-/// <para>To keep the page small, the parts refer to strings and source lines by number. Building a part adds entries to those two tables,
-/// <c>_texts</c> and <c>_excerpts</c>, so the tables must be built last. The page refers to an event by its index in the trace, and not by
-/// its <c>Id</c>, so convert each event with <see cref="EventIndex"/>.</para>
+/// <para><see cref="PageData"/> defines the format and explains each member.</para>
+/// <para>To keep the page small, the parts of that format refer to strings and source lines by number. Building a part adds entries to
+/// those two tables, <c>_texts</c> and <c>_excerpts</c>, so the tables must be built last. The page refers to an event by its index in the
+/// trace, and not by its <c>Id</c>, so convert each event with <see cref="EventIndex"/>.</para>
 /// </remarks>
 internal sealed class RunData
 {
@@ -70,7 +69,7 @@ internal sealed class RunData
             WriteMembers(json, Panels(diagnosis, focus), PageData.PartsJson.Default.Panels);
         }
 
-        // Only now are the tables complete. WithPaths rewrites the file names in a text so that the reader can open them.
+        // Only now are the tables complete.
         var tables = new PageData.Tables(_excerpts.All(), [.. _texts.All.Select(_excerpts.WithPaths)]);
         WriteMembers(json, tables, PageData.PartsJson.Default.Tables);
         foreach (var (name, values) in columns)

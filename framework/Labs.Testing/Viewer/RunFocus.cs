@@ -5,8 +5,8 @@ namespace Labs.Testing;
 /// <summary>Selects the events that the HTML page of a run presents around its failure, so that a student needn't search the whole
 /// trace.</summary>
 /// <remarks>For an operation that went wrong, the page lists the events that belong to it. For a <i>stall</i>, a failure for lack of
-/// progress, it lists the links on which requests have stopped. Each trace event names the event that caused it, and <see cref="CauseOf"/>
-/// adjusts these causes where they would mislead a reader.</remarks>
+/// progress, it lists the links on which requests have stopped. <see cref="CauseOf"/> adjusts the causes in the trace where they would
+/// mislead a reader.</remarks>
 internal sealed class RunFocus(FailureScene scene)
 {
     private static readonly TimeSpan SilenceThreshold = TimeSpan.FromSeconds(0.5);
