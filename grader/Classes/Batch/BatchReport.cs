@@ -9,8 +9,7 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Prints the console output of <c>labs batch</c>, which grades a whole class: the work ahead, the progress, and a
 /// summary.</summary>
-/// <remarks>Progress is shown as a bar on a terminal, and otherwise as one line per submission. Note the two ways to print:
-/// <see cref="Print"/> is silenced by <c>--quiet</c>, and <see cref="Write"/> is not.</remarks>
+/// <remarks>Progress is shown as a bar on a terminal, and otherwise as one line per submission.</remarks>
 /// <param name="folder">The results folder, as it is shown in messages.</param>
 internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, string folder, bool isQuiet)
 {
@@ -57,7 +56,7 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
 
         long trials = pending.Count * request.Scenarios.Sum(scenario => (long)request.TrialsOf(scenario));
 
-        // If the lab doesn't state what a trial costs, assume a tenth of the average time that trials are always allowed.
+        // If the lab doesn't state what a trial costs, assume a tenth of the time allowed for an average trial.
         var trialTime = request.Suite.Suite.Lab.TrialCost ?? TimeLimits.TrialMean / 10;
         var time = ((trials * trialTime) + (pending.Count * StartupCost)) / Math.Min(request.Jobs, Environment.ProcessorCount);
         string which = pending.Count == request.Share.Count ? "all submissions" : "all submissions that still need trials";
@@ -135,13 +134,13 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
             : $"This is share {request.Shard}: when all shares have finished, repeat the command with --resume and without --shard to write the overview.");
     }
 
-    /// <summary>Prints a line, unless only the summary is wanted.</summary>
+    /// <summary>Prints a line, unless <c>--quiet</c> is given.</summary>
     public void Print(string line)
     {
         if (!isQuiet) Write(line);
     }
 
-    /// <summary>Prints a line, even if only the summary is wanted.</summary>
+    /// <summary>Prints a line, even with <c>--quiet</c>.</summary>
     public void Write(string line) => console.Print(line);
 
     // Describes a submission's score, followed by anything unusual about it.

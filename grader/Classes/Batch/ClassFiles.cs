@@ -24,9 +24,7 @@ internal sealed class ClassFiles(BatchRequest request, ResultsFolder results)
     public UserPath? Feedback { get; init; }
 
     /// <summary>The content for <c>inputs.csv</c>, by which <c>labs course</c> notices that the gradebook is out of date.</summary>
-    /// <remarks>Each row has the path of an input such as the roster (<c>file</c>), and a hash of its content when it was read
-    /// (<c>hash</c>). For the grade file, a row covers only the column whose heading is in <c>column</c>. See
-    /// <see cref="BatchInputs"/>.</remarks>
+    /// <remarks>It has hashes of the inputs, such as the roster, as they were when they were read. See <see cref="BatchInputs"/>.</remarks>
     public required string Inputs { get; init; }
 
     /// <summary>The lines of a warning about the options that an earlier run had, but this run lacks.</summary>

@@ -5,18 +5,13 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>The next download from the learning platform may lack work that this one has, so later runs depend on these records:</para>
 /// <list type="bullet">
-/// <item><c>attempts.csv</c> lists the uploads (<see cref="AttemptLog"/>). A row has the submission's name (<c>student</c>), an author's
-/// <c>login</c>, the upload's name (<c>version</c>), a hash of its files (<c>submission_hash</c>), its time (<c>handed_in</c>), and whether
-/// Canvas marked it as <c>late</c>.</item>
-/// <item><c>times.csv</c> keeps a newer upload from inheriting an older one's time (<see cref="TimeBindings"/>). A row ties a time
-/// (<c>handed_in</c>) to the files that it belongs to (<c>submission_hash</c>). Its <c>source</c> is the roster or a decision, and
-/// <c>student</c> is accordingly a login, or the name of a submission or upload.</item>
-/// <item><c>versions.csv</c> shows whether work arrived after the instructor chose a version (<see cref="SeenWork"/>). <c>round</c> counts
-/// the runs that found new work. A row has either the hashes of a <c>submission</c>'s new <c>versions</c>, or the work that the instructor
-/// chose (<c>answer</c>) and the number of <c>rows</c> in <c>decisions.csv</c> that choose it.</item>
+/// <item><c>attempts.csv</c> lists the uploads (<see cref="AttemptLog"/>).</item>
+/// <item><c>times.csv</c> keeps a newer upload from inheriting an older one's time (<see cref="TimeBindings"/>).</item>
+/// <item><c>versions.csv</c> shows whether work arrived after the instructor chose a version (<see cref="SeenWork"/>).</item>
 /// </list>
 /// <para>A batch may be killed, so it writes the records before its first trial. It writes them again after the grading, because results
-/// can raise questions and settle times. A dry run with a results folder writes them too, but a run with <c>--shard</c> doesn't.</para>
+/// can raise questions and settle times. A batch with <c>--shard</c> doesn't write the records, but any dry run with a results folder
+/// does.</para>
 /// </remarks>
 internal sealed class ImportRecords(ClassImport import, CourseRules rules, ResultsFolder results)
 {

@@ -42,7 +42,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
         warnings.AddRange(byNoteOfClone.Select(names => $"{NameList.Of(names)}: {names.Key}"));
 
         // In Canvas's gradebook, N/A means that the lab is not assigned to a student. That excuses only students without work, which may
-        // surprise the instructor. IsSet means that the student is excused, or has a score that was set by hand.
+        // surprise the instructor. Skip students who are excused, or whose score was set by hand (IsSet).
         var unassigned = rows.SelectMany(row => row.Grades).Select(grade => grade.Recipient)
             .Where(student => !student.IsSet && student.Member?.Rows().Any(row => row.IsUnassigned) == true);
         warnings.AddRange(NameList.Note(

@@ -9,8 +9,8 @@ namespace Labs.Grader.Classes;
 /// <para>The instructor answers the grader's questions in that file. In a row, <c>submission</c> names some work: a submission
 /// (<c>ana</c>), an upload (<c>lab.zip</c>), an upload with particular sources (<c>lab.zip~3f2a91c</c>), or a commit (<c>ana~3f2a91c</c>).
 /// <c>student</c> has the authors, or 'counts', or 'ignore'. <c>submitted</c> overrides the submission time.</para>
-/// <para>A name that no download has ever had stops the batch (<see cref="UnknownNames"/>). It is probably a typo or a login, and the
-/// student would keep a penalty that the instructor has forgiven. Any other row may just have been overtaken by events, such as a newer
+/// <para>A name that no download has ever had normally stops the batch (<see cref="UnknownNames"/>). It is probably a typo or a login, and
+/// the student would keep a penalty that the instructor has forgiven. Any other row may just have been overtaken by events, such as a newer
 /// upload, and gets only a warning.</para>
 /// </remarks>
 /// <param name="stored">The work that earlier runs have recorded; null only in tests.</param>

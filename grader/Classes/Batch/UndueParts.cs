@@ -4,10 +4,10 @@ using Labs.Testing;
 namespace Labs.Grader.Classes;
 
 /// <summary>A message for the instructor that the grading of a class gives points for parts of the lab that are not due.</summary>
-/// <remarks>A long lab is graded week by week, and <c>"dueParts"</c> in the course's settings lists this week's parts. <c>labs batch</c>
-/// doesn't follow that list, but grades what <c>--part</c> says, so a forgotten option would cost students the points of parts that they
-/// haven't reached. For example, if part B is due, grading A and B gives a warning. Grading only A gives just a note, because that is last
-/// week's work.</remarks>
+/// <remarks>A long lab may be graded week by week, and <c>"dueParts"</c> in the course's settings lists this week's parts. <c>labs
+/// batch</c> doesn't follow that list, but grades what <c>--part</c> says, so a forgotten option would cost students the points of parts
+/// that they haven't reached. For example, if part B is due, grading A and B gives a warning. Grading only A gives just a note, because
+/// that is last week's work.</remarks>
 /// <param name="IsWarning">True for a probable mistake; false for a note.</param>
 internal sealed record UndueParts(string Text, bool IsWarning)
 {

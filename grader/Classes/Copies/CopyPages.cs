@@ -36,8 +36,8 @@ internal static class CopyPages
     }
 
     // Builds the data for one half of the page. A line's anchor consists of the side, the file's index and the line number, as in "a0-17".
-    // Its Twin is the anchor of the matching code on the other side, or empty if the line isn't shared. "shared" has the fingerprints
-    // (hashes of short runs of tokens) that both submissions contain.
+    // Its Twin is the anchor of the matching code on the other side, or empty if the line isn't shared. "shared" has the fingerprints that
+    // both submissions contain.
     private static object Side(string side, ComparedSubmission own, string otherSide, ComparedSubmission other, ulong[] shared)
     {
         // A line may be covered by several fingerprints, and each may occur several times on the other side. The first match is used.
