@@ -10,8 +10,8 @@ namespace Labs.Grader.Classes;
 /// <para>Instead of trying whole formats, the parser finds the time of day and the date with separate regexes, and cuts each match out of
 /// the text. So the parts may come in any order, and an error message can name the part that is wrong. For 'Thu 15 Oct 2026 at 23:59 CEST',
 /// the words 'Thu at CEST' are left. Each such word must be the date's weekday, a filler such as 'at', or part of the zone.</para>
-/// <para>A misread time could change a late penalty, so an unknown word or an ambiguous text is always an error. Parsing consumes the text,
-/// so an instance can be used only once.</para>
+/// <para>A misread time could change a late penalty, so an unknown word is an error, and so is an ambiguity that <c>order</c> doesn't
+/// settle. Parsing consumes the text, so an instance can be used only once.</para>
 /// </remarks>
 /// <param name="order">The order of day and month to assume for an ambiguous date such as 10/11/2026.</param>
 internal sealed partial class MomentParser(string text, DateOrder order)

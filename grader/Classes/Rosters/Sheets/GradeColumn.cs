@@ -31,6 +31,5 @@ internal sealed record GradeColumn(int Index, string Heading, string Name, strin
         ? heading.EndsWith($"({Id})", StringComparison.Ordinal) || heading.EndsWith($"|{Id}", StringComparison.Ordinal)
         : IsSame(Heading.Split('<')[0], heading.Split('<')[0].Trim());
 
-    // The caller must trim the second text.
     private static bool IsSame(string text, string trimmed) => string.Equals(text.Trim(), trimmed, StringComparison.OrdinalIgnoreCase);
 }

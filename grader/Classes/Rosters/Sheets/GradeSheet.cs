@@ -8,8 +8,7 @@ namespace Labs.Grader.Classes;
 /// <para>The grader uses such an export in two ways. It reads the export as a roster, a list of the students with their ids, extensions and
 /// so on. And <see cref="GradeFile"/> enters the scores in a copy, the <i>file to import</i>, which the instructor uploads to the platform.
 /// Each subclass says where its platform's export has which data, and what the platform requires of the file to import.</para>
-/// <para>An import overwrites real grades, so the column for the scores is never guessed. All columns are identified by their zero-based
-/// index.</para>
+/// <para>An import overwrites real grades, so the grader never guesses which assignment gets the scores.</para>
 /// </remarks>
 internal abstract class GradeSheet(NamedColumns columns)
 {

@@ -18,7 +18,7 @@ internal sealed class MoodleStatus(TableRow row, GradeSheet? sheet)
 
     private const string Separator = " - ";
 
-    // Limits the search for a date: it must begin within this many characters of a remark.
+    // Limits the search for a date: the words before it in a remark may have at most this many characters.
     private const int DateStartMax = 100;
 
     /// <summary>Whether the student has uploaded files only as a draft, without submitting them.</summary>
