@@ -19,7 +19,6 @@ internal sealed class CheckCommand(CommandContext context)
         var (submission, violations) = LoadedSubmission.Check(suite, ChoiceOf(parsed), Context.Cancel);
         foreach (string line in WarningLines.WithCode(submission)) Context.Print(line);
         if (submission.Warnings.Count > 0) Context.Print("");
-        // FromHere rewrites the source paths in a message, so that they can be opened from the current directory.
         foreach (string line in BrokenRules.Lines(violations)) Context.Print(submission.FromHere(line));
         foreach (string note in submission.Notes) Context.Print($"Note: {submission.FromHere(PlainText.Line(note))}");
         if (violations.Count > 0) return ExitStatus.WrongInput;

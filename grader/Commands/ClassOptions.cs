@@ -6,8 +6,7 @@ namespace Labs.Grader.Commands;
 
 /// <summary>The command-line options that say how to read a class, for the commands that work on all students' submissions.</summary>
 /// <remarks>A class is read from a <i>download</i>, the submissions as exported from a platform such as Canvas, and an optional
-/// <i>roster</i>, the table of students. A command adds <see cref="All"/> to its options, and calls <see cref="Read"/> for the settings
-/// with which to import the download.</remarks>
+/// <i>roster</i>, the table of students.</remarks>
 internal sealed class ClassOptions
 {
     private readonly Option<string?> _roster = Inputs.Value(

@@ -47,8 +47,7 @@ internal sealed class CopiesCommand(CommandContext context)
         ComparedSubmission[] submissions =
         [
             .. Read(lab, Context.PathOf(parsed.GetRequiredValue(_class)), results, settings, skeletonHashes),
-            // Outside work is read without this class's roster and platform, and its names get its folder's name as a prefix. IsKnown marks
-            // it as a possible source of copies that is not itself under suspicion.
+            // IsKnown marks outside work as a possible source of copies that is not itself under suspicion.
             .. from folder in (parsed.GetValue(_against) ?? []).Select(given => Context.PathOf(given))
                let prefix = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)))
                from old in Read(lab, folder, results, settings with { Roster = Roster.None, Platform = null }, skeletonHashes)
