@@ -9,8 +9,7 @@ namespace Labs.Grader.Commands;
 /// the list with the file system. It looks only at names and modification times, and never at a source file's contents.</remarks>
 internal static class GraderBuildStamp
 {
-    /// <summary>The hidden command with which the launcher asks. <c>Program.cs</c> handles it before the command-line parser
-    /// runs.</summary>
+    /// <summary>The hidden command with which the launcher asks.</summary>
     public const string Verb = "is-built";
 
     private const string FileName = "labs.sources";

@@ -61,7 +61,7 @@ internal sealed class HuntCommand(CommandContext context)
         dialogue.Say($"Planting a bug in a copy of your code; your files stay as they are. To repeat this hunt, add --seed {Seeds.Format(seed)}.");
 
         // A new hunt avoids the lines that recent hunts changed. A hunt that is repeated with --seed avoids the same lines as the first
-        // time, so that it finds the same bug.
+        // time, so that it finds the same bug in the same code.
         var recentHunts = new LastHunts(Catalog, suite.Suite.Lab.Name);
         var avoidedLines = recentHunts.Avoided(parsed.GetValue(_seed));
         var hunt = Runner.Use(suite, choice, runner => Hunt.Plant(runner, scenarios, seed, avoidedLines), Context);

@@ -10,10 +10,9 @@ namespace Labs.Grader.Commands;
 /// <summary>Lets a command's output folder remember the options of the last run, so that an instructor who runs the command again needn't
 /// retype them, and can't change scores by leaving one out unnoticed.</summary>
 /// <remarks>
-/// <para>The options are in the folder's <c>options.csv</c>, with one row (a <see cref="StoredOption"/>) for each value. The column
-/// <c>option</c> holds the option's name, without leading dashes. The value is in the column <c>path</c>, relative to the folder, if it
-/// names a file or a folder, and otherwise in the column <c>value</c>. Arguments are stored as if they were options: for <c>labs batch</c>,
-/// the lab is <c>LAB</c>, and the download with the submissions is <c>DIR</c>.</para>
+/// <para>The options are in the folder's <c>options.csv</c>, with one row (a <see cref="StoredOption"/>) for each value. Arguments are
+/// stored as if they were options: for <c>labs batch</c>, the lab is <c>LAB</c>, and the download with the submissions is
+/// <c>DIR</c>.</para>
 /// <para>A command first calls <see cref="Complete"/>, or <see cref="TellDropped"/> if it uses the command line as typed, and later
 /// <see cref="Save"/>. Completing appends the remembered options to the command line and parses it again, so a stored value passes the same
 /// checks as a typed one. The file is read only once, when this object is created.</para>

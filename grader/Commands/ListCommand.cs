@@ -5,8 +5,8 @@ using Labs.Grader.Terminal;
 namespace Labs.Grader.Commands;
 
 /// <summary>Implements <c>labs list [LAB]</c>, which lists the labs, or one lab's parts and scenarios.</summary>
-/// <remarks>An instructor can drop a part of a lab by removing it from <c>lab.json</c>. Both lists leave out the scenarios of such parts,
-/// and the list for one lab ends with a note about them (see <see cref="DroppedParts"/>).</remarks>
+/// <remarks>An instructor can drop a part of a lab by removing it from <c>lab.json</c>. Both lists leave out the scenarios of such parts
+/// (see <see cref="DroppedParts"/>).</remarks>
 internal sealed class ListCommand(CommandContext context) : LabsCommand(context, "list", "Lists the labs, or the scenarios of one lab.")
 {
     private readonly Argument<string> _lab = Inputs.Lab(context, " (default: list the labs instead of scenarios)", isOptional: true);

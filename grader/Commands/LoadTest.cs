@@ -9,9 +9,9 @@ namespace Labs.Grader.Commands;
 
 /// <summary>Runs the load test of <c>labs run</c>, which tries a submission outside the simulator: its servers run as real processes, while
 /// clients send requests and faults are injected.</summary>
-/// <remarks><see cref="LoadRun"/> produces the load. This class has the clients' operations (the <i>history</i>) recorded in a file, prints
-/// the measurements, and then checks the history against the service's specification. A test fails if the history is illegal, or if the run
-/// itself fails, for example because operations stay unanswered. Every <c>int</c> that a method returns is an
+/// <remarks><see cref="LoadRun"/> produces the load, and the clients' operations (the <i>history</i>) are recorded in a file. This class
+/// prints the measurements, and then checks the history against the service's specification. A test fails if the history is illegal, or if
+/// the run itself fails, for example because operations stay unanswered. Every <c>int</c> that a method returns is an
 /// <see cref="ExitStatus"/>.</remarks>
 internal sealed class LoadTest(CommandContext context, LoadPlan plan)
 {

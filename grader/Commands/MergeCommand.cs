@@ -30,7 +30,7 @@ internal sealed class MergeCommand(CommandContext context)
         LabResult[] shards = [.. parsed.GetRequiredValue(_files).Select(file => Read(Context.PathOf(file)))];
         var merged = InputException.OnFormatError("the results can't be merged: ", () => ResultShards.Merge(shards));
         // A result stores evidence, such as a timeline, only for its first few bugs. A shard can't know which those are, and stores
-        // evidence for all its scenarios, so the surplus is removed here.
+        // evidence for later bugs too, so the surplus is removed here.
         var result = FailureEvidence.AfterMerge(merged);
         OutputFile.Write(path, stream => ResultFile.Write(stream, result));
         string points = LabResult.DescribePoints(result.Score, result.MaxScore, result.HiddenPoints);

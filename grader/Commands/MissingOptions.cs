@@ -12,8 +12,8 @@ namespace Labs.Grader.Commands;
 /// <para>Each <c>About...</c> method describes one problem and the options that would solve it. Those that return a nullable result also
 /// detect the problem, and return null if it is absent. <see cref="AnsweredCommand"/> prints all problems in one message, which ends with a
 /// corrected command line to paste. "The command" in the texts below means that line.</para>
-/// <para>The <i>roster</i> is the table of students. The <i>grade file</i> is a table exported from a learning platform such as Canvas, a
-/// copy of which gets the scores and is imported there again. Students are read from both.</para>
+/// <para>The <i>roster</i> is the table of students, and the <i>grade file</i> is a table of grades from a platform such as Canvas.
+/// Students are read from both.</para>
 /// </remarks>
 /// <param name="rows">All submissions of the class, with the course's rules applied. They are only needed to tell who was late.</param>
 internal sealed class MissingOptions(ImportSettings settings, CourseRules rules, Lazy<IReadOnlyList<GradedSubmission>> rows)

@@ -15,7 +15,7 @@ namespace Labs.Grader.Commands;
 /// another correct solution, and must pass. A <i>stub</i> skips the work of one part of the lab, and must lose the points for that work.
 /// The type <see cref="Mutant"/> represents all of these, even the correct solutions.</para>
 /// <para>This class selects the solutions, which <see cref="MutantBank"/> loads from the lab's files, and <see cref="MutantsRun"/> runs
-/// them. The exit status is 0 if the suite judges every selected solution as expected.</para>
+/// them.</para>
 /// </remarks>
 internal sealed class MutantsCommand(CommandContext context)
     : LabsCommand(context, "mutants", "Tests a suite: runs it on mutants, which are wrong solutions that it must detect.")
