@@ -6,7 +6,7 @@ namespace Labs.Runtime;
 /// <summary>Encodes the difference between two byte arrays, so that saving a large state writes only the bytes that have changed.</summary>
 /// <remarks>
 /// <para>When a log grows, only its length and its end change, so the patch is about as small as the new entry. Bytes are compared only at
-/// equal positions, so an insertion in the middle makes everything after it count as changed.</para>
+/// equal positions, so an insertion in the middle can make everything after it count as changed.</para>
 /// <para>A patch consists of the new length, then the position, length and bytes of each changed range, and finally -1. All numbers are
 /// 32-bit little-endian integers. This is part of the format on disk.</para>
 /// </remarks>

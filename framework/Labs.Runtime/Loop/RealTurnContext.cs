@@ -3,7 +3,7 @@ namespace Labs.Runtime;
 /// <summary>Makes a node's <c>await</c>s resume on the event loop, and detects code that blocks the loop's thread.</summary>
 /// <remarks>A <i>turn</i> is a node's code from one <c>await</c> to the next, and nothing may interrupt it. But when code completes a task,
 /// .NET runs the awaiting code inline if the context which that code captured is the current one. So, as in the simulator, each turn gets a
-/// new context object. Code that began to wait in an earlier turn is then always posted, and runs as a turn of its own.</remarks>
+/// new context object. Code that began to wait in an earlier turn is then posted, and runs as a turn of its own.</remarks>
 internal sealed class RealTurnContext : SynchronizationContext
 {
     // WAIT_TIMEOUT, the result of WaitHelper when the time is up.

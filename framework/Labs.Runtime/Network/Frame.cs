@@ -47,7 +47,6 @@ internal sealed record Frame(long Call, string Source, string Target, string Typ
 
         Payload.CopyTo(span[end..]);
         end += Payload.Length;
-        // The length comes first in the frame, but is only known now.
         BinaryPrimitives.WriteInt32LittleEndian(span, end - sizeof(int));
         output.Advance(end);
     }

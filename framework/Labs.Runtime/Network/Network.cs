@@ -89,7 +89,7 @@ internal sealed class Network : IDisposable
     /// <summary>Registers a lane with buffered messages for the next <see cref="Flush"/>.</summary>
     public void FlushLater(Lane lane) => _lanesToFlush.Add(lane);
 
-    /// <summary>Sends the buffered messages of all connections. The event loop calls this after each batch of work.</summary>
+    /// <summary>Sends the buffered messages of all connections.</summary>
     public void Flush()
     {
         foreach (var lane in _lanesToFlush)

@@ -26,7 +26,7 @@ internal sealed class Route(NodeHost host, int port)
     public void Send(Call call, string type, byte[] payload)
     {
         var frame = new Frame(++_lastCallNumber, call.Caller.Address, call.Target, type, payload);
-        // Send the request, or buffer it if there is no connection yet. Either fails if too much is already waiting.
+        // Both sending and buffering fail if too much is already waiting.
         if (!(_connection?.Send(frame) ?? _waiting.TryAdd(frame)))
         {
             call.Lose();
