@@ -3,7 +3,11 @@ using Microsoft.CodeAnalysis;
 
 namespace Labs.Analyzers;
 
-/// <summary>Describes a type of a compilation for the codec's rules, as reflection will describe it at run time.</summary>
+/// <summary>Implements <see cref="TypeView"/> with Roslyn's symbols, so that the codec's rules for serializable types can be applied at
+/// compile time.</summary>
+/// <remarks>At run time, the codec applies the same rules through reflection (<c>ReflectedType</c>). The two views must agree, or the
+/// compiler's warnings won't match what the codec refuses. So where Roslyn and reflection describe a type differently, this class imitates
+/// reflection. <c>CodecAgreementTests</c> compares the verdicts.</remarks>
 internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : TypeView
 {
     public override object Source => type;
@@ -19,6 +23,8 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
 
     public override string Namespace => type.ContainingNamespace is { IsGlobalNamespace: false } space ? space.ToDisplayString() : "";
 
+    // Roslyn gives no metadata name to an anonymous type or an array. An anonymous type gets the prefix of its compiled name, and an array
+    // gets its display text.
     public override string MetadataName =>
         type.IsAnonymousType ? "<>f__AnonymousType" : type.MetadataName is { Length: > 0 } name ? name : $"{type}";
 
@@ -26,7 +32,8 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
 
     public override int Rank => ((IArrayTypeSymbol)type).Rank;
 
-    // Another assembly hides the private method by which reflection knows a record struct.
+    // Roslyn's IsRecord misses a record struct from another assembly, and the private method by which reflection recognizes one
+    // (PrintMembers) is hidden there. So also look for a compiler-generated == operator.
     public override bool IsRecord => type.IsRecord
         || (type.IsValueType && type.GetMembers("op_Equality").Any(member => member.GetAttributes().Any(IsCompilerGenerated)));
 
@@ -54,18 +61,19 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
     public override IEnumerable<PropertyView> Properties =>
         from property in Members<IPropertySymbol>()
         where !property.IsIndexer
-        select new PropertyView(property, property.Name, View(property.Type), this, View(Origin(property)))
+        select new PropertyView(property, property.Name, View(property.Type), this, View(FirstDeclaringType(property)))
         {
             IsReadable = IsPublic(property.GetMethod),
             IsWritable = IsPublic(property.SetMethod),
             HasSetter = property.SetMethod is not null,
         };
 
-    // The compiler lists the field of a property, but not that of an event.
+    // Reflection sees the backing fields of both properties and events. Roslyn lists only those of properties, so add a private field for
+    // each event that has no hand-written accessors.
     public override IEnumerable<FieldView> Fields =>
         Members<IFieldSymbol>().Select(View).Concat(
-            Members<IEventSymbol>().Where(one => one is { IsAbstract: false, AddMethod.IsImplicitlyDeclared: true })
-                .Select(one => new FieldView(one, one.Name, "private")));
+            Members<IEventSymbol>().Where(member => member is { IsAbstract: false, AddMethod.IsImplicitlyDeclared: true })
+                .Select(member => new FieldView(member, member.Name, "private")));
 
     public override ConstraintView Constraints()
     {
@@ -85,7 +93,8 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
     public override TypeView With(IReadOnlyList<TypeView> arguments) =>
         View(TypeArguments.Construct((INamedTypeSymbol)type, [.. arguments.Select(argument => (ITypeSymbol)argument.Source)]));
 
-    // To the runtime, tuples with different names are the same type.
+    // Roslyn distinguishes (int A, int B) from (int X, int Y), but the runtime doesn't. So types are also equal if their definitions and
+    // their type arguments are.
     public override bool Equals(object? obj) => obj is SymbolType other
         && (SymbolEqualityComparer.Default.Equals(type, (ISymbol)other.Source)
             || (HasSameDefinition(other) && Arguments.SequenceEqual(other.Arguments)));
@@ -94,7 +103,8 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
 
     private static FieldView View(IFieldSymbol field)
     {
-        var shown = field.AssociatedSymbol ?? field;
+        // A backing field is presented as the property that the student wrote.
+        var sourceMember = field.AssociatedSymbol ?? field;
         string access = field.DeclaredAccessibility switch
         {
             Accessibility.Public => "public",
@@ -102,13 +112,14 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
             Accessibility.Internal => "internal",
             _ => "protected",
         };
-        return new FieldView(shown, shown.Name, access) { IsReadOnly = field.IsReadOnly };
+        return new FieldView(sourceMember, sourceMember.Name, access) { IsReadOnly = field.IsReadOnly };
     }
 
-    // To the runtime, an override with a narrower type is a new property.
-    private static ITypeSymbol Origin(IPropertySymbol property) =>
-        property.OverriddenProperty is { } first && SymbolEqualityComparer.Default.Equals(first.Type, property.Type)
-            ? Origin(first)
+    // Follows overrides up to the type that introduced the property. It stops at an override with a narrower (covariant) type, which the
+    // runtime treats as a new property.
+    private static ITypeSymbol FirstDeclaringType(IPropertySymbol property) =>
+        property.OverriddenProperty is { } overridden && SymbolEqualityComparer.Default.Equals(overridden.Type, property.Type)
+            ? FirstDeclaringType(overridden)
             : property.ContainingType;
 
     private static bool IsPublic(ISymbol? member) => member?.DeclaredAccessibility == Accessibility.Public;

@@ -2,10 +2,14 @@ using Microsoft.CodeAnalysis;
 
 namespace Labs.Analyzers;
 
-/// <summary>Reads and replaces the type arguments of types.</summary>
+/// <summary>Reads and substitutes the type arguments of Roslyn's type symbols, so that analyzers can work out the concrete types in generic
+/// code.</summary>
+/// <remarks>For <c>Outer&lt;int&gt;.Inner&lt;string&gt;</c>, Roslyn lists only <c>string</c> as an argument, and keeps <c>int</c> on the
+/// containing type. These methods use one flat list, as reflection does: <c>int</c>, <c>string</c>.</remarks>
 internal static class TypeArguments
 {
-    /// <summary>Returns the type arguments, those of an outer type first. An array has one: the type of its elements.</summary>
+    /// <summary>Returns the type arguments, with those of enclosing types first. An array's element type counts as its only
+    /// argument.</summary>
     public static IEnumerable<ITypeSymbol> Of(ITypeSymbol? type) => type switch
     {
         IArrayTypeSymbol array => [array.ElementType],
@@ -13,10 +17,13 @@ internal static class TypeArguments
         _ => [],
     };
 
+    /// <summary>Lists the type parameters that occur in a type at any depth, such as <c>T</c> in <c>List&lt;T[]&gt;</c>.</summary>
     public static IEnumerable<ITypeParameterSymbol> ParametersIn(ITypeSymbol type) =>
         type is ITypeParameterSymbol parameter ? [parameter] : Of(type).SelectMany(ParametersIn);
 
-    /// <summary>Replaces the type parameters in a type with the arguments that one use of a generic method or type gives them.</summary>
+    /// <summary>Replaces the type parameters in a type with the arguments from one use of a generic method or type.</summary>
+    /// <remarks>For example, <c>List&lt;T&gt;</c> inside <c>Send&lt;T&gt;</c> becomes <c>List&lt;int&gt;</c> for the use
+    /// <c>Send&lt;int&gt;</c>. A parameter for which the use has no argument stays in place.</remarks>
     public static ITypeSymbol Fill(ITypeSymbol type, ISymbol use, Compilation compilation)
     {
         switch (type)
@@ -26,28 +33,32 @@ internal static class TypeArguments
             case IArrayTypeSymbol array:
                 return compilation.CreateArrayTypeSymbol(Fill(array.ElementType, use, compilation), array.Rank);
             case INamedTypeSymbol named when ParametersIn(named).Any():
+                // For a nested type, fill the enclosing type first, and look the nested type up again in the result.
                 var definition = named.ContainingType is { } outer
                     ? Fill(outer, use, compilation).GetTypeMembers(named.Name, named.Arity).FirstOrDefault() ?? named.OriginalDefinition
                     : named.OriginalDefinition;
-                ITypeSymbol[] arguments = [.. named.TypeArguments.Select(one => Fill(one, use, compilation))];
+                ITypeSymbol[] arguments = [.. named.TypeArguments.Select(argument => Fill(argument, use, compilation))];
                 return named.Arity == 0 ? definition : definition.Construct(arguments);
             default:
                 return type;
         }
     }
 
-    /// <summary>Gives a declared type its type arguments, those of an outer type first.</summary>
+    /// <summary>Constructs a type from its generic definition and a flat list of arguments, in the order of <see cref="Of"/>.</summary>
     public static INamedTypeSymbol Construct(INamedTypeSymbol type, ITypeSymbol[] arguments)
     {
-        int ofOuter = arguments.Length - type.Arity;
-        if (ofOuter > 0)
-            type = Construct(type.ContainingType, [.. arguments.Take(ofOuter)]).GetTypeMembers(type.Name, type.Arity)[0];
-        return type.Arity == 0 ? type : type.Construct([.. arguments.Skip(ofOuter)]);
+        int outerArgumentCount = arguments.Length - type.Arity;
+        if (outerArgumentCount > 0)
+            type = Construct(type.ContainingType, [.. arguments.Take(outerArgumentCount)]).GetTypeMembers(type.Name, type.Arity)[0];
+        return type.Arity == 0 ? type : type.Construct([.. arguments.Skip(outerArgumentCount)]);
     }
 
-    /// <summary>Returns the declaration that a use of a method or a type refers to.</summary>
+    /// <summary>Returns the declaration that a use of a method or a type refers to, without the use's type arguments.</summary>
+    /// <remarks>An extension method that is called as <c>x.M()</c> has a separate, <i>reduced</i> symbol, which is mapped back to the
+    /// static method.</remarks>
     public static ISymbol Declaration(ISymbol use) => ((use as IMethodSymbol)?.ReducedFrom ?? use).OriginalDefinition;
 
+    // The parameter may belong to the used method or type, or to a type around it, so search outwards. Returns null if none declares it.
     private static ITypeSymbol? ArgumentOf(ITypeParameterSymbol parameter, ISymbol? use)
     {
         while (use is not null && !SymbolEqualityComparer.Default.Equals(Declaration(use), Declaration(parameter.ContainingSymbol)))

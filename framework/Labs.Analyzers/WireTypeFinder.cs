@@ -4,10 +4,15 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Analyzers;
 
-/// <summary>Finds the types that a compilation will hand to the codec, also through its own generic helpers.</summary>
+/// <summary>Finds the types that a student's code will pass to the codec for serialization, so that they can be checked at compile
+/// time.</summary>
+/// <remarks>Most are the type arguments of the framework's generic methods, such as <c>State</c> in
+/// <c>persister.Save&lt;State&gt;(...)</c>. If such a call is inside the student's own generic code, <see cref="Uses"/> works out the
+/// concrete types. Types that the compiler can't resolve are left out. The framework's types and methods are named by strings here, so
+/// renaming one silently stops the search for it.</remarks>
 internal sealed class WireTypeFinder(Compilation compilation, CancellationToken cancel)
 {
-    // This only bounds the walk through nested type arguments.
+    // Bounds the recursion of IsUnknown. Type arguments that are nested more deeply are assumed to be known.
     private const int DepthMax = 8;
 
     private readonly DeclaredTypes _declared = new();
@@ -16,8 +21,9 @@ internal sealed class WireTypeFinder(Compilation compilation, CancellationToken 
     /// <summary>Finds the requests that are declared, sent or handled, in this order.</summary>
     public IEnumerable<TypeUse> Requests()
     {
-        // A call sends the object's actual type. So a base type says nothing about what is sent, unless a handler is registered for it.
-        var declaredOrSent = DeclaredRequests().Concat(SentRequests()).Where(request => IsExactType(request.Type));
+        // A call sends the object's run-time type, so a base type says nothing about what is sent, and is skipped. But a handler is
+        // registered for exactly the type that it names, so that type is always checked.
+        var declaredOrSent = DeclaredRequests().Concat(SentRequests()).Where(request => IsConcreteLeafType(request.Type));
         return WithoutUnknown(declaredOrSent).Concat(TypesPassedTo("Labs.Framework.INode", "Handle"));
     }
 
@@ -27,7 +33,8 @@ internal sealed class WireTypeFinder(Compilation compilation, CancellationToken 
 
     public IEnumerable<TypeUse> CodecValues() => TypesPassedTo("Labs.Framework.LabCodec");
 
-    /// <summary>Whether a type contains a name that the compiler doesn't know, and so has already reported.</summary>
+    /// <summary>Whether a type or one of its type arguments is a name that the compiler can't resolve, and so has already
+    /// reported.</summary>
     public static bool IsUnknown(ITypeSymbol type, int depth = 0) =>
         type.TypeKind == TypeKind.Error || (depth < DepthMax && TypeArguments.Of(type).Any(argument => IsUnknown(argument, depth + 1)));
 
@@ -36,6 +43,7 @@ internal sealed class WireTypeFinder(Compilation compilation, CancellationToken 
         where !type.IsGenericType && new SymbolType(type, _declared).As(TypeCheck.RequestId) is not null
         select ((ITypeSymbol)type, type.Locations[0]);
 
+    // The type argument of CallAsync is the reply's type, so the request's type must be taken from the argument expression.
     private IEnumerable<(ITypeSymbol Type, Location Place)> SentRequests() =>
         from call in _uses.OfGenericMethods("Labs.Framework.IPeer")
         let request = RequestTypeIn(call.Name)
@@ -43,7 +51,8 @@ internal sealed class WireTypeFinder(Compilation compilation, CancellationToken 
         from instantiation in _uses.Instantiations(request, call.Name)
         select instantiation;
 
-    // Returns the type of the request in a call such as peer.CallAsync(request, timeout); null if that argument is not a request.
+    // Returns the type of the request in a call such as peer.CallAsync(request, timeout); null if that argument is not a request. A type
+    // parameter is accepted too, because the caller substitutes concrete types for it.
     private ITypeSymbol? RequestTypeIn(SimpleNameSyntax method)
     {
         var call = method.Parent as InvocationExpressionSyntax ?? method.Parent?.Parent as InvocationExpressionSyntax;
@@ -53,9 +62,10 @@ internal sealed class WireTypeFinder(Compilation compilation, CancellationToken 
         return type is ITypeParameterSymbol || type?.AllInterfaces.Any(contract => contract.Name == "IRequest") == true ? type : null;
     }
 
-    private bool IsExactType(ITypeSymbol type) => type is INamedTypeSymbol { IsAbstract: false } && !_declared.DerivedFrom(type).Any();
+    private bool IsConcreteLeafType(ITypeSymbol type) =>
+        type is INamedTypeSymbol { IsAbstract: false } && !_declared.DerivedFrom(type).Any();
 
-    // Finds the first type argument of each call of the owner's generic methods, such as State in persister.Save<State>(...).
+    // Finds the first type argument of each use of the owner type's generic methods. A null method means all of them.
     private IEnumerable<TypeUse> TypesPassedTo(string owner, string? method = null) => WithoutUnknown(
         from call in _uses.OfGenericMethods(owner)
         where method is null || call.Method.Name == method
@@ -65,13 +75,14 @@ internal sealed class WireTypeFinder(Compilation compilation, CancellationToken 
     private IEnumerable<TypeUse> WithoutUnknown(IEnumerable<(ITypeSymbol Type, Location Place)> uses) =>
         uses.Where(use => !IsUnknown(use.Type)).Select(use => new TypeUse(new SymbolType(use.Type, _declared), use.Place));
 
-    // A link sends each kind of an abstract record as a separate type of message.
+    // A FIFO link sends each kind (concrete derived record) of an abstract record as a separate message type, so add the kinds. Problems in
+    // finding them are ignored here, because the check of the abstract record reports them.
     private static IEnumerable<TypeUse> WithKinds(TypeUse message) => message.Type is { IsRecord: true, IsAbstract: true }
         ? RecordKind.Of(message.Type, (_, _) => { }).Select(kind => new TypeUse(kind.Type, message.Place)).Prepend(message)
         : [message];
 }
 
-/// <summary>A type in the form that the codec's rules take, with a place where the source declares or uses it.</summary>
+/// <summary>A type that will reach the codec, with a place where the source declares or uses it.</summary>
 internal sealed class TypeUse(TypeView type, Location place)
 {
     public TypeView Type => type;

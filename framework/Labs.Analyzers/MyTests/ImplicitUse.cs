@@ -4,11 +4,14 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Analyzers;
 
-/// <summary>Says which members can be used by code that doesn't name them.</summary>
+/// <summary>Recognizes the members that can run, or be read, although no code names them.</summary>
+/// <remarks><see cref="UsedCode"/> finds the code that a student's tests need by following names. That alone would miss, for example, the
+/// <c>GetEnumerator</c> behind a <c>foreach</c>, an override of <c>ToString</c>, or a property that only a serializer reads. In doubt,
+/// answer true: the grader removes code that seems unused, and a build lets such code call banned APIs.</remarks>
 internal static class ImplicitUse
 {
-    // The compiler looks for these names, for example in a foreach, an await, a pattern or a query.
-    private static readonly HashSet<string> Patterns = new(StringComparer.Ordinal)
+    // The compiler calls members with these names by convention, for example in a foreach, an await, a pattern or a query.
+    private static readonly HashSet<string> NamesCalledByCompiler = new(StringComparer.Ordinal)
     {
         "GetEnumerator", "GetAsyncEnumerator", "MoveNext", "MoveNextAsync", "Current", "GetAwaiter", "IsCompleted", "GetResult",
         "Deconstruct", "Add", "Dispose", "DisposeAsync", "Length", "Count", "Slice", "Equals", "PrintMembers", "AppendLiteral",
@@ -16,34 +19,39 @@ internal static class ImplicitUse
         "ThenBy", "ThenByDescending",
     };
 
-    /// <summary>Whether code that uses a type may thereby use this member of it.</summary>
+    /// <summary>Whether a member must count as used as soon as its containing type is used.</summary>
     public static bool IsPossible(MemberDeclarationSyntax member)
     {
         var modifiers = member.Modifiers;
-        if (modifiers.Any(word => word.Kind() is SyntaxKind.OverrideKeyword or SyntaxKind.VirtualKeyword or SyntaxKind.AbstractKeyword))
+        if (modifiers.Any(token => token.Kind() is SyntaxKind.OverrideKeyword or SyntaxKind.VirtualKeyword or SyntaxKind.AbstractKeyword))
             return true;
-        bool isSerialized = modifiers.Any(SyntaxKind.PublicKeyword) && !modifiers.Any(SyntaxKind.StaticKeyword);
+        bool mayBeSerialized = modifiers.Any(SyntaxKind.PublicKeyword) && !modifiers.Any(SyntaxKind.StaticKeyword);
         return member switch
         {
             BaseTypeDeclarationSyntax or DelegateDeclarationSyntax => false,
-            MethodDeclarationSyntax method => IsPattern(method.Identifier),
-            PropertyDeclarationSyntax property => isSerialized || IsPattern(property.Identifier) || RunsCode(property.Initializer),
-            FieldDeclarationSyntax field => isSerialized || field.Declaration.Variables.Any(variable => RunsCode(variable.Initializer)),
+            MethodDeclarationSyntax method => IsCalledByCompiler(method.Identifier),
+            PropertyDeclarationSyntax property =>
+                mayBeSerialized || IsCalledByCompiler(property.Identifier) || RunsCode(property.Initializer),
+            FieldDeclarationSyntax field =>
+                mayBeSerialized || field.Declaration.Variables.Any(variable => RunsCode(variable.Initializer)),
+            // Constructors, operators, indexers and the like.
             _ => true,
         };
     }
 
-    /// <summary>Whether code can call an extension method without naming the method or its class.</summary>
+    /// <summary>Whether a method is an extension that the compiler may call, such as <c>Deconstruct</c>, although not even its class is
+    /// named.</summary>
     public static bool IsPossibleEverywhere(MethodDeclarationSyntax method)
     {
         bool hasReceiver = method.ParameterList.Parameters.Any(parameter => parameter.Modifiers.Any(SyntaxKind.ThisKeyword));
         bool isInExtensionBlock = method.Parent is TypeDeclarationSyntax { Keyword.Text: "extension" };
-        return IsPattern(method.Identifier) && (hasReceiver || isInExtensionBlock);
+        return IsCalledByCompiler(method.Identifier) && (hasReceiver || isInExtensionBlock);
     }
 
-    private static bool IsPattern(SyntaxToken name) => Patterns.Contains(name.ValueText);
+    private static bool IsCalledByCompiler(SyntaxToken name) => NamesCalledByCompiler.Contains(name.ValueText);
 
-    // A field that [SetUp] fills usually begins as null!.
+    // An initializer runs when its object or class is initialized, even if nothing reads the member. A literal doesn't count as code. Nor
+    // does null!, the usual initial value of a field that a [SetUp] method fills.
     private static bool RunsCode(EqualsValueClauseSyntax? initializer) =>
         initializer?.Value is not (null or LiteralExpressionSyntax or PostfixUnaryExpressionSyntax { Operand: LiteralExpressionSyntax });
 }

@@ -3,34 +3,45 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Analyzers;
 
-/// <summary>The code in <c>my-tests</c>, divided into that of scenarios and that of plain tests.</summary>
-/// <remarks>The scenarios and all that they use are <i>simulated</i>. In a folder without plain tests, all code is. A build and the grader
-/// both ask this class. The grader compiles only the simulated code, so nothing that a plain test needs can break that
-/// compilation.</remarks>
+/// <summary>Decides which code in a student's own test project, <c>my-tests</c>, belongs to scenarios, and which to plain NUnit
+/// tests.</summary>
+/// <remarks>
+/// <para>Scenarios run in the simulator, so they must not use banned APIs such as threads or the real clock. Plain tests may use anything.
+/// Both can share a file or even a class, so the code is divided by reachability: the scenarios and every declaration that they use are
+/// <i>simulated</i>. If there are no plain tests, all code is simulated.</para>
+/// <para>The student's build and the grader both use this class, so that they divide the code alike. The grader compiles only the simulated
+/// code, so nothing that only a plain test needs can break that compilation.</para>
+/// </remarks>
 internal sealed class MyTestsCode
 {
-    private const string Suffix = ".MyTests";
+    // The assembly of my-tests is named after the submission's assembly, plus this suffix.
+    private const string AssemblySuffix = ".MyTests";
 
-    private readonly Lazy<UsedCode> _ofScenarios;
-    private readonly Lazy<UsedCode> _ofPlainTests;
+    private readonly Lazy<UsedCode> _usedByScenarios;
+    private readonly Lazy<UsedCode> _usedByPlainTests;
 
     public MyTestsCode(Compilation compilation, CancellationToken cancel)
     {
         Compilation = compilation;
         Submission = compilation.SourceModule.ReferencedAssemblySymbols
-            .FirstOrDefault(one => one.Name + Suffix == compilation.AssemblyName);
+            .FirstOrDefault(assembly => assembly.Name + AssemblySuffix == compilation.AssemblyName);
         var reference = Submission is null ? null : compilation.GetMetadataReference(Submission);
         WithoutSubmission = reference is null ? compilation : compilation.RemoveReferences(reference);
 
         var nodes = compilation.SyntaxTrees.SelectMany(tree => tree.GetRoot(cancel).DescendantNodes()).ToList();
+        // Maps each kind of attribute to the declarations that carry it. An attribute's parent is only its [...] list.
         var attributes = nodes.OfType<AttributeSyntax>()
             .ToLookup(attribute => KindOf(attribute, cancel), attribute => attribute.Parent!.Parent!);
-        var tests = attributes[AttributeKind.OfNUnit].Except(attributes[AttributeKind.Scenario]).OfType<MethodDeclarationSyntax>().ToList();
-        var alwaysRun = nodes.OfType<MethodDeclarationSyntax>().Where(ImplicitUse.IsPossibleEverywhere)
+        var plainTests = attributes[AttributeKind.OfNUnit].Except(attributes[AttributeKind.Scenario])
+            .OfType<MethodDeclarationSyntax>().ToList();
+        // These methods can run without anything naming them or their class, so they count as used by the scenarios.
+        var alwaysUsed = nodes.OfType<MethodDeclarationSyntax>().Where(ImplicitUse.IsPossibleEverywhere)
             .Concat(attributes[AttributeKind.ModuleInitializer]);
-        HasPlainTests = tests.Count > 0;
-        _ofScenarios = new(() => new UsedCode(WithoutSubmission, attributes[AttributeKind.Scenario].Concat(alwaysRun), cancel));
-        _ofPlainTests = new(() => new UsedCode(compilation, tests, cancel));
+        HasPlainTests = plainTests.Count > 0;
+        // Where the student and the lab have a type of the same name, a scenario means the lab's. So resolve its names without the
+        // submission.
+        _usedByScenarios = new(() => new UsedCode(WithoutSubmission, attributes[AttributeKind.Scenario].Concat(alwaysUsed), cancel));
+        _usedByPlainTests = new(() => new UsedCode(compilation, plainTests, cancel));
     }
 
     private enum AttributeKind
@@ -43,28 +54,31 @@ internal sealed class MyTestsCode
 
     public Compilation Compilation { get; }
 
-    /// <summary>The student's classes; null if the compilation doesn't refer to them.</summary>
+    /// <summary>The assembly of the student's solution; null if the compilation doesn't refer to it.</summary>
     public IAssemblySymbol? Submission { get; }
 
+    /// <summary>The same sources without the reference to the submission, so that no type of the student shadows another type.</summary>
     public Compilation WithoutSubmission { get; }
 
-    /// <summary>Whether a method is not a scenario, and has an attribute of NUnit, such as <c>[TestCase]</c> or <c>[SetUp]</c>.</summary>
+    /// <summary>Whether any method other than a scenario has an NUnit attribute, such as <c>[TestCase]</c> or <c>[SetUp]</c>.</summary>
     public bool HasPlainTests { get; }
 
-    /// <summary>Whether a compilation is that of a folder <c>my-tests</c>.</summary>
-    public static bool IsIn(Compilation compilation) => compilation.AssemblyName?.EndsWith(Suffix, StringComparison.Ordinal) == true;
+    /// <summary>Whether a compilation is that of a <c>my-tests</c> project.</summary>
+    public static bool IsIn(Compilation compilation) =>
+        compilation.AssemblyName?.EndsWith(AssemblySuffix, StringComparison.Ordinal) == true;
 
-    /// <summary>Whether a node is part of the simulated code. Only that code is bound by the bans, and compiled by the grader.</summary>
-    public bool IsSimulated(SyntaxNode node) => !HasPlainTests || _ofScenarios.Value.Contains(node);
+    /// <summary>Whether a syntax node is part of the simulated code.</summary>
+    public bool IsSimulated(SyntaxNode node) => !HasPlainTests || _usedByScenarios.Value.Contains(node);
 
-    /// <summary>Whether a plain test uses the code of a node, and no scenario does.</summary>
-    public bool IsOnlyForPlainTests(SyntaxNode node) => !IsSimulated(node) && _ofPlainTests.Value.Contains(node);
+    /// <summary>Whether a plain test uses the code at a syntax node, and no scenario does. This is false for code that nothing
+    /// uses.</summary>
+    public bool IsOnlyForPlainTests(SyntaxNode node) => !IsSimulated(node) && _usedByPlainTests.Value.Contains(node);
 
     private AttributeKind KindOf(AttributeSyntax attribute, CancellationToken cancel)
     {
         var type = WithoutSubmission.GetSemanticModel(attribute.SyntaxTree).GetTypeInfo(attribute, cancel).Type;
         if (type is null or IErrorTypeSymbol)
-            return KindOfUnknown(attribute);
+            return GuessKind(attribute);
         for (; type is not null; type = type.BaseType)
         {
             switch (type.ToDisplayString())
@@ -81,8 +95,10 @@ internal sealed class MyTestsCode
         return AttributeKind.Other;
     }
 
-    // A misspelled scenario must get its error, and not be left out. And the grader doesn't know a project file's usings, such as NUnit's.
-    private static AttributeKind KindOfUnknown(AttributeSyntax attribute)
+    // Classifies an attribute that doesn't resolve. An argument "Part = ..." suggests a misspelled [Scenario], which must get its compile
+    // error instead of being left out silently. NUnit's attributes are recognized by name, because their using directive may come from the
+    // project file, which the grader doesn't read.
+    private static AttributeKind GuessKind(AttributeSyntax attribute)
     {
         if (attribute.ArgumentList?.Arguments.Any(argument => argument.NameEquals?.Name.Identifier.ValueText == "Part") == true)
             return AttributeKind.Scenario;

@@ -5,13 +5,19 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Labs.Analyzers;
 
-/// <summary>The files of <c>my-tests</c>: those that the compiler was given, and those that it must get as copies.</summary>
+/// <summary>Holds the source files of a student's test project, <c>my-tests</c>, and makes the copies that the compiler gets in their
+/// place.</summary>
+/// <remarks><see cref="MyTestsGenerator"/> must rewrite some names in these files, but a source generator can only add files. So the build
+/// withholds most files from the compiler and passes them as additional files, and the generator adds edited copies. A file that another
+/// source generator must see is <i>given</i> to the compiler as it is. It is among the additional files too, but must not be
+/// copied.</remarks>
 internal sealed class MyTestsFiles
 {
-    // The identifiers of the algorithms in #pragma checksum.
+    // The GUIDs by which #pragma checksum identifies the hash algorithms.
     private const string Sha1 = "ff1816ec-aa5e-4d10-87f7-6f4963833460";
     private const string Sha256 = "8829d00f-11b8-4213-878b-770e8597ac16";
 
+    // The files that were withheld from the compiler.
     private readonly List<SyntaxTree> _originals;
     private readonly CancellationToken _cancel;
 
@@ -27,13 +33,14 @@ internal sealed class MyTestsFiles
     /// <summary>The compilation with only the files that are compiled as they are.</summary>
     public Compilation Given { get; }
 
-    /// <summary>The compilation with all files.</summary>
+    /// <summary>The compilation with all files, as the student wrote them.</summary>
     public Compilation Whole { get; }
 
-    /// <summary>Copies each file that <see cref="Given"/> lacks. Errors, stack traces and breakpoints refer to the original.</summary>
-    /// <param name="textOf">Returns the text for a file of <see cref="Whole"/>. It must move no code to another line.</param>
+    /// <summary>Copies each file that <see cref="Given"/> lacks. Errors, stack traces and breakpoints still refer to the
+    /// original.</summary>
+    /// <param name="textOf">Returns the edited text for a file of <see cref="Whole"/>. It must not move any code to another line.</param>
     public List<SourceText> Copies(Func<SyntaxTree, SourceText> textOf) =>
-        [.. _originals.Select(file => SourceText.From(HeadOf(file) + textOf(file), Encoding.UTF8))];
+        [.. _originals.Select(file => SourceText.From(HeaderOf(file) + textOf(file), Encoding.UTF8))];
 
     private static SyntaxTree Parse(AdditionalText file, ParseOptions options, CancellationToken cancel)
     {
@@ -41,8 +48,9 @@ internal sealed class MyTestsFiles
         return CSharpSyntaxTree.ParseText(text, (CSharpParseOptions)options, file.Path, cancel);
     }
 
-    // Returns the directives that make a copy stand for its original. A debugger compares the checksum with that of the file in the editor.
-    private string HeadOf(SyntaxTree file)
+    // Returns the directives that make a copy stand in for its original. #line maps positions back to the original, and a debugger compares
+    // the checksum with that of the file in the editor. #nullable is needed because generated code ignores the project's setting.
+    private string HeaderOf(SyntaxTree file)
     {
         var text = file.GetText(_cancel);
         string algorithm = text.ChecksumAlgorithm == SourceHashAlgorithm.Sha1 ? Sha1 : Sha256;

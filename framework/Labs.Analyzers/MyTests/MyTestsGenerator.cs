@@ -2,13 +2,16 @@ using Microsoft.CodeAnalysis;
 
 namespace Labs.Analyzers;
 
-/// <summary>Gives the compiler the files of <c>my-tests</c>, with the meanings that <see cref="MyTestsNames"/> has chosen.</summary>
+/// <summary>Rewrites a student's own tests (<c>my-tests</c>) during the build, so that the student's classes can't shadow the types that a
+/// scenario needs.</summary>
 /// <remarks>
-/// <para>For example, a student has a class <c>Cluster</c>, as <c>Labs.Testing</c> does. Plain tests need the student's classes, whose
-/// namespace encloses that of the tests. So the student's class would shadow the other one from a scenario, and C# has no references for
-/// single files. This generator therefore writes <c>Labs.Testing.Cluster</c> there.</para>
-/// <para>A generator can't change a source, so <c>Suites.targets</c> passes the sources as additional files, and this generator adds
-/// changed copies. A file that another generator must see is compiled as it is, so it is only checked.</para>
+/// <para>For example, a student has a class <c>Cluster</c>, and so does <c>Labs.Testing</c>. The student's namespace encloses that of the
+/// tests, so the name <c>Cluster</c> would mean the student's class, even in a scenario. Plain NUnit tests need the student's classes, and
+/// C# can't limit an assembly reference to some files. So this generator writes <c>Labs.Testing.Cluster</c> in the scenario.
+/// <see cref="MyTestsNames"/> chooses the names to rewrite.</para>
+/// <para>A generator can't change a source file. So <c>Suites.targets</c> passes the sources as additional files, and this generator adds
+/// edited copies. However, generators don't see each other's output. A file with <c>[GeneratedRegex]</c> or <c>[JsonSerializable]</c> is
+/// therefore <i>given</i> to the compiler as it is, and is only checked here.</para>
 /// </remarks>
 [Generator(LanguageNames.CSharp)]
 internal sealed class MyTestsGenerator : IIncrementalGenerator
@@ -41,7 +44,7 @@ internal sealed class MyTestsGenerator : IIncrementalGenerator
             output.ReportDiagnostic(error);
     }
 
-    // In a file that is compiled as it is, only the student can write a name in full.
+    // A file that is compiled as it is can't be rewritten, so ask the student to write each shadowed name in simulated code in full.
     private static IEnumerable<Diagnostic> ErrorsInGivenFiles(MyTestsFiles files, MyTestsCode code, MyTestsNames names) =>
         files.Given.SyntaxTrees.SelectMany(names.QualifiedIn)
             .Where(name => code.IsSimulated(name.Syntax))

@@ -4,7 +4,10 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Labs.Analyzers;
 
-/// <summary>Lifts the bans for the code in <c>my-tests</c> that no scenario uses.</summary>
+/// <summary>Allows banned APIs, such as threads or the real clock, in the parts of a student's own tests (<c>my-tests</c>) that no scenario
+/// uses.</summary>
+/// <remarks>The analyzer for banned APIs reports RS0030 throughout the project. But the bans only serve to keep a simulation repeatable,
+/// and a plain NUnit test runs outside the simulator.</remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class PlainTestSuppressor : DiagnosticSuppressor
 {
@@ -17,11 +20,11 @@ internal sealed class PlainTestSuppressor : DiagnosticSuppressor
         if (!MyTestsCode.IsIn(context.Compilation))
             return;
         var code = new MyTestsCode(context.Compilation, context.CancellationToken);
-        foreach (var ban in context.ReportedDiagnostics)
+        foreach (var violation in context.ReportedDiagnostics)
         {
-            var root = ban.Location.SourceTree?.GetRoot(context.CancellationToken);
-            if (root?.FindToken(ban.Location.SourceSpan.Start).Parent is { } node && !code.IsSimulated(node))
-                context.ReportSuppression(Suppression.Create(NotSimulated, ban));
+            var root = violation.Location.SourceTree?.GetRoot(context.CancellationToken);
+            if (root?.FindToken(violation.Location.SourceSpan.Start).Parent is { } node && !code.IsSimulated(node))
+                context.ReportSuppression(Suppression.Create(NotSimulated, violation));
         }
     }
 }

@@ -5,42 +5,51 @@ using Microsoft.CodeAnalysis.Text;
 
 namespace Labs.Analyzers;
 
-/// <summary>A use of a name in <c>my-tests</c>, at which a type or an extension method of the student shadows another one.</summary>
-/// <param name="shadowed">What the name means without the student's classes.</param>
-/// <param name="shadowing">What it means with them.</param>
+/// <summary>One use of a name in a student's own tests (<c>my-tests</c>) at which the student's solution shadows another type or extension
+/// method.</summary>
+/// <remarks>For example, a student's class <c>Cluster</c> shadows <c>Labs.Testing.Cluster</c>, which a scenario needs. Such uses are found
+/// by resolving a name twice, with and without the reference to the submission, and comparing the results.</remarks>
+/// <param name="shadowed">What the name means without the submission.</param>
+/// <param name="shadowing">What the name means with the submission.</param>
 internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, ISymbol shadowing)
 {
     public SimpleNameSyntax Syntax => syntax;
 
     public string Text => syntax.Identifier.ValueText;
 
+    /// <summary>Finds all shadowed names, in scenarios and in plain NUnit tests alike.</summary>
     public static IEnumerable<ShadowedName> In(MyTestsCode code, CancellationToken cancel)
     {
         if (code.Submission is not { } submission)
             return [];
+        // Only a name that the submission declares can shadow anything, so no other name needs to be resolved.
         var extensions = new DeclaredTypes().In(submission).SelectMany(type => type.GetMembers().OfType<IMethodSymbol>())
             .Where(method => method.IsExtensionMethod).Select(method => method.Name);
-        var declared = new HashSet<string>([.. submission.TypeNames, .. submission.NamespaceNames, .. extensions], StringComparer.Ordinal);
+        var submissionNames =
+            new HashSet<string>([.. submission.TypeNames, .. submission.NamespaceNames, .. extensions], StringComparer.Ordinal);
         return
             from tree in code.Compilation.SyntaxTrees
-            let withClasses = code.Compilation.GetSemanticModel(tree)
-            let withoutClasses = code.WithoutSubmission.GetSemanticModel(tree)
+            let withSubmission = code.Compilation.GetSemanticModel(tree)
+            let withoutSubmission = code.WithoutSubmission.GetSemanticModel(tree)
             from name in tree.GetRoot(cancel).DescendantNodes().OfType<SimpleNameSyntax>()
-            where declared.Contains(name.Identifier.ValueText)
-            let shadowed = withoutClasses.GetSymbolInfo(name, cancel).Symbol
+            where submissionNames.Contains(name.Identifier.ValueText)
+            let shadowed = withoutSubmission.GetSymbolInfo(name, cancel).Symbol
             where CanBeShadowed(name, shadowed)
-            let shadowing = OtherMeaning(withClasses.GetSymbolInfo(name, cancel), shadowed)
+            let shadowing = OtherMeaning(withSubmission.GetSymbolInfo(name, cancel), shadowed)
             where shadowing is not null
             select new ShadowedName(name, shadowed, shadowing);
     }
 
-    /// <summary>Returns the changes that make the name mean what is shadowed. They move no code to another line.</summary>
+    /// <summary>Returns the edits that make the name refer to the shadowed symbol, by writing it in full.</summary>
+    /// <remarks>The edits must not move code to another line, because errors and breakpoints are mapped to the original file by line
+    /// number.</remarks>
     public IEnumerable<TextChange> Qualify()
     {
         if (shadowed is INamedTypeSymbol type)
             return [new TextChange(syntax.Identifier.Span, FullName(type))];
 
-        // list.Pick(random) becomes Labs.Extensions.Pick(list, random).
+        // Turn an extension call into a static call: list.Pick(random) becomes Labs.Extensions.Pick(list, random). The casts are safe
+        // because of CanBeShadowed.
         var access = (MemberAccessExpressionSyntax)syntax.Parent!;
         var arguments = ((InvocationExpressionSyntax)access.Parent!).ArgumentList;
         return
@@ -52,9 +61,12 @@ internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, IS
         ];
     }
 
+    /// <summary>Creates a diagnostic whose message gets the name as {0}, the shadowed symbol as {1}, and the student's symbol as
+    /// {2}.</summary>
     public Diagnostic Report(DiagnosticDescriptor rule, Location place) =>
         Diagnostic.Create(rule, place, Text, NameOf(shadowed), NameOf(shadowing));
 
+    // Accepts only what Qualify can rewrite: an unqualified type name, or an extension method that is called as receiver.Method(...).
     private static bool CanBeShadowed(SimpleNameSyntax name, ISymbol? meaning) => meaning switch
     {
         INamedTypeSymbol => !IsQualified(name),
@@ -62,11 +74,13 @@ internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, IS
         _ => false,
     };
 
-    // After ?., a call has no receiver that could become an argument.
+    // A call after ?. is excluded, because it has no receiver expression that could become the first argument.
     private static bool IsPlainCall(SimpleNameSyntax name) =>
         name.Parent is MemberAccessExpressionSyntax { Parent: InvocationExpressionSyntax } access
         && !access.GetFirstToken().GetPreviousToken().Parent.IsKind(SyntaxKind.ConditionalAccessExpression);
 
+    // Whether the name follows a dot, or is part of alias::Name. The left side of "Name =", as in a using alias, is excluded in this way
+    // too.
     private static bool IsQualified(SimpleNameSyntax name) => name.Parent switch
     {
         QualifiedNameSyntax qualified => qualified.Right == name,
@@ -74,19 +88,22 @@ internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, IS
         var parent => parent is AliasQualifiedNameSyntax or NameEqualsSyntax,
     };
 
-    // An ambiguous name has only candidates.
+    // Returns a meaning that differs from the shadowed one; null if there is none. An ambiguous name has no symbol, only candidates.
+    // Symbols are compared by name, because they come from two compilations.
     private static ISymbol? OtherMeaning(SymbolInfo found, ISymbol shadowed) =>
         found.CandidateSymbols.Prepend(found.Symbol).FirstOrDefault(symbol => symbol is not null && NameOf(symbol) != NameOf(shadowed));
 
     private static string NameOf(ISymbol symbol) =>
         symbol is IMethodSymbol ? $"{NameOf(symbol.ContainingType)}.{symbol.Name}" : symbol.OriginalDefinition.ToDisplayString();
 
-    // In an interpolated string, the colons of global:: would begin a format. So only a type without a namespace gets them.
+    // In an interpolated string, the colons of global:: would start a format specifier. So only a type without a namespace gets that
+    // prefix.
     private string FullName(INamedTypeSymbol type)
     {
         var format = SymbolDisplayFormat.FullyQualifiedFormat;
         if (!type.ContainingNamespace.IsGlobalNamespace)
             format = format.WithGlobalNamespaceStyle(SymbolDisplayGlobalNamespaceStyle.Omitted);
+        // A generic name keeps the type arguments that the student wrote.
         if (syntax.IsKind(SyntaxKind.GenericName))
             format = format.WithGenericsOptions(SymbolDisplayGenericsOptions.None);
         return type.ToDisplayString(format);

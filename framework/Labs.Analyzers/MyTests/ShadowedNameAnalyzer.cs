@@ -4,7 +4,10 @@ using Microsoft.CodeAnalysis.Diagnostics;
 
 namespace Labs.Analyzers;
 
-/// <summary>Marks the names that an editor misreads, because it works on the files as they are written.</summary>
+/// <summary>Explains to a student why the editor shows errors in their own tests (<c>my-tests</c>) that a build doesn't report.</summary>
+/// <remarks>If a student's class has the name of a type that a scenario needs, <see cref="MyTestsGenerator"/> writes that type's full name
+/// during a build. But an editor works on the files as they are written, and takes the name for the student's class. This analyzer puts a
+/// note on each such name. It must select the same names as <see cref="MyTestsNames"/>.</remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class ShadowedNameAnalyzer : DiagnosticAnalyzer
 {

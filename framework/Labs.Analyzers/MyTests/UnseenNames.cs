@@ -3,9 +3,13 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Analyzers;
 
-/// <summary>Finds what a source generator of .NET needs from the files that only <see cref="MyTestsGenerator"/> adds.</summary>
-/// <param name="seen">The compilation that all generators get.</param>
-/// <param name="whole">The same with all files of <c>my-tests</c>.</param>
+/// <summary>Reports names that <c>[GeneratedRegex]</c> or <c>[JsonSerializable]</c> needs in a student's own tests (<c>my-tests</c>), but
+/// that its source generator can't see.</summary>
+/// <remarks>Most files of <c>my-tests</c> reach the compiler only as the output of <see cref="MyTestsGenerator"/>, and generators don't see
+/// each other's output. So in <c>[GeneratedRegex(Row.Pattern)]</c>, the regex generator can't resolve <c>Row</c> if such a file declares
+/// it. This class looks for names that resolve only when all files are present, and tells the student to move their declarations.</remarks>
+/// <param name="seen">The compilation that source generators get.</param>
+/// <param name="whole">The same compilation with all files of <c>my-tests</c> added.</param>
 internal sealed class UnseenNames(Compilation seen, Compilation whole, CancellationToken cancel)
 {
     public IEnumerable<Diagnostic> Errors() =>
@@ -13,7 +17,7 @@ internal sealed class UnseenNames(Compilation seen, Compilation whole, Cancellat
         from attribute in file.GetRoot(cancel).DescendantNodes().OfType<AttributeSyntax>()
         let generator = GeneratorOf(attribute)
         where generator is not null
-        from name in NamesFor(attribute).Distinct(StringComparer.Ordinal)
+        from name in MissingNamesFor(attribute).Distinct(StringComparer.Ordinal)
         select Diagnostic.Create(Rules.UnseenByGenerator, attribute.GetLocation(), generator, name);
 
     private static string? GeneratorOf(AttributeSyntax attribute) => attribute.Name.GetLastToken().ValueText switch
@@ -23,29 +27,32 @@ internal sealed class UnseenNames(Compilation seen, Compilation whole, Cancellat
         _ => null,
     };
 
-    private IEnumerable<string> NamesFor(AttributeSyntax attribute)
+    private IEnumerable<string> MissingNamesFor(AttributeSyntax attribute)
     {
-        var withOneFile = seen.GetSemanticModel(attribute.SyntaxTree);
-        var withAll = whole.GetSemanticModel(attribute.SyntaxTree);
-        var written = attribute.DescendantNodes().OfType<SimpleNameSyntax>()
-            .Where(name => IsUnknown(withOneFile.GetSymbolInfo(name, cancel)) && !IsUnknown(withAll.GetSymbolInfo(name, cancel)))
+        var generatorModel = seen.GetSemanticModel(attribute.SyntaxTree);
+        var wholeModel = whole.GetSemanticModel(attribute.SyntaxTree);
+        var missingInAttribute = attribute.DescendantNodes().OfType<SimpleNameSyntax>()
+            .Where(name => IsUnknown(generatorModel.GetSymbolInfo(name, cancel)) && !IsUnknown(wholeModel.GetSymbolInfo(name, cancel)))
             .Select(name => name.Identifier.ValueText);
-        var serialized = attribute.DescendantNodes().OfType<TypeOfExpressionSyntax>()
-            .SelectMany(expression => PartsOf(withOneFile.GetTypeInfo(expression.Type, cancel).Type))
+        // The JSON generator also needs the types that the operand of typeof(...) contains. An error type is one that didn't resolve.
+        var missingInSerializedTypes = attribute.DescendantNodes().OfType<TypeOfExpressionSyntax>()
+            .SelectMany(expression => TypesSerializedWith(generatorModel.GetTypeInfo(expression.Type, cancel).Type))
             .OfType<IErrorTypeSymbol>()
             .Select(type => type.Name)
             .Where(name => whole.ContainsSymbolsWithName(name, SymbolFilter.Type, cancel));
-        return written.Take(1).Concat(serialized);
+        // If Row is missing, both names in Row.Pattern are unresolved, so report only the first.
+        return missingInAttribute.Take(1).Concat(missingInSerializedTypes);
     }
 
     private static bool IsUnknown(SymbolInfo found) => found.Symbol is null or IErrorTypeSymbol && found.CandidateSymbols.IsEmpty;
 
-    // The serializer needs the code for a type, and for the types of its properties.
-    private static HashSet<ITypeSymbol> PartsOf(ITypeSymbol? root)
+    // Collects the types for which the JSON generator must write code: the root and, recursively, element types and type arguments. For a
+    // type that is declared in source, it also follows the base type and the serialized properties.
+    private static HashSet<ITypeSymbol> TypesSerializedWith(ITypeSymbol? root)
     {
-        var parts = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
+        var types = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
         Add(root);
-        return parts;
+        return types;
 
         void Add(ITypeSymbol? type)
         {
@@ -56,7 +63,7 @@ internal sealed class UnseenNames(Compilation seen, Compilation whole, Cancellat
             foreach (var argument in named.TypeArguments)
                 Add(argument);
             var declared = named.OriginalDefinition;
-            bool isNew = parts.Add(declared);
+            bool isNew = types.Add(declared);
             if (!isNew || declared.DeclaringSyntaxReferences.IsEmpty)
                 return;
             Add(declared.BaseType);

@@ -4,8 +4,14 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Labs.Analyzers;
 
-/// <summary>Some declarations, and all those that they use, directly or through others.</summary>
-/// <remarks>In doubt, a declaration counts as used.</remarks>
+/// <summary>The set of declarations that are reachable from some roots, such as all the code that a student's scenarios use.</summary>
+/// <remarks>
+/// <para>This is a breadth-first search over declarations in the source. A declaration uses the symbols that its expressions refer to, and
+/// the type that contains it. Using a type doesn't use all its members, because one class can hold both scenarios and plain NUnit tests. It
+/// uses only those that can run without being named: implementations of interfaces, and what <see cref="ImplicitUse"/> recognizes.</para>
+/// <para>In doubt, a declaration must count as used. The grader removes code that no scenario seems to use, and a build lets such code call
+/// banned APIs.</para>
+/// </remarks>
 internal sealed class UsedCode
 {
     private readonly Compilation _compilation;
@@ -26,7 +32,9 @@ internal sealed class UsedCode
             Visit(_waiting.Dequeue());
     }
 
-    /// <summary>Whether a node is a type, a member, a using directive, or a list of the assembly's attributes.</summary>
+    /// <summary>Whether a syntax node is a unit that counts as used or unused as a whole: a type, a member, a using directive, or a list of
+    /// the assembly's attributes.</summary>
+    /// <remarks>A type's members are separate units, except in an enum.</remarks>
     public static bool IsDeclaration(SyntaxNode node) => node switch
     {
         BaseNamespaceDeclarationSyntax or EnumMemberDeclarationSyntax => false,
@@ -34,31 +42,32 @@ internal sealed class UsedCode
         _ => node is MemberDeclarationSyntax or UsingDirectiveSyntax,
     };
 
-    /// <summary>Whether the innermost declaration around a node is used.</summary>
+    /// <summary>Whether the innermost declaration around a syntax node is used.</summary>
     public bool Contains(SyntaxNode node) => DeclarationOf(node) is { } declaration && _used.Contains(declaration);
 
     private static SyntaxNode? DeclarationOf(SyntaxNode? node) => node?.FirstAncestorOrSelf<SyntaxNode>(IsDeclaration);
 
+    // Marks the declaration around a node as used, and queues it for a visit.
     private void Add(SyntaxNode? node)
     {
         if (DeclarationOf(node) is not { } declaration || _used.Contains(declaration))
             return;
-        // In an editor, the symbols of other projects have declarations, too.
+        // In an editor, symbols from other projects have source declarations too. Don't follow them out of this compilation.
         if (!_models.ContainsKey(declaration.SyntaxTree))
             return;
         _used.Add(declaration);
         _waiting.Enqueue(declaration);
     }
 
-    private void Use(ISymbol? symbol)
+    private void AddSymbol(ISymbol? symbol)
     {
         if (symbol is null or INamespaceSymbol)
             return;
         foreach (var reference in symbol.DeclaringSyntaxReferences)
             Add(reference.GetSyntax(_cancel));
-        Use(symbol.ContainingType);
-        Use((symbol as IMethodSymbol)?.PartialImplementationPart);
-        Use((symbol as IPropertySymbol)?.PartialImplementationPart);
+        AddSymbol(symbol.ContainingType);
+        AddSymbol((symbol as IMethodSymbol)?.PartialImplementationPart);
+        AddSymbol((symbol as IPropertySymbol)?.PartialImplementationPart);
     }
 
     private void Visit(SyntaxNode declaration)
@@ -67,8 +76,9 @@ internal sealed class UsedCode
         Add(declaration.Parent);
         if (declaration is TypeDeclarationSyntax type)
             VisitType(type, model);
-        var code = declaration.DescendantNodes(node => node == declaration || !IsDeclaration(node));
-        foreach (var expression in code.OfType<ExpressionSyntax>())
+        // Don't descend into nested declarations. Each is visited separately, and only if it is used.
+        var ownNodes = declaration.DescendantNodes(node => node == declaration || !IsDeclaration(node));
+        foreach (var expression in ownNodes.OfType<ExpressionSyntax>())
             VisitExpression(expression, model);
     }
 
@@ -78,28 +88,28 @@ internal sealed class UsedCode
             Add(member);
         if (model.GetDeclaredSymbol(declaration, _cancel) is not { } type)
             return;
-        // The type may have other parts.
-        Use(type);
-        foreach (var required in type.AllInterfaces.SelectMany(one => one.GetMembers()))
+        // Add the other parts of a partial type.
+        AddSymbol(type);
+        foreach (var interfaceMember in type.AllInterfaces.SelectMany(contract => contract.GetMembers()))
         {
-            Use(required);
-            Use(type.FindImplementationForInterfaceMember(required));
+            AddSymbol(interfaceMember);
+            AddSymbol(type.FindImplementationForInterfaceMember(interfaceMember));
         }
     }
 
     private void VisitExpression(ExpressionSyntax expression, SemanticModel model)
     {
         var found = model.GetSymbolInfo(expression, _cancel);
-        Use(found.Symbol);
+        AddSymbol(found.Symbol);
         foreach (var candidate in found.CandidateSymbols)
-            Use(candidate);
+            AddSymbol(candidate);
         if (expression is not SimpleNameSyntax name)
             return;
-        Use(model.GetAliasInfo(name, _cancel));
+        AddSymbol(model.GetAliasInfo(name, _cancel));
         if (found.Symbol is not null)
             return;
-        // An unknown name may mean anything that has this name.
+        // The name didn't resolve, so assume that it refers to every type and member with that name.
         foreach (var namesake in _compilation.GetSymbolsWithName(name.Identifier.ValueText, SymbolFilter.TypeAndMember, _cancel))
-            Use(namesake);
+            AddSymbol(namesake);
     }
 }
