@@ -5,12 +5,10 @@ namespace Labs.Wire;
 
 /// <summary>Translates tuples, sequences and dictionaries between MessagePack and JSON, delegating each item to its own
 /// translator.</summary>
-/// <remarks><c>Write</c> turns MessagePack into JSON, and <c>Read</c> turns JSON into MessagePack. MessagePack puts a collection's count
-/// before its items, but JSON reveals the count only at the end. So <c>Read</c> reserves room for the count, and fills it in
-/// afterwards.</remarks>
+/// <remarks><c>Write</c> turns MessagePack into JSON, and <c>Read</c> turns JSON into MessagePack.</remarks>
 internal static class CollectionTranslators
 {
-    /// <summary>Translates an array, list, queue or set, which is an array in both formats.</summary>
+    /// <summary>Translates an array, list, queue or set, unless its items are bytes. It is an array in both formats.</summary>
     internal sealed class Sequence(Type type, Translator item) : Translator(type)
     {
         protected override void Write(ref MessagePackReader pack, JsonTarget json)

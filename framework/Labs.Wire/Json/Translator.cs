@@ -29,7 +29,8 @@ internal abstract class Translator(Type type)
     }
 
     /// <summary>Reads a dictionary's key from MessagePack, and writes it as a JSON property name.</summary>
-    /// <remarks>A property name must be a string, so a key type whose usual JSON may not be a string must override this.</remarks>
+    /// <remarks>A property name must be a string, so override this for a type that is used as one, but whose usual JSON may not be a
+    /// string.</remarks>
     public virtual void ToName(ref MessagePackReader pack, JsonTarget json) => Write(ref pack, json);
 
     /// <summary>Writes the JSON value that begins at the current token as MessagePack. Afterwards, the value's last token is

@@ -63,7 +63,6 @@ internal static class SourceName
             return $"({Arguments()})";
         if (type.IsAnonymous)
             return "anonymous type";
-        // A generic type's name ends with a backtick and its number of type parameters.
         string[] parts = Declared(type).Split('`');
         return parts.Length == 1 ? parts[0] : $"{parts[0]}<{Arguments()}>";
 

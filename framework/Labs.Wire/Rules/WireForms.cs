@@ -90,8 +90,8 @@ internal static class WireForms
         _ => type.IsRecord ? WireForm.Record : WireForm.None,
     };
 
-    // The eighth type argument must be a tuple of the same family, so that its items can be flattened. Spelled out by hand, it can be
-    // another type.
+    // The eighth type argument must be a tuple of the same family, so that its items can be flattened. Code that spells out ValueTuple<...>
+    // or Tuple<...> can put another type there.
     private static bool IsTuple(TypeView type, string family) => type.Id.StartsWith(family, StringComparison.Ordinal)
         && (type.Arguments.Count <= TupleRest || IsTuple(type.Arguments[TupleRest], family));
 }
