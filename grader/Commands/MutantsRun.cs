@@ -75,8 +75,8 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
         return matrix.Results.All(result => VariantVerdict.Of(result).IsRight);
     }
 
-    // A kill counts only if the reference solution passes the scenario. "reference" is null to skip that check. "noun" is what the output
-    // calls a solution.
+    // A kill doesn't count if the reference solution also fails the mutant's first failed trial of that scenario. "reference" is null to
+    // skip that check. "noun" is what the output calls a solution.
     private KillMatrix RunTrials(CompiledMutant[] compiled, WorkerJob? reference, string noun)
     {
         MutantResult[] results = [];
@@ -84,7 +84,6 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
         report.PrintDetail(
             $"{Count(compiled.Length, noun)}, {Count(plan.Scenarios.Count, "scenario")}, "
             + $"{Count(plan.TrialsOfAll, "trial")} for each, base seed {Seeds.Format(plan.BaseSeed)}.");
-        // Watch shows the progress, and returns when RunAll has finished.
         report.Watch(plan.TrialsOfAll * compiled.Length, RunAll);
         return new KillMatrix(plan.Scenarios, results);
 

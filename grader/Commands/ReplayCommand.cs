@@ -109,7 +109,8 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
     {
         if (last is not null)
         {
-            // A schedule without keys allows all faults, as in an ordinary trial. A schedule with keys allows only the listed ones.
+            // If Keys is null, the schedule allows all faults, as in an ordinary trial. Otherwise it allows only the listed ones, which may
+            // be none.
             bool isShrunk = last.Attempt.Schedule.Keys is not null;
             return new ChosenTrial(last.Scenario, last.Attempt.Seed, isShrunk ? last.Attempt : null) { IsLastShrunk = isShrunk };
         }
@@ -144,7 +145,7 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
             : commands.For(scenario.Name, trial.Seed, parsed.GetValue(_schedule));
     }
 
-    // Returns a warning if another release recorded the trial, so that it may run differently today; otherwise null.
+    // Returns a warning if the trial may run differently today than in the release that recorded it; otherwise null.
     private string? CaveatAbout(ParseResult parsed, ChosenTrial trial, Scenario scenario, TrialResult graded)
     {
         string? release = trial.Plan?.Plan.Release ?? parsed.GetValue(_release);
@@ -187,8 +188,8 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 
         public ScheduleFile? Schedule { get; init; }
 
-        /// <summary>Whether this is the last failure, and that was shrunk (reduced to the faults it needs), so that its seed alone would
-        /// give a different run.</summary>
+        /// <summary>Whether this is the last failure after shrinking has removed faults from it. Its seed alone would then give a different
+        /// run.</summary>
         public bool IsLastShrunk { get; init; }
     }
 }

@@ -11,7 +11,8 @@ namespace Labs.Grader.Commands;
 /// its checks can fail.</summary>
 /// <remarks>
 /// <para>A <i>rule</i> is one requirement on students' code, declared in the suite's class <c>Rules</c>. Each rule must appear in the
-/// tables of the lab's README, and needs a <i>mutant</i>: a solution with a deliberate bug that breaks the rule.</para>
+/// tables of the lab's README. Unless it comes from the framework, it also needs a <i>mutant</i>: a solution with a deliberate bug that
+/// breaks the rule.</para>
 /// <para>By default, a mutant only has to name the rule in its file. With <c>--search</c> or <c>--rule</c>, the mutants are also run. The
 /// violation must then show up in a <i>search</i> (a scenario with random steps), unless the rule says that only a scripted (<i>staged</i>)
 /// scenario can check it.</para>

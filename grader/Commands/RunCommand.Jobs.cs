@@ -43,7 +43,6 @@ internal sealed partial class RunCommand
         var submission = LoadedSubmission.Load(suite, ChoiceWithoutModels(parsed), Context.Cancel, isSimulated: false);
         int workers = parsed.GetValue(_workers) ?? WorkersDefault;
         Context.Print($"{lab}, {submission.Name}: {workers} workers on {folder.Inputs.Count} files.");
-        // These input files have names that the shared folder doesn't allow.
         foreach (string name in folder.Skipped)
             Context.Print($"skipped {PlainText.Line(name)}: {SharedFileName.Rule}");
         using var run = new JobRun(suite.Files, submission, folder, workers, Context.Print);

@@ -15,8 +15,8 @@ namespace Labs.Grader.Commands;
 /// described by the suite's <see cref="Deployment"/>.</para>
 /// <para>The first mode that applies is used: a batch job on files (<c>--input</c>, in <c>RunCommand.Jobs.cs</c>); one of the suite's
 /// scenarios (<c>--scenario</c>); a comparison of load tests (several <c>--reads</c>); a load test (any of <see cref="LoadTestOptions"/>);
-/// or else a prompt at which the user types operations. Each mode refuses the options of the others, so add a new option to the lists that
-/// they check.</para>
+/// or else a prompt at which the user types operations. Each mode refuses the options that don't apply to it, so add a new option to the
+/// lists that the modes check.</para>
 /// </remarks>
 internal sealed partial class RunCommand(CommandContext context)
     : LabsCommand(context, "run", "Runs a submission as real processes, with a prompt or with a load test.")

@@ -67,8 +67,8 @@ internal sealed class SearchCommand(CommandContext context)
             : $"none of these scenarios is a search; {suite.Lab.Name} has {string.Join(", ", searches)}");
     }
 
-    // Found is null if no trial has failed. IsDecided then says whether that counts as a pass: a random search needs at least one passed
-    // trial, and an exhaustive search must have tried everything.
+    // Found is the failed or inconclusive trial that ended the search. If it is null, IsDecided says whether that counts as a pass: a
+    // random search needs at least one passed trial, and an exhaustive search must have tried everything.
     private (FoundFailure? Found, bool IsDecided) Search(
         ParseResult parsed, LoadedSubmission submission, List<Scenario> scenarios, int jobs)
     {

@@ -10,10 +10,9 @@ namespace Labs.Grader.Commands;
 /// <summary>Implements <c>labs shrink</c>, which makes a failure easier to understand by finding a smaller run that fails in the same
 /// way.</summary>
 /// <remarks>
-/// <para><see cref="ShrinkSession"/> repeats the trial with fewer and fewer of its faults, delays and steps. This class chooses the trial,
-/// and has the smallest run printed, drawn, and saved in a file for <c>labs replay</c>. The trial comes from <c>--scenario</c> and
-/// <c>--seed</c>, or from a <i>plan</i> (a file with the steps of a randomized scenario), or else is the failure that was shown
-/// last.</para>
+/// <para><see cref="ShrinkSession"/> repeats the trial with fewer and fewer of its faults, delays and steps. The smallest run is then
+/// printed, drawn, and saved in a file for <c>labs replay</c>. The trial comes from <c>--scenario</c> and <c>--seed</c>, or from a
+/// <i>plan</i> (a file with the steps of a randomized scenario), or else is the failure that was shown last.</para>
 /// <para>The exit status says whether shrinking worked, so it is "passed" although the trial fails.</para>
 /// </remarks>
 internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(

@@ -121,7 +121,7 @@ internal sealed class SoakCommands(CommandContext context)
         return command;
     }
 
-    // Returns a function that gives the number of trials for a scenario. Scenario.Trials is the number that one grade runs.
+    // Scenario.Trials is the number that one grade runs.
     private static Func<Scenario, int> TrialsOf(int? trials, int? grades) => (trials, grades) switch
     {
         (not null, not null) => throw new InputException("--trials and --grades both set the number of trials; give only one of them"),

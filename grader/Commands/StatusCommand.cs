@@ -8,8 +8,8 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary>Implements <c>labs status [LAB]</c>, which shows a student's latest points in each lab, and the command to run next.</summary>
-/// <remarks>It reads only stored results, and compiles and runs nothing. It also warns if the repository differs from what the course
-/// handed out, because the instructor's grade may then differ.</remarks>
+/// <remarks>The points come from stored results, so the student's code is neither compiled nor run. The command also warns if the
+/// repository differs from what the course handed out, because the instructor's grade may then differ.</remarks>
 internal sealed class StatusCommand(CommandContext context)
     : LabsCommand(context, "status", "Shows your last points in each lab and part, and what to do next.")
 {

@@ -8,9 +8,8 @@ namespace Labs.Grader.Commands;
 
 /// <summary>Implements <c>labs update [SOURCE]</c>, which updates a student's repository to a newer release of the course, and keeps the
 /// student's work.</summary>
-/// <remarks>A <i>handout</i> is one release of the repository that students get. This class finds the new handout and the repository to
-/// update. <see cref="UpdatePlanner"/> works out the changes without writing anything, and <see cref="UpdateWriter"/> applies
-/// them.</remarks>
+/// <remarks>This class finds the new release (a <i>handout</i>) and the repository to update. <see cref="UpdatePlanner"/> works out the
+/// changes without writing anything, and <see cref="UpdateWriter"/> applies them.</remarks>
 internal sealed class UpdateCommand(CommandContext context)
     : LabsCommand(context, "update", "Gets a newer release of the course, and keeps your work.")
 {
