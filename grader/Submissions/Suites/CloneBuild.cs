@@ -4,10 +4,10 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Decides, without starting MSBuild, whether a lab's built test suite is up to date in a clone of the Labs repository.</summary>
 /// <remarks>
-/// <para>In a clone, a suite depends on the framework's sources as well as its own, and any build of the solution can rewrite it. The
-/// grader therefore can't keep track of the builds itself. Instead, <c>labs/Suites.targets</c> ends each build by writing a <i>stamp</i>
-/// file that describes the build's inputs. This class compares the stamp with the files on disk, so the two must agree on its
-/// format.</para>
+/// <para>In a clone, a suite depends on the framework's API as well as on its own sources, and any build of the solution can rewrite it.
+/// The grader therefore can't keep track of the builds itself. Instead, <c>labs/Suites.targets</c> ends each build by writing a
+/// <i>stamp</i> file that describes the build's inputs. This class compares the stamp with the files on disk, so it must agree with
+/// <c>Suites.targets</c> on the format.</para>
 /// <para>The first line names the labs that the lab builds on, as in <c>buildsOn=a,b</c>. Every other line holds the hash of an input file,
 /// a space, and the file's path relative to the lab's <c>tests</c> folder.</para>
 /// </remarks>

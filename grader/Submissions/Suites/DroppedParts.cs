@@ -5,9 +5,8 @@ using Labs.Testing;
 namespace Labs.Grader.Submissions;
 
 /// <summary>Tells users which parts of a lab their course has dropped, and warns if a remaining part depends on a dropped one.</summary>
-/// <remarks>A lab is divided into parts A, B, C and so on. An instructor drops a part by removing it from <c>parts</c> in the lab's
-/// <c>lab.json</c>. That leaves a <i>gap</i> if students still have to solve the dropped part in order to pass another part, either of the
-/// same lab or of a lab that builds on it.</remarks>
+/// <remarks>An instructor drops a part by removing it from <c>parts</c> in the lab's <c>lab.json</c>. That leaves a <i>gap</i> if students
+/// still have to solve the dropped part in order to pass another part, either of the same lab or of a lab that builds on it.</remarks>
 internal static partial class DroppedParts
 {
     /// <summary>Returns the lines that name the dropped parts and any gaps that they leave.</summary>

@@ -70,8 +70,8 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     public Lab LabOf(string name) => Lab.Load(Path.Combine(LabsFolder, name, Lab.FileName));
 
     /// <summary>Lists the labs that a lab builds on, in the order of its <c>lab.json</c>.</summary>
-    /// <remarks>A suite can replace such a lab with a <i>model</i>, a fake that stands in for the student's solution. The course may then
-    /// omit that lab altogether, which is an error only if the caller asks for it.</remarks>
+    /// <remarks>If a model (a fake in the suite) replaces such a lab by default, the course may omit that lab altogether. The caller must
+    /// then name it in <paramref name="except"/>.</remarks>
     /// <param name="except">The labs to leave out, such as those that a model replaces.</param>
     /// <exception cref="LabException">One of the listed labs is missing.</exception>
     public IReadOnlyList<Lab> LabsBelow(Lab lab, IEnumerable<string>? except = null) =>

@@ -32,7 +32,6 @@ internal sealed record LibraryName(string Library, string Type, string Member = 
                 used[type] = new LibraryName(library, MetadataNames.Of(reader, type));
         }
 
-        // The loop above has collected the libraries' types. A member is of interest if it belongs to one of them.
         foreach (var handle in reader.MemberReferences)
         {
             var member = reader.GetMemberReference(handle);

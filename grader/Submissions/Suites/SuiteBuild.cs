@@ -22,7 +22,7 @@ internal sealed class SuiteBuild
     private readonly SuiteProject _project;
     private readonly SuiteCopies _copies;
 
-    /// <param name="withHidden">Whether to include the hidden scenarios, which are graded but normally not given to students.</param>
+    /// <param name="withHidden">Whether to include the hidden scenarios.</param>
     public SuiteBuild(LabCatalog catalog, string lab, bool withHidden = true)
     {
         (_catalog, _lab, _withHidden) = (catalog, lab, withHidden);

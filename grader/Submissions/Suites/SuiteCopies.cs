@@ -4,9 +4,8 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Keeps immutable copies of the builds of one lab's test suite, so that a command can use a build while another command rebuilds
 /// the suite.</summary>
-/// <remarks>Each copy is a folder named after a hash and the release of Labs. If the sources and the release fully determine a build, the
-/// hash is that of the sources, so the copy can be found again without building. Otherwise it is the hash of the built
-/// assemblies.</remarks>
+/// <remarks>Each copy is a folder named after a hash and the release of Labs. The hash is either that of the sources, so that the copy can
+/// be found again without building, or that of the built assemblies.</remarks>
 /// <param name="folder">The folder that holds the copies, such as <c>.labs/suites/raft</c>.</param>
 /// <param name="filesIn">Lists the files of the build in a folder; returns null if the folder has no build.</param>
 internal sealed class SuiteCopies(string folder, string release, Func<string, SuiteFiles?> filesIn)

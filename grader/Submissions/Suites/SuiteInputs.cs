@@ -19,8 +19,7 @@ internal static class SuiteInputs
         select new SourceFile(name, File.ReadAllBytes(path)));
 
     /// <summary>Lists the sources of a suite, and those that it may use from other labs. A <c>lab.json</c> is not among them.</summary>
-    /// <param name="withHidden">Whether to list the lab's hidden scenarios, which are graded but normally not given to students. Those of
-    /// other labs are never listed.</param>
+    /// <param name="withHidden">Whether to list the lab's hidden scenarios. Those of other labs are never listed.</param>
     public static IEnumerable<string> FilesOf(string labsFolder, string lab, bool withHidden = true)
     {
         return SearchRoots(labsFolder, lab).SelectMany(SourcesAt).Where(IsListed);
@@ -34,8 +33,8 @@ internal static class SuiteInputs
     }
 
     /// <summary>Lists the paths of the folders and single files that <see cref="FilesOf"/> searches. They may not exist.</summary>
-    /// <remarks>A suite can replace an earlier lab with a <i>model</i>, a fake of its solution. Only the files of that lab that are still
-    /// needed are then searched, because a handout may omit the rest.</remarks>
+    /// <remarks>If a model (a fake in the suite) replaces an earlier lab, only the files of that lab that are still needed are searched,
+    /// because a handout may omit the rest.</remarks>
     public static IEnumerable<string> SearchRoots(string labsFolder, string lab)
     {
         var suite = new LabsEntry(labsFolder, lab);

@@ -5,9 +5,9 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Runs MSBuild on the project of a lab's test suite, and turns a failed build into a message that tells the user what to
 /// do.</summary>
-/// <remarks>This class neither checks whether a build is needed, nor guards against concurrent builds. <see cref="SuiteBuild"/> does both.
-/// A <i>contract</i> is a lab's <c>api</c> project, which the suite references.</remarks>
-/// <param name="withHidden">Whether to include the hidden scenarios, which are graded but normally not given to students.</param>
+/// <remarks>This class neither checks whether a build is needed, nor guards against concurrent builds. <see cref="SuiteBuild"/> does
+/// both.</remarks>
+/// <param name="withHidden">Whether to include the hidden scenarios.</param>
 internal sealed class SuiteProject(LabCatalog catalog, string lab, SuiteSupply supply, bool withHidden)
 {
     private const int ErrorsMax = 20;
@@ -39,8 +39,9 @@ internal sealed class SuiteProject(LabCatalog catalog, string lab, SuiteSupply s
         string solution = Path.Combine(supply.BuildsFolder, "suites.slnx");
         var elements = projects.Select(project => new XElement("Project", new XAttribute("Path", project.ProjectFile)));
         OutputFile.Write(solution, new XElement("Solution", elements).Save);
-        // The contracts are not listed in the solution, so by default MSBuild wouldn't pass its configuration on to them. The first option
-        // changes that. The second skips Directory.Solution.targets, which is meant for the repository's own solution.
+        // The contracts (the labs' api projects) are not listed in the solution, so by default MSBuild wouldn't pass its configuration on
+        // to them. The first option changes that. The second skips Directory.Solution.targets, which is meant for the repository's own
+        // solution.
         string[] options = ["-p:ShouldUnsetParentConfigurationAndPlatform=false", "-p:ImportDirectorySolutionTargets=false"];
         string? errors = Dotnet.Run(catalog.Course, [.. BuildArguments(solution), .. options], catalog.Cancel);
         // If the file stayed, editors would offer to open it.

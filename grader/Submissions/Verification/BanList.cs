@@ -19,7 +19,7 @@ namespace Labs.Grader.Submissions;
 // If a list of APIs can't express the ban, write an analyzer in Labs.Analyzers, and list its error in grader/reference/limits.md.
 // To allow a type, add it to AllowedTypes.txt (see AllowList). The C# compiler itself generates calls to some members that students may not
 // call; Synthesized lists those.
-/// <summary>The .NET APIs that student code must not use because they would bypass the simulator, each with advice on what to use
+/// <summary>The .NET APIs that student code must not use, mostly because they would bypass the simulator, each with advice on what to use
 /// instead.</summary>
 /// <remarks>The list is the same file that Roslyn's banned API analyzer reads in a student's build. Each line has a documentation id, such
 /// as <c>T:System.Threading.SemaphoreSlim</c>, a semicolon, and the advice. This class serves both of the grader's checks: as an

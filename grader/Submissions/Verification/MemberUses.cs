@@ -75,8 +75,8 @@ internal static class MemberUses
         // only the type counts as used.
         MethodReference { DeclaringType: ArrayType array } => Parts(array),
         MethodReference method => TypeArgumentsOf(method.DeclaringType).Append(method),
-        // Such a field is a local variable that the compiler has moved into a closure or a state machine. Its type is reported where the
-        // variable gets its value, and not again at each read (ldfld).
+        // Such a field is usually a local variable that the compiler has moved into a closure or a state machine. Its type is reported
+        // where the variable gets its value, and not again at each read (ldfld).
         FieldReference field when Synthesized.IsType(field.DeclaringType) =>
             instruction.OpCode.Code == Mono.Cecil.Cil.Code.Ldfld ? [] : Parts(field.FieldType),
         FieldReference field => TypeArgumentsOf(field.DeclaringType).Append(field),

@@ -11,7 +11,7 @@ namespace Labs.Grader.Submissions;
 /// assembly can be reported with a file and a line.</summary>
 /// <remarks>Instructions are located through the <i>sequence points</i> of the debug symbols, each of which marks where the code of a
 /// statement begins. Declarations are located through Roslyn's compilation. Compiler-generated code may have no position, so a lookup falls
-/// back to the enclosing method, then to its type, and finally to the start of a file. It never fails.</remarks>
+/// back to the enclosing method, then to its type, and finally to the start of a file.</remarks>
 internal sealed class SourceMap(CSharpCompilation compilation)
 {
     // A #line directive can make the debug symbols point anywhere, so sequence points are trusted only in files that have no such

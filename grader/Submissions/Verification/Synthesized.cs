@@ -45,8 +45,7 @@ internal static class Synthesized
     ]);
 
     // A generated type is recognized by the angle brackets in its name, which a C# identifier can't contain. But a student's type with the
-    // modifier 'file' also gets such a name, and must not pass as generated. That name has the form <FileName>F{hexadecimal
-    // hash}__TypeName.
+    // modifier 'file' also gets such a name, and must not pass as generated. That name has the form <FileName>F{hash}__TypeName.
     private static bool IsFileLocal(string name) =>
         name.IndexOf(FileHashPrefix, StringComparison.Ordinal) is > 0 and var mark
         && name[(mark + FileHashPrefix.Length)..] is { Length: > FileHashLength + 2 } rest

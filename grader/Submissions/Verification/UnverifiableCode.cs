@@ -68,7 +68,7 @@ internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, So
         foreach (var instruction in method.Body.Instructions)
         {
             if (IsUnsafe(instruction)) yield return Forbidden(method, instruction, ForbiddenConstructs.UnsafeCode);
-            // Every finalizer calls the one of its base class, and was already reported above. Report such calls only in other methods.
+            // A finalizer was already reported above, so don't also report its call of the base class's finalizer.
             if (!IsFinalizer(method) && instruction.Operand is MethodReference { Name: "Finalize", HasParameters: false } called
                 && called.DeclaringType.FullName == "System.Object")
                 yield return Forbidden(method, instruction, ForbiddenConstructs.Finalizer);
