@@ -5,8 +5,8 @@ namespace Labs.Grader;
 
 /// <summary>Writes the files that the user asks for, without leaving a half-written file behind if that can be avoided.</summary>
 /// <remarks>The content normally goes into a temporary file, which is then renamed over the target, so readers see either the old file or
-/// the new one. <c>Write</c> overwrites the target in place only if a rename is impossible or would do harm: it would replace a symbolic
-/// link, a pipe or a device with an ordinary file.</remarks>
+/// the new one. But a rename would replace a symbolic link, a pipe or a device with an ordinary file. So <c>Write</c> overwrites links and
+/// files of length zero in place. It does the same if it is denied permission to replace an existing file.</remarks>
 internal static class OutputFile
 {
     /// <summary>Checks that a file can be written, so that a command can fail before it does any lengthy work.</summary>

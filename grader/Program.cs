@@ -7,7 +7,7 @@ using Labs.Grader.Terminal;
 
 // The entry point of the labs command. The grader also starts this same program as its own helper processes, such as the workers that run
 // trials. An internal verb as the first argument selects such a role, and bypasses the command-line parser. "orders" and "reports" identify
-// the pipes from and to the parent process. Any other arguments are a user's command.
+// the pipes from and to the parent process.
 
 ConsoleEncoding.Set();
 return args switch

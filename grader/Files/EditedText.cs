@@ -2,8 +2,7 @@ namespace Labs.Grader.Files;
 
 /// <summary>Lets Labs edit part of a user's text file, such as a README, while preserving the file's encoding and byte order
 /// mark.</summary>
-/// <remarks>Read the file, derive the new text from <see cref="Text"/>, and pass it to <see cref="Write"/>. Line endings are not converted,
-/// so added lines should use <see cref="LineBreakOf"/>.</remarks>
+/// <remarks>Line endings are not converted, so added lines should use <see cref="LineBreakOf"/>.</remarks>
 internal sealed class EditedText
 {
     private readonly UserPath _path;

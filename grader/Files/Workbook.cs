@@ -10,7 +10,7 @@ namespace Labs.Grader.Files;
 /// exhaust memory, and turns the library's exceptions into advice for the user.</remarks>
 internal static class Workbook
 {
-    /// <summary>An .xlsx file is a zip archive. This limits its total unpacked size, as a guard against zip bombs.</summary>
+    /// <summary>The limit on the total unpacked size of an .xlsx file, which is a zip archive. It guards against zip bombs.</summary>
     public const int UnpackedBytesMax = 100 * 1024 * 1024;
 
     private const string Fix = "save it as an Excel workbook (.xlsx) or as CSV UTF-8";

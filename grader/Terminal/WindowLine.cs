@@ -15,7 +15,7 @@ namespace Labs.Grader.Terminal;
 internal static partial class WindowLine
 {
     // The kinds of prefix that determine the hanging indent: table columns up to the last wide gap, an indented label, a list marker, or
-    // just leading spaces. Continuation rows line up with the text after the prefix. Prefix() tries the kinds in this order.
+    // just leading spaces. Continuation rows line up with the text after the prefix.
     private const string Columns = @".*\S  +(?=\S)"; // "raft  3 of 4"
     private const string IndentedLabel = @" +\w+: "; // "  next: run it"
     private const string ListMark = @" *(?:\d+\.|-) "; // "1. Run it"
