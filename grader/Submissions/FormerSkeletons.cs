@@ -5,8 +5,8 @@ namespace Labs.Grader.Submissions;
 /// <summary>Recognizes the files of a lab's skeleton (its starter code) from earlier releases, so that a student who hands them in
 /// unchanged is still reported as not having started the lab.</summary>
 /// <remarks>Before editing a skeleton file, the lab's author appends the output of <c>sha256sum FILE.cs</c> to the lab's list, which is the
-/// file <see cref="FileName"/>. Each such line is a <i>key</i>. Keys are compared as text, so <see cref="KeyOf"/> must match that output
-/// exactly, including the two spaces.</remarks>
+/// file <see cref="FileName"/>. Each such line is a <i>key</i>. Keys are compared as text, so <see cref="KeyOf"/> must give exactly that
+/// output for a file with LF line endings, including the two spaces.</remarks>
 internal static class FormerSkeletons
 {
     public const string FileName = "former-skeletons.txt";

@@ -7,7 +7,7 @@ namespace Labs.Grader.Submissions;
 /// alike.</summary>
 /// <remarks>
 /// <para>The input is untrusted. So archives are unpacked by a sandboxed process, nothing is extracted to disk, symbolic links are never
-/// followed, and the number and depth of files are limited. Hidden files and folders are ignored.</para>
+/// followed, and the number and depth of files are limited. Hidden files and folders are not searched for sources.</para>
 /// <para>Paths are relative to <see cref="Place"/>, and use slashes. Contents are read on demand, so a file from an archive can be read
 /// only until this object is disposed.</para>
 /// </remarks>
@@ -116,7 +116,6 @@ internal sealed class HandedInFiles : IDisposable
         return new HandedInFiles(archive.Path, files.Where(file => IsWanted(file.Path)), sandbox) { All = files };
     }
 
-    // Accepts C# files and archives, unless they are nested too deeply or any part of their path is skipped.
     private static bool IsWanted(string path) =>
         (IsSource(path) || Archive.IsArchive(path)) && path.AsSpan().Count('/') <= DepthMax
         && !path.Split('/').Any(name => IsSkipped(name));

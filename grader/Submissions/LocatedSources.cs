@@ -4,11 +4,10 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>The result of searching a submission for one lab's sources with <see cref="SubmissionLocator"/>.</summary>
 /// <remarks>Usually the search finds the sources in exactly one <i>place</i>, which is a folder on disk or in an archive. Several places
-/// are fine if their files are identical, and are ambiguous otherwise. For the case that there is no place, this record also keeps what the
-/// search saw instead, so that the error can tell the student what to fix.</remarks>
+/// are fine if their files are identical, and are ambiguous otherwise. If there is no place, this record also keeps what the search saw
+/// instead, so that the error can tell the student what to fix.</remarks>
 internal sealed record LocatedSources(string Lab)
 {
-    // The most places or reasons that one message lists.
     private const int ShownMax = 5;
 
     /// <summary>One set of sources for each place, even if some of the sets are identical.</summary>

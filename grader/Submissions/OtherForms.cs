@@ -34,7 +34,7 @@ internal static class OtherForms
 
     private static bool IsZip(SourceEntry file)
     {
-        // The zip signature has 4 bytes. This also excludes pipes and devices, which have no size, and whose opening might block forever.
+        // The zip signature has 4 bytes. This also excludes pipes and devices, which have no size. Opening one might block forever.
         if (file.Length < 4) return false;
         try
         {

@@ -32,7 +32,7 @@ internal sealed record SourceEntry(string Path, long Length, bool IsLink, Func<S
     public Stream OpenArchive()
     {
         string name = System.IO.Path.GetFileName(Path);
-        // This also refuses pipes and devices, which must not be opened.
+        // This also refuses pipes and devices, which have no size. Opening one might block forever.
         if (Length <= 0) throw new InputException($"{name} is empty");
         try
         {

@@ -22,7 +22,7 @@ internal sealed class SourceLayout
     private readonly string _sourceFolder;
     private readonly IReadOnlyList<string> _labs;
 
-    // Matches the files that the student writes ("owns"); null if those are all C# files in the source folder.
+    // Matches the files that the student writes; null if those are all C# files in the source folder.
     private readonly Matcher? _ownedGlobs;
 
     /// <summary>Creates the layout of a lab.</summary>

@@ -62,8 +62,7 @@ internal sealed partial class SourcePaths(SubmissionChoice choice, string? root)
         return CandidatesOnDisk(path).FirstOrDefault(File.Exists) is { } file ? FromHere(choice.Catalog, file) : $"labs/{path}";
     }
 
-    // Catalog.Course is the folder that contains 'labs/': the repository or, outside a repository, the copy that came with the installed
-    // tool.
+    // Outside a repository, the course's files are those that came with the installed tool.
     private string CourseFileFromHere(Match match)
     {
         string courseFile = Path.Combine(choice.Catalog.Course, match.Value);

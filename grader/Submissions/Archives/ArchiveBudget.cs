@@ -2,8 +2,8 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Guards against archive bombs: totals what an archive and the archives nested in it consume, and throws an
 /// <see cref="InputException"/> as soon as a total exceeds its limit.</summary>
-/// <remarks>Callers must report the bytes that they really read or allocate, because the sizes that an archive states may be wrong. Totals
-/// never decrease. The <c>archive</c> parameters are only names for the error message.</remarks>
+/// <remarks>Callers must report the bytes that they really read or allocate, because the sizes that an archive states may be wrong. The
+/// <c>archive</c> parameters are only names for the error message.</remarks>
 internal sealed class ArchiveBudget(ArchiveLimits limits)
 {
     // A zip archive's table of contents is loaded into memory before its entries can be counted, so its size needs a limit, too. That limit

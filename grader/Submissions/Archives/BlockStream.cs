@@ -1,7 +1,7 @@
 namespace Labs.Grader.Submissions;
 
 /// <summary>A read-only stream over data that another process holds, which fetches the data on demand, one block at a time.</summary>
-/// <remarks>Only the latest block is cached. Seeking just sets the position, and the next read fetches a block if it needs one.</remarks>
+/// <remarks>Only the latest block is cached.</remarks>
 /// <param name="fetch">Given an offset, returns a block that contains the byte there, and the offset at which that block starts. If the
 /// block doesn't contain the byte, the data is taken to have ended before <paramref name="length"/>.</param>
 internal sealed class BlockStream(long length, Func<long, (long Start, byte[] Bytes)> fetch) : Stream

@@ -113,7 +113,6 @@ internal sealed record PackedFile(string Name, long Length, Stream? Content, boo
         return next < 0;
     }
 
-    // Reads a 7z or RAR archive with SharpCompress.
     private static IEnumerable<PackedFile> ReaderEntries(IReader reader, Action<int> meter)
     {
         using (reader)

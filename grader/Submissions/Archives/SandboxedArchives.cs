@@ -73,7 +73,7 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
         _isDisposed = true;
     }
 
-    // Runs one exchange, and turns an error that the child reports into an exception. "name" is the archive's name, for messages.
+    // Runs one exchange, and turns an error that the child reports into an exception.
     private UnpackerReport Ask(string name, UnpackerOrder order)
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
