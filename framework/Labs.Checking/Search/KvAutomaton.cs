@@ -1,6 +1,6 @@
 namespace Labs.Checking.Search;
 
-/// <summary>Models a key with get, put and append for the linearizability search, with as few states as the history allows.</summary>
+/// <summary>Models a key with get, put and append for the linearizability search.</summary>
 /// <remarks>
 /// <para>Concurrent appends can build exponentially many texts, but a text matters only if it is a prefix of a value that some get
 /// returned. Each such prefix is a state. All other texts share one state, because no get can match them, whatever is appended to

@@ -12,9 +12,10 @@ namespace Labs.Checking.Search;
 /// and the set of done operations. That set is stored as the <i>frontier</i>, which counts the operations that returned before the due one,
 /// and a bit for each other operation that is done.</para>
 /// <para>Pruning rules keep the search small, and must never change the verdict. Each is explained where it is applied, in these terms. A
-/// <i>blind</i> write, such as a put, always leads to the same state. An <i>unobserved</i> write is one whose effect no read has seen;
-/// it leads to the automaton's unobserved state. An <i>optional</i> operation may never have taken effect, so the search may <i>drop</i>
-/// it. A <i>dead end</i> is a state from which <see cref="LookAhead"/> can tell that a remaining operation will never fit.</para>
+/// <i>blind</i> write, such as a put, always leads to the same state. An <i>unobserved</i> write is one whose effect no read in the whole
+/// history shows; it leads to the automaton's unobserved state. An <i>optional</i> operation may never have taken effect, so the search may
+/// <i>drop</i> it. A <i>dead end</i> is a state from which <see cref="LookAhead"/> can tell that a remaining operation will never
+/// fit.</para>
 /// <para>The order in which steps are tried matters, too. It decides which order is reported as the evidence of a violation, and how many
 /// configurations count against the limit.</para>
 /// </remarks>
@@ -137,7 +138,7 @@ internal sealed class LinearizationSearch : IDisposable
         int classId = _problem.Class[operation];
         bool isBlind = _classes[classId].Rule == StepRule.Always;
 
-        // Don't overwrite an optional write that no read has seen. If that order is legal, so is the order without the optional write.
+        // Don't overwrite an optional write before a read has seen it. If that order is legal, so is the order without the optional write.
         if (isBlind && _current.At.HasUnreadOptionalWrite) return false;
         int next = StateAfter(operation);
         if (next == Automaton.Illegal) return false;
@@ -157,7 +158,7 @@ internal sealed class LinearizationSearch : IDisposable
     // two can be swapped. So it is enough to try the orders that have the twin first.
     private bool WaitsForTwin(int operation) => _problem.Twin[operation] is >= 0 and int twin && !_current.IsDone(twin);
 
-    // An optional operation that leaves the state unchanged, or that no read has seen, may as well be left out.
+    // An optional operation that leaves the state unchanged, or that is an unobserved write, may as well be left out.
     private bool HelpsNoRead(int classId, int next) => next == _current.At.State || _problem.Automaton.IsUnobservedWrite(classId);
 
     // Does all unobserved writes that can be next, as a single step. TryDo does them before a blind write, but there may be none.
@@ -165,7 +166,7 @@ internal sealed class LinearizationSearch : IDisposable
     {
         int first = _current.Next(_current.UnobservedHead);
         if (first == _current.UnobservedHead || !CanBeNext(first)) return false;
-        // As in TryDo, don't overwrite an optional write that no read has seen.
+        // As in TryDo, don't overwrite an optional write before a read has seen it.
         if (_current.At.HasUnreadOptionalWrite || !_current.LookAhead.MayMeetDemands(_unobservedState)) return false;
         DoUnobservedWrites();
         return TryMoveTo(_unobservedState, hasUnreadOptionalWrite: false);

@@ -66,7 +66,7 @@ internal sealed class LookAhead
         int checkedCount = 0;
         for (int word = 0; word < _unsupplied.Length; word++)
         {
-            // Visit the set bits from the lowest up. "rest &= rest - 1" clears the lowest.
+            // Visit the set bits from the lowest up.
             for (ulong rest = _unsupplied[word]; rest != 0; rest &= rest - 1)
             {
                 if (!_automaton.CanLeadTo(state, (word * 64) + BitOperations.TrailingZeroCount(rest))) return false;

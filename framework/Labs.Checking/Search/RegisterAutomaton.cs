@@ -1,7 +1,6 @@
 namespace Labs.Checking.Search;
 
-/// <summary>Models a register with read, write and compare-and-set for the linearizability search, with as few states as the history
-/// allows.</summary>
+/// <summary>Models a register with read, write and compare-and-set for the linearizability search.</summary>
 /// <remarks>Each value that a read returned or a compare-and-set expected is a state. No operation can tell the other values apart, so they
 /// share one more state, which has the highest number. This class must allow the same steps as <see cref="RegisterModel.Apply"/>, which
 /// replays operations to explain a violation.</remarks>
@@ -25,8 +24,8 @@ internal sealed class RegisterAutomaton : Automaton
         Initial = State(null);
         DemandCount = _stateOfValue.Count;
         _demands = [.. Enumerable.Range(0, _stateOfValue.Count)];
-        // The UnobservedState must allow only what every other state allows, too. The state for all other values usually qualifies. But it
-        // allows a refused compare-and-set, which the state of the expected value does not. Then there is no such state (-1).
+        // The UnobservedState must allow only what every other state allows, too. The state for all other values qualifies unless a
+        // compare-and-set was refused: it allows that refusal, while the state of the expected value does not.
         bool hasRefusals = operations.Any(IsRefused);
         UnobservedState = hasRefusals ? -1 : _stateOfValue.Count;
         ClassOf = [.. operations.Select(operation => Number(ToStepClass(operation)))];

@@ -10,7 +10,7 @@ internal sealed class SearchLimit(CheckLimit limit)
     /// <summary>The most states that the search of one key may visit. The callers count them and enforce this limit.</summary>
     public long StatesMax => limit.StatesMax;
 
-    /// <summary>Takes bytes from the memory budget, until they are given back with <see cref="Release"/>. Nothing is allocated.</summary>
+    /// <summary>Takes bytes from the memory budget, until they are given back with <see cref="Release"/>.</summary>
     /// <exception cref="SearchLimitException">Too little of the budget is left. In that case, nothing is reserved.</exception>
     public void Reserve(long bytes)
     {

@@ -78,7 +78,6 @@ internal sealed class CycleSearch(IReadOnlyList<IReadOnlyList<Edge>> edges, int 
         }
     }
 
-    // Follows the recorded edges backwards around the cycle, and keeps those that leave a transaction.
     private List<Edge> Path(Edge?[] reachedBy, int start)
     {
         var path = new List<Edge>();

@@ -3,8 +3,8 @@ namespace Labs.Checking.Transactions;
 /// <summary>The dependency graph of the transactions that took effect, in which a cycle proves that the history is not strictly
 /// serializable.</summary>
 /// <remarks>
-/// <para>Transactions append unique values to lists, and read whole lists. An edge from A to B means that A must come before B in any
-/// serial order, either because of the values in a list, or because A returned before B was called.</para>
+/// <para>An edge from A to B means that A must come before B in any serial order, either because of the values in a list, or because A
+/// returned before B was called.</para>
 /// <para>The first vertices are the transactions, numbered by their indexes in the history. <i>Auxiliary</i> vertices follow, which keep
 /// the graph's size linear in the history. For example, if n transactions all precede m others, a vertex between the two groups needs n + m
 /// edges instead of n * m. A path through auxiliary vertices must never lead from a transaction to itself, or it would be reported as a
@@ -130,7 +130,6 @@ internal sealed class OrderGraph
         {
             if (transactions[i].Return is { } returned) Add(i, chainStart + Array.BinarySearch(times, returned), OrderKind.Returned);
             int found = Array.BinarySearch(times, transactions[i].Call);
-            // If the time is absent, BinarySearch returns the complement of the index at which it would be inserted.
             int timesBeforeCall = found < 0 ? ~found : found;
             if (timesBeforeCall > 0) Add(chainStart + timesBeforeCall - 1, i);
         }
