@@ -70,7 +70,7 @@ internal sealed class CourseEdits(LabCatalog catalog)
                 // Documentation, images and solution filters don't affect a grade.
                 where Path.GetExtension(file.Path) is not (".md" or ".png" or ".svg" or ".slnf")
                 let hash = tree.Find(file.Path)?.Hash
-                // A null hash means that the file is missing. Report that only if no interrupted update can have removed the file.
+                // The hash is null if no regular file is at the path. Report that only if no interrupted update can have removed the file.
                 where hash is null ? state.Pending.Count == 0 : knownVersions[file.Path].All(version => version.Hash != hash)
                 select (file.Path, hash is null ? "removed" : "edited");
             // A file that no manifest lists matters only if it is compiled into a suite, or if it is the course's settings file, which says

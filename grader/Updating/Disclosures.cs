@@ -4,8 +4,7 @@ using Labs.Grader.Submissions;
 namespace Labs.Grader.Updating;
 
 /// <summary>Detects the material in a handout that a course may prefer to withhold from students: hints and hidden scenarios.</summary>
-/// <remarks>A <i>handout</i> is a release of the repository that students get. Reports name this material, so that an instructor who forgot
-/// to leave it out notices the mistake.</remarks>
+/// <remarks>Reports name this material, so that an instructor who forgot to leave it out notices the mistake.</remarks>
 internal static class Disclosures
 {
     /// <summary>Describes what the given files disclose, in distinct phrases such as "the hints of raft".</summary>

@@ -104,7 +104,6 @@ internal static class ManifestFile
 
     private static bool IsHex(string text) => text.Length is > 0 and <= HashLength && text.All(char.IsAsciiHexDigitLower);
 
-    // Returns a required member of a JSON object, and throws if it is missing or of another kind.
     private static JsonElement Member(JsonElement parent, string name, JsonValueKind kind) =>
         parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out var member) && member.ValueKind == kind
             ? member

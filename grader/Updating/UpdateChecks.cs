@@ -4,8 +4,8 @@ namespace Labs.Grader.Updating;
 
 /// <summary>Refuses a planned <c>labs update</c> that is probably a mistake, or that can't be completed, before any file is
 /// changed.</summary>
-/// <remarks>A likely mistake is naming the wrong <i>handout</i> (release of the course), such as an old download. The user can override
-/// that suspicion with <c>--force</c>, but not an obstacle that remains in the plan.</remarks>
+/// <remarks>A likely mistake is naming the wrong <i>handout</i> (release of the course), such as an old download. With <c>--force</c>, such
+/// a handout is accepted, but a plan with an <see cref="Outcome.Blocked"/> file is still refused.</remarks>
 internal static class UpdateChecks
 {
     private const string Anyway = "name the course's latest handout, or add --force to use this one";
@@ -58,7 +58,7 @@ internal static class UpdateChecks
     private static string DescribeObstacle(FileChange change) => change.Local switch
     {
         { IsLink: true } link => $"{link.Path} is a symbolic link, and an update never writes through one; put the real files in its place",
-        // Only a regular file at exactly this path has a hash.
+        // A hash means that a regular file has the same path as the course's file.
         { Hash: not null } file => $"{file.Path} is yours, but the course now has a file of this name; rename yours, or add --force to replace it and keep a backup",
         // A folder where the course needs a file, or a file where it needs a folder.
         _ => $"{change.Local!.Path} is in the way of the course's file {change.Path}; rename or move it",

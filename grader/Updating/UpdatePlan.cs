@@ -2,8 +2,7 @@ namespace Labs.Grader.Updating;
 
 /// <summary>The changes that bring a student's repository up to a new release of the course (a <i>handout</i>).</summary>
 /// <remarks>The plan is pure data, so it can be checked and shown as a dry run before <see cref="UpdateWriter"/> applies it. Each file
-/// belongs to the course or to the student. The starter code that a handout provides for a student's file is called its
-/// <i>skeleton</i>.</remarks>
+/// belongs to the course or to the student, whose files begin as starter code (<i>skeletons</i>).</remarks>
 /// <param name="From">The repository before the update.</param>
 /// <param name="To">The new handout.</param>
 /// <param name="Changes">The changes, sorted by path. Files that need neither a change nor a mention in the report are left out.</param>

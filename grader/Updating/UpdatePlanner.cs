@@ -179,7 +179,7 @@ internal sealed class UpdatePlanner
     private bool IsEditedOrDeleted(ManifestEntry old) =>
         _tree.Find(old.Path) is { } local ? !IsAsHandedOut(local) : IsDeletedByStudent(old);
 
-    // Detects a renamed skeleton: the old path is gone from the handout, the new one is below the same three folders, such as
+    // Detects a renamed skeleton: the old path is gone from the handout, the new path begins with the same three folders, such as
     // 'labs/raft/src', and the file has kept its content or its name.
     private bool IsFormerName(ManifestEntry old, ManifestEntry file) =>
         old.Owner == Owner.Student

@@ -71,7 +71,6 @@ internal sealed class UpdateReport
         return lines.Length <= LinesPerVerbMax || depth == 1 ? lines : Summarize(paths, depth - 1);
     }
 
-    // Returns null for an outcome that doesn't touch the file.
     private static string? Verb(FileChange change) => change.Outcome switch
     {
         Outcome.Added => change.Old is null ? "add" : "restore",
