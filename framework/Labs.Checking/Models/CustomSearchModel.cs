@@ -81,7 +81,6 @@ internal sealed class CustomSearchModel(object? initial, Type stateType) : ISear
         {
             string root = key;
             while (_parents.TryGetValue(root, out string? parent)) root = parent;
-            // Path compression, which makes the next lookup of this key shorter.
             if (root != key) _parents[key] = root;
             return root;
         }

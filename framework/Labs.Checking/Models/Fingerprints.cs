@@ -34,8 +34,8 @@ internal sealed class Fingerprints
         return Hash(_text.ToString());
     }
 
-    // Nobody reads this text, so it only has to be unambiguous. A short string gets a length prefix instead of escapes, as in "3:abc, and a
-    // long string is replaced by its hash.
+    // Nobody reads this text, so it only has to be unambiguous. A short string gets a length prefix instead of escapes, and a long string
+    // is replaced by its hash.
     private void WriteString(StringBuilder text, string value)
     {
         if (value.Length < LongStringLengthMin)

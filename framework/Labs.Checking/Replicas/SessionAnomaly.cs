@@ -36,7 +36,7 @@ public sealed record SessionAnomaly(SessionGuarantee Guarantee, string Summary, 
             (_, null) => $"deleted {key}",
             (_, var value) => $"put {OperationText.Quote(value, mostSimilarValue)} in {key}",
         };
-        // The stamp (Version) orders the puts of a key. It is unknown if the client got no reply, and 0 if the key was never put.
+        // An uncertain operation has no known stamp, and stamp 0 means that the key was never put.
         string stamp = operation.IsUncertain || operation.Version == 0 ? "" : $" with stamp {operation.Version}";
         return $"{client?.Invoke(operation.Client) ?? $"client {operation.Client}"} {action}{stamp}, {OperationText.Span(operation, time)}";
     }

@@ -2,8 +2,7 @@ namespace Labs.Checking.Replicas;
 
 /// <summary>Defines which operations are well-formed in a history that is checked for session guarantees.</summary>
 /// <remarks>The store has gets and puts. <see cref="Operation.Version"/> holds the <i>stamp</i>, a positive number that orders the puts of
-/// a key; a get has stamp 0 if the key was never put. This class only validates single operations. <see cref="SessionChecker"/> checks the
-/// guarantees.</remarks>
+/// a key; a get has stamp 0 if the key was never put. <see cref="SessionChecker"/> checks the guarantees.</remarks>
 internal sealed class SessionModel : ServiceModel
 {
     public override string Name => "sessions";

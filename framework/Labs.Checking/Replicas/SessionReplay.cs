@@ -82,7 +82,7 @@ internal sealed class SessionReplay
     private SessionAnomaly? Advance(long client, (long Time, StepPhase Phase) until)
     {
         // CheckGet calls this method recursively. With equal timestamps, that can lead back to a session that is in the middle of a get,
-        // and which must not move past that get. The clock of the put that was asked for may then still be unknown.
+        // and which must not move past that get. The clock of the put that CheckGet needs may then still be unknown.
         bool isAlreadyAdvancing = !_advancingClients.Add(client);
         if (isAlreadyAdvancing) return null;
         var remaining = _remainingSteps[client];
@@ -100,7 +100,6 @@ internal sealed class SessionReplay
         var session = _sessions[step.Client];
         if (step.IsCall)
         {
-            // Each put keeps a snapshot of its session's clock at the time of the call.
             foreach (var put in step.Operations) _puts[put].Seen = [.. session.Seen];
             return null;
         }

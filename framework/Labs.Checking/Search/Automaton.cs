@@ -4,8 +4,8 @@ namespace Labs.Checking.Search;
 /// works only with integers.</summary>
 /// <remarks>
 /// <para>States are numbered from 0. States that none of the operations can tell apart may be merged, so that the search visits them only
-/// once. Equivalent operations form a <i>class</i>, such as all gets that returned "a", and a <i>step</i> applies a class to a state. Most
-/// steps follow a simple <see cref="StepRule"/>, which the search evaluates itself. The others are computed on demand and cached.</para>
+/// once. Equivalent operations form a <i>class</i>, such as all gets that returned "a", and a <i>step</i> applies a class to a state. The
+/// search itself evaluates the steps that follow a simple <see cref="StepRule"/>. The others are computed on demand and cached.</para>
 /// <para>A subclass must register all classes with <see cref="Number"/> in its constructor, because the layout of the cache depends on
 /// their count.</para>
 /// <para>A subclass may also describe <i>demands</i>, which let <see cref="LookAhead"/> prune dead ends early. For example, a get that
@@ -91,7 +91,6 @@ internal abstract class Automaton
     /// <param name="detail">The <see cref="StepClass.Detail"/> of the class.</param>
     protected virtual int Compute(int state, int detail) => throw new InvalidOperationException("this model computes no steps");
 
-    // Grows the table and tries again, or uses the dictionary if the table may not grow that far.
     private int StepBeyondTable(int state, int classId, long index)
     {
         if (index < TableLengthMax)
@@ -118,7 +117,8 @@ internal abstract class Automaton
     }
 }
 
-/// <summary>Describes the effect of a class of operations that have the same input and result. Unused states are -1.</summary>
+/// <summary>Describes the effect of a class of operations that act on the automaton in the same way. <c>Needs</c> and <c>Next</c> are -1 if
+/// the rule doesn't use them.</summary>
 /// <param name="Needs">The state that <see cref="StepRule.If"/> requires, or that <see cref="StepRule.Unless"/> forbids.</param>
 /// <param name="Next">The state that <see cref="StepRule.If"/> and <see cref="StepRule.Always"/> lead to.</param>
 /// <param name="Detail">For <see cref="StepRule.Computed"/>, a number of the automaton's choice that identifies the operation.</param>

@@ -54,7 +54,8 @@ internal struct Configuration
     /// <summary>Detects dead ends early. It tracks the remaining operations, so it must be told whenever one is done or undone.</summary>
     public LookAhead LookAhead { get; }
 
-    /// <summary>The longest legal order found so far, which explains a violation. It is updated just before backtracking.</summary>
+    /// <summary>The longest legal order found so far, which explains a violation. It is updated only before backtracking, and at the end of
+    /// the search.</summary>
     public LongestOrder Longest { get; }
 
     /// <summary>A bit for each operation that is done, but that the frontier has not passed yet.</summary>
@@ -80,7 +81,7 @@ internal struct Configuration
     public readonly ReadOnlySpan<ulong> Key()
     {
         // The upper half of word 0 is the frontier plus 1, because ConfigurationSet takes 0 for an empty slot. The lower half is the state,
-        // followed by one bit for the flag.
+        // followed by one bit for HasUnreadOptionalWrite.
         ulong unreadBit = At.HasUnreadOptionalWrite ? 1UL : 0;
         _key[0] = ((ulong)(uint)(At.Frontier + 1) << 32) | ((ulong)(uint)At.State << 1) | unreadBit;
         return _key;

@@ -62,7 +62,6 @@ internal sealed class ConfigurationSet(int words, SearchLimit limit) : IDisposab
         long length = 2L * old.Length;
         if (length > Array.MaxLength) throw new SearchLimitException("memory");
         limit.Reserve((length - old.Length) * sizeof(ulong));
-        // FindOffset uses _slotMask, so the mask must be updated before the keys are rehashed.
         ulong[] table = new ulong[length];
         _slotMask = (2 * _slotMask) + 1;
         for (int offset = 0; offset < old.Length; offset += words)
