@@ -5,8 +5,7 @@ namespace Labs.Grader.Running;
 
 /// <summary>Parses a history file into the <see cref="Checking.History"/> that the consistency checkers need, and remembers the line of
 /// each operation, so that errors and counterexamples can point into the file.</summary>
-/// <remarks>A history lists the clients' operations with their results, call times and return times. The format is described in
-/// <c>framework/Labs.Checking/HISTORIES.md</c>.</remarks>
+/// <remarks>The format is described in <c>framework/Labs.Checking/HISTORIES.md</c>.</remarks>
 internal sealed class HistoryFile
 {
     // Operations are records, so two identical lines would give equal keys. Compare by reference instead.
@@ -33,7 +32,7 @@ internal sealed class HistoryFile
     public static HistoryFile Read(HistoryText text, ServiceModel model, CancellationToken cancel) =>
         new(text, model, text.Items(line => new OperationReader(model, line).Read(), new JepsenOperations(model).Read, cancel));
 
-    /// <summary>Reads the history of a declared service, which is a service whose lab defines its own operations and model.</summary>
+    /// <summary>Reads the history of a declared service, whose lab defines its own operations and model.</summary>
     /// <inheritdoc cref="Read(HistoryText, ServiceModel, CancellationToken)"/>
     public static HistoryFile Read(HistoryText text, ServiceDeployment service, CancellationToken cancel)
     {
@@ -43,7 +42,7 @@ internal sealed class HistoryFile
         Func<Operation, Operation> inModel = text.NamesFormat() ? service.InModel : service.InModelWithEarlierTexts;
         return new(text, service.Model, text.Items(line => inModel(ReadDeclaredOperation(line)), _ => throw wrongFormat, cancel));
 
-        // The key stays empty, because the arguments of a declared operation are all in "input".
+        // The file has no key for a declared operation. The call of inModel derives the key from "input".
         static Operation ReadDeclaredOperation(HistoryLine line) =>
             new(line.Required("client"), OperationKind.Defined, "", line.Required("call"), line.Number("return"))
             {

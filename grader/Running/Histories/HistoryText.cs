@@ -6,9 +6,9 @@ namespace Labs.Grader.Running;
 
 /// <summary>Holds the bytes of a history file, detects its format, and splits it into operations, so that all models share the handling of
 /// encodings, formats and line numbers.</summary>
-/// <remarks>A history lists the clients' operations. The grader's own format has one JSON object per line (<see cref="HistoryLine"/>). The
-/// formats of the testing tool Jepsen are also accepted (<see cref="JepsenHistory"/>). Parsers report invalid input with a
-/// <see cref="FormatException"/>, which this class turns into an error that names the file and line.</remarks>
+/// <remarks>The grader's own format has one JSON object per line (<see cref="HistoryLine"/>). The formats of the testing tool Jepsen are
+/// also accepted (<see cref="JepsenHistory"/>). Parsers report invalid input with a <see cref="FormatException"/>, which this class turns
+/// into an error that names the file and line.</remarks>
 /// <param name="Path">The file's path as error messages show it.</param>
 /// <param name="Content">The text in UTF-8, without a byte order mark.</param>
 internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)

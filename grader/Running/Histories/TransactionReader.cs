@@ -60,7 +60,8 @@ internal static class TransactionReader
             if (name == "append" && Number(value) is { } number) return ListStep.Append(key, number);
             if (name is "read" or "r")
             {
-                // A read without a list has seen an empty list if the transaction returned. Otherwise its result is unknown (null).
+                // A read without a list has seen an empty list if the transaction returned (in Jepsen's format: succeeded). Otherwise its
+                // result is unknown (null).
                 if (value.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null) return ListStep.Read(key, hasReturned ? [] : null);
                 if (List(value) is { } list) return ListStep.Read(key, list);
             }

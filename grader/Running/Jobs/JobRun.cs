@@ -12,7 +12,7 @@ namespace Labs.Grader.Running;
 /// <remarks>
 /// <para>The coordinator and each worker get a process. <see cref="Run"/> polls their state until all have finished. It does not check the
 /// job's output.</para>
-/// <para>Each process delivers its reports on a thread of its own, so <c>_gate</c> guards the processes and the failure. Times such as
+/// <para>Each process's reports arrive on a separate thread, so <c>_gate</c> guards the processes and the failure. Times such as
 /// <c>_nextKill</c> are values of <see cref="Elapsed"/>.</para>
 /// </remarks>
 internal sealed class JobRun : IDisposable

@@ -99,7 +99,7 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         }
     }
 
-    /// <summary>Prints the summary: throughput, latencies, and the outages for each kind of fault and change.</summary>
+    /// <summary>Prints the final summary.</summary>
     public void Print(LoadResult result)
     {
         var record = result.Record;

@@ -12,7 +12,6 @@ namespace Labs.Grader.Running;
 /// <para>For example, <c>{:f :cas, :value [1 nil]}</c> becomes <c>{"f":"cas","value":[1,null]}</c>. This is a recursive descent parser
 /// whose translation is lossy. Tags such as <c>#inst</c> are dropped. Every collection inside an event, even a map, becomes an array. Every
 /// token other than <c>nil</c> or a 64-bit integer becomes a string.</para>
-/// <para><c>Rest</c> is the unread input, and advancing <c>Position</c> consumes it.</para>
 /// </remarks>
 /// <param name="text">The history in UTF-8.</param>
 internal sealed class EdnEventReader(ReadOnlyMemory<byte> text) : EventReader(text)

@@ -11,7 +11,7 @@ internal sealed class JepsenOperations(ServiceModel model)
     // Whether this history writes its values as [KEY VALUE]; null until the first value has decided it.
     private bool? _valuesIncludeKeys;
 
-    /// <summary>The models that can check such a history. The others need version numbers, which Jepsen doesn't record.</summary>
+    /// <summary>The key/value models that can check such a history. The others need versions, which Jepsen doesn't record.</summary>
     public static IReadOnlyList<ServiceModel> Models { get; } = [SequentialModel.Register, SequentialModel.Kv];
 
     /// <summary>Finds the kind of operation that a function stands for; null if the model has none.</summary>
