@@ -6,8 +6,7 @@ namespace Labs.Reporting;
 /// <remarks>
 /// <para>The properties' names and order are those of the file. Files of all earlier releases must still load, so a new property must be
 /// optional. Copy it in both <see cref="Of"/> and <see cref="ToFailure"/>.</para>
-/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>. In them, a <i>probe</i> is an optional method through
-/// which a student's server exposes its state, and a <i>share</i> is the part of a grade that one machine runs with <c>--shard</c>.</para>
+/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>.</para>
 /// </remarks>
 internal sealed record StoredFailure
 {

@@ -5,9 +5,8 @@ namespace Labs.Reporting;
 /// <para>It is a separate type so that <see cref="LabResult"/> can change while the file format stays stable. The properties' names and
 /// order are those of the file, and null properties are omitted. Files of all earlier releases must still load, so a new property must be
 /// optional. Copy it in both <see cref="Of"/> and <see cref="ToResult"/>.</para>
-/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>. In them, a <i>handout</i> is the students' copy of
-/// the course, which lacks the hidden scenarios, and a <i>share</i> is the part of a grade that one machine runs with
-/// <c>--shard</c>.</para>
+/// <para>The <c>Description</c> texts become the published <c>result.schema.json</c>. In them, a <i>share</i> is the part of a grade
+/// that one machine runs with <c>--shard</c>.</para>
 /// </remarks>
 [Description("The result of grading one submission for one lab.")]
 internal sealed record StoredResult
