@@ -35,7 +35,7 @@ internal sealed class ChannelTokenAnalyzer : DiagnosticAnalyzer
         if (behaviorWhenClosed is null || call.TargetMethod.ContainingNamespace.ToDisplayString() != "System.Threading.Channels")
             return;
         var token = call.Arguments.FirstOrDefault(argument => argument.Parameter?.Name == "cancellationToken");
-        if (token is not { ArgumentKind: ArgumentKind.Explicit } || CanNeverFire(token.Value))
+        if (token is not { ArgumentKind: ArgumentKind.Explicit } || CannotFireLater(token.Value))
             return;
         string message = $"If this token is cancelled while {name} waits, your code continues on another thread, and the trial fails; "
             + $"remove the token, and end the wait with writer.TryComplete(). {name} then {behaviorWhenClosed}. "
@@ -44,9 +44,9 @@ internal sealed class ChannelTokenAnalyzer : DiagnosticAnalyzer
     }
 
     // Recognizes CancellationToken.None, default and new CancellationToken(...). None of these has a source that could cancel it later.
-    private static bool CanNeverFire(IOperation token) => token switch
+    private static bool CannotFireLater(IOperation token) => token switch
     {
-        IConversionOperation { OperatorMethod: null } conversion => CanNeverFire(conversion.Operand),
+        IConversionOperation { OperatorMethod: null } conversion => CannotFireLater(conversion.Operand),
         IPropertyReferenceOperation { Property: { Name: "None", ContainingType.Name: "CancellationToken" } } => true,
         _ => token is IDefaultValueOperation or IObjectCreationOperation,
     };

@@ -12,13 +12,12 @@ internal static class Immutability
     // Ends the recursion. A type that is nested more deeply, or that contains itself, counts as mutable.
     private const int DepthMax = 8;
 
-    /// <summary>Whether every value of a type, and everything that the value refers to, is certainly immutable.</summary>
     public static bool Holds(ITypeSymbol type) => Holds(type, depth: 0);
 
     /// <summary>Whether a type is a single value, such as a number, a string, an enum or a time.</summary>
     public static bool IsScalar(ITypeSymbol type) =>
         type.TypeKind == TypeKind.Enum
-        // This range of SpecialType covers bool, char, the built-in numeric types and string.
+        // This range of SpecialType covers bool, char, string, and the built-in numeric types except nint and nuint.
         || type.SpecialType is (>= SpecialType.System_Boolean and <= SpecialType.System_String) or SpecialType.System_DateTime
         || (IsInSystem(type) && type.Name is
             "TimeSpan" or "DateTimeOffset" or "DateOnly" or "TimeOnly" or "Guid" or "Int128" or "UInt128" or "Half" or "Version");

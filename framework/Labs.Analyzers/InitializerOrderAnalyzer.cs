@@ -8,7 +8,8 @@ namespace Labs.Analyzers;
 /// <remarks>
 /// <para>Static initializers run in textual order, so in <c>static readonly int Wait = 3 * Beat, Beat = 100;</c> the value of <c>Wait</c>
 /// is silently 0. In a partial class, the order of the files matters too. Auto-properties are treated like fields.</para>
-/// <para>Reads of other classes' fields are ignored, because the runtime initializes another class before its fields are read.</para>
+/// <para>Reads of other classes' fields are ignored, because the runtime normally initializes another class before its fields are read.
+/// So a cycle between the initializers of two classes can go unnoticed.</para>
 /// </remarks>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class InitializerOrderAnalyzer : DiagnosticAnalyzer

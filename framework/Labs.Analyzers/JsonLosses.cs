@@ -36,8 +36,8 @@ internal sealed class JsonLosses
         return search._losses;
     }
 
-    // The order of the cases matters: a tuple is also a type of the base library, and a collection of the base library is checked through
-    // its type arguments. That leaves only custom collections, such as "class Log : List<Entry>", for the next case.
+    // The order of the cases matters: a tuple is also a type of the base library, and the base library has collections too. So only custom
+    // collections, such as "class Log : List<Entry>", reach the call of JsonTypes.Element.
     private void CheckValue(ITypeSymbol type, Subject subject, int depth)
     {
         if (depth > DepthMax || _seen.Count > TypesMax || type.TypeKind is TypeKind.Enum or TypeKind.Error or TypeKind.Delegate)
@@ -68,8 +68,7 @@ internal sealed class JsonLosses
     {
         if (_isDeserialized && type is { IsGenericType: true, Name: "Stack" or "ImmutableStack" or "IImmutableStack" })
             _losses.Add($"{subject.Name} {subject.Verb} a stack, which comes back from JsonSerializer in reverse order; use a List instead.");
-        // A dictionary's keys become JSON property names, so they can't be tuples or records. Such a key is reported here, and skipped
-        // below.
+        // A dictionary's keys become JSON property names, so they can't be tuples or records.
         bool hasCompositeKeys = type.Arity == 2 && JsonTypes.Element(type)?.Name == "KeyValuePair"
             && type.TypeArguments[0] is { IsTupleType: true } or { IsRecord: true };
         if (hasCompositeKeys)

@@ -39,8 +39,7 @@ internal sealed class JsonMembers
         field.AssociatedSymbol ?? field.ContainingType.GetMembers(FieldView.SourceNameOf(field.Name)).FirstOrDefault() ?? field;
 
     /// <summary>Whether a property is written but not read back, as with <c>public int Term { get; private set; }</c>.</summary>
-    /// <remarks>An abstract type is never reported, because the serializer creates a subtype, whose constructor may take the
-    /// value.</remarks>
+    /// <remarks>It is false in an abstract type, because the serializer creates a subtype, whose constructor may take the value.</remarks>
     public bool IsLostOnReading(IPropertySymbol property) => !_type.IsAbstract && !IsReadBack(property) && CanVary(property);
 
     private static bool IsWritten(ISymbol member) => !JsonTypes.IsIgnored(member)

@@ -91,7 +91,6 @@ internal static class JsonTypes
     public static IEnumerable<ISymbol> MembersOf(INamedTypeSymbol type) =>
         WithBaseTypes(type).Concat(type.TypeKind == TypeKind.Interface ? type.AllInterfaces : []).SelectMany(level => level.GetMembers());
 
-    // Lists a type and its base types, except object and ValueType.
     private static IEnumerable<INamedTypeSymbol> WithBaseTypes(INamedTypeSymbol? type)
     {
         for (; type is { SpecialType: not (SpecialType.System_Object or SpecialType.System_ValueType) }; type = type.BaseType)

@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.Diagnostics;
 namespace Labs.Analyzers;
 
 /// <summary>Registers an analyzer's actions for all code except a student's own tests.</summary>
-/// <remarks>The rules are meant for a student's servers and for the types that a lab gives them. The project with the student's tests,
+/// <remarks>The rules are meant for a student's servers and for the labs' contracts. The project with the student's tests,
 /// <c>my-tests</c>, also loads this assembly, for its source generator. But tests may use static state and the like.</remarks>
 internal static class ServerCode
 {

@@ -7,7 +7,7 @@ namespace Labs.Analyzers;
 /// <summary>Finds the static fields that a piece of code reads, directly or through the methods, getters and constructors that it calls, so
 /// that <see cref="InitializerOrderAnalyzer"/> can warn of a field that is read before it is set.</summary>
 /// <remarks>It is a breadth-first search over Roslyn's operation trees, and only an approximation. It follows every branch, doesn't resolve
-/// virtual calls, can't see into other assemblies, and counts any reference to a field as a read.</remarks>
+/// virtual calls, can't see into other assemblies, and counts an assignment to a field as a read.</remarks>
 internal sealed class StaticReads(Compilation compilation, CancellationToken cancel)
 {
     /// <summary>Whether a member is a static field other than a constant, or a static property with a backing field.</summary>
