@@ -64,7 +64,7 @@ internal sealed class MemberChanger(RunningService service, RunRequest request, 
             ?? Any(CommandCall.Remove, removable);
     }
 
-    // Pairs the command with a random one of the servers. Returns null if there are none.
+    // Returns null if there are no servers to choose from.
     private (string Name, int Server)? Any(string name, IEnumerable<int> servers) =>
         servers.ToArray() is [_, ..] all ? (name, all[_random.Next(all.Length)]) : null;
 }

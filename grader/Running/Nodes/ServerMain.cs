@@ -6,9 +6,9 @@ using Labs.Testing;
 namespace Labs.Grader.Running;
 
 /// <summary>The body of a child process that runs one of the student's servers for <c>labs run</c>.</summary>
-/// <remarks>The server runs on the thread of the <see cref="NodeHost"/>, and its status is reported to the parent process whenever it
-/// changes. The main thread waits for orders from the parent. The only order for a server is a network partition: the complete list of the
-/// servers whose messages it must drop.</remarks>
+/// <remarks>The server runs on the thread of the <see cref="NodeHost"/>, where its status is polled, and reported to the parent process if
+/// it has changed. The main thread waits for orders from the parent. The only order for a server is a network partition: the complete list
+/// of the servers whose messages it must drop.</remarks>
 internal static class ServerMain
 {
     private static readonly TimeSpan StatusPeriod = 20.Milliseconds();

@@ -15,8 +15,7 @@ internal sealed partial class Prompt
     // The number of the client that sends the lab's commands, chosen with "session N".
     private int _session;
 
-    // The usage line defines the arguments: in "put KEY VALUE" both are required, and one in square brackets would be optional. With
-    // EndsWithText, the last argument takes the rest of the line.
+    // The usage line defines the arguments: in "put KEY VALUE" both are required, and one in square brackets would be optional.
     private PromptCommand LabCommand(ServiceCommand command) => new(command.Usage, command.Help, words =>
     {
         string[] usage = command.Usage.Split(' ');

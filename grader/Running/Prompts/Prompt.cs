@@ -207,7 +207,6 @@ internal sealed partial class Prompt : IDisposable
         foreach (string line in lines) _console.Print(line);
     }
 
-    // Returns the argument of a command that takes exactly one.
     private static string One(string[] words, string usage) =>
         words is [var word] ? word : throw new InputException($"write {usage}, with exactly one argument");
 }

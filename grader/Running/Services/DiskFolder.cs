@@ -25,7 +25,7 @@ internal sealed class DiskFolder : IDisposable
 
     public string Path { get; }
 
-    /// <summary>The number of this run on these disks, from 1. A load test prefixes its keys with it, to avoid those of earlier
+    /// <summary>The number of this run on these disks, from 1. A load test prefixes its keys with this number, to avoid the keys of earlier
     /// runs.</summary>
     public int Number { get; }
 

@@ -98,8 +98,8 @@ internal sealed class RunningService : IRealServers, IDisposable
         lock (_monitor.Gate) return _servers.Processes[server]?.Status;
     }
 
-    /// <summary>Throws if a process has ended through the machine's fault, such as a lack of memory, because the run then says nothing
-    /// about the submission.</summary>
+    /// <summary>Throws if a process has ended through the machine's fault, as when the operating system kills it, because the run then says
+    /// nothing about the submission.</summary>
     /// <exception cref="GraderException">The machine has ended a process.</exception>
     public void CheckMachine()
     {

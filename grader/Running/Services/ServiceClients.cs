@@ -8,8 +8,8 @@ namespace Labs.Grader.Running;
 /// <remarks>
 /// <para>A client has at most one request in progress, so the client's number identifies the request. During a load test, the clients
 /// generate operations themselves. No caller waits for those, and they go to <paramref name="ended"/>.</para>
-/// <para>If the process dies, the tasks of all waiting callers are cancelled, and a new process is started. Reports arrive on a background
-/// thread, so the state is guarded by <see cref="ServiceMonitor.Gate"/>.</para>
+/// <para>If the process dies, the tasks of all waiting callers are cancelled. A new process is then started, unless the old one never
+/// became ready. Reports arrive on a background thread, so the state is guarded by <see cref="ServiceMonitor.Gate"/>.</para>
 /// </remarks>
 /// <param name="count">The number of clients from which an idle one is chosen.</param>
 /// <param name="ended">Receives the operations of a load test in batches, which may be empty, one call at a time. The second argument is

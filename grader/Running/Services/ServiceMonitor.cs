@@ -4,8 +4,8 @@ namespace Labs.Grader.Running;
 
 /// <summary>Holds the lock and the failure state that all processes of a <see cref="RunningService"/> share, and lets a thread wait until
 /// their reports make a condition true.</summary>
-/// <remarks>This is a monitor in the sense of a lock with a condition variable. Each child process's reports arrive on a thread of their
-/// own, which applies them here and wakes <see cref="WaitUntil"/>. Callers of all methods must hold <see cref="Gate"/>.</remarks>
+/// <remarks>Each child process's reports arrive on a separate thread, which applies them here and wakes <see cref="WaitUntil"/>. Callers of
+/// all methods must hold <see cref="Gate"/>.</remarks>
 /// <param name="print">Receives messages about the run, one line at a time.</param>
 internal sealed class ServiceMonitor(Action<string> print)
 {
