@@ -111,7 +111,7 @@ internal sealed class CheckCache(string folder, long bytesMax = 32 * 1024 * 1024
     }
 
     /// <summary>Creates the folder if it is missing, and returns whether results may be stored there.</summary>
-    /// <remarks>The folder must be private, and the grader must not have been rebuilt while this command ran. Otherwise the new compiler's
+    /// <remarks>The folder must be private. Also, the grader must not have been rebuilt while this command ran, or the new compiler's
     /// results would be stored under the old hash.</remarks>
     public bool TryPrepare()
     {

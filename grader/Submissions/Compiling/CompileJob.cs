@@ -49,7 +49,7 @@ internal sealed record LabSources(string Lab, string Assembly, IReadOnlyList<Sou
     public IReadOnlyList<string> Links { get; init; } = [];
 
     /// <summary>A prepared error, in case the student's project file links to a source file outside <c>src</c>; otherwise null.</summary>
-    /// <remarks>The grader doesn't compile linked files, so this error is shown in place of errors about unknown names.</remarks>
+    /// <remarks>The grader doesn't compile linked files, so if any name is unknown, this error replaces the compiler's errors.</remarks>
     public SourceProblem? LinkedFile { get; init; }
 
     public static SourceFile[] SubmittedFiles(IEnumerable<LabSources> labs) =>

@@ -35,7 +35,6 @@ internal static class CompilerMain
         }
         catch (Exception error)
         {
-            // An unexpected exception, so include its stack trace.
             return new CompileReport(Broken: error.ToString());
         }
     }

@@ -72,7 +72,7 @@ internal sealed class CompilerProcess(ProcessLimits limits) : IDisposable
         }
     }
 
-    // Decides who caused the process to die, with the same results as TryAsk.
+    // Decides who caused the process to die. Like TryAsk, it returns null and sets 'fault' if the machine did.
     private CompileReport? ClassifyDeath(ChildDeath death, out string? fault)
     {
         fault = death.IsOfSubmission ? null : death.Explain("the compiler");

@@ -4,7 +4,6 @@ using Microsoft.CodeAnalysis;
 namespace Labs.Grader.Submissions;
 
 /// <summary>An error or warning about a place in a student's code, in a common form for compiler diagnostics and broken rules.</summary>
-/// <remarks><see cref="ProblemText"/> formats it for the student.</remarks>
 /// <param name="Rule">The diagnostic ID, as the student's own build shows it, such as <c>CS0103</c>.</param>
 internal sealed record SourceProblem(SourceLocation Location, string Rule, string Message)
 {

@@ -5,8 +5,8 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>Determines which release of a course's materials a repository holds, so that a grade can record what it was made
 /// with.</summary>
-/// <remarks>The repository that students get (the <i>handout</i>) names its release in a manifest. The instructor's repository has no
-/// manifest, so its release is the latest one in <see cref="ReleaseNotes"/>. These releases are unrelated to those of Labs
+/// <remarks>The repository that students get (the <i>handout</i>) names its release in a manifest. Without a manifest, as is usual in the
+/// instructor's repository, the release is the latest one in <see cref="ReleaseNotes"/>. These releases are unrelated to those of Labs
 /// itself.</remarks>
 internal static class CourseRelease
 {
@@ -18,7 +18,7 @@ internal static class CourseRelease
     /// <param name="id">Identifies the handout's files, and so reveals changes that the instructor made without a new number.</param>
     public static string Name(int number, string id) => $"{number} ({id})";
 
-    /// <summary>Returns the name of a repository's release. For the instructor's repository, that is just the number.</summary>
+    /// <summary>Returns the name of a repository's release. Without a manifest, that is just the number.</summary>
     /// <returns>Null if the file is missing or invalid. That must not prevent grading; the <c>handout</c> and <c>update</c> commands report
     /// such errors.</returns>
     public static string? Of(string root)

@@ -35,7 +35,8 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
     public Coverage? CoverageOf(IReadOnlyList<Scenario> graded)
     {
         string[] incompleteParts = [.. Suite.Scenarios.Except(graded).Select(scenario => scenario.Part)];
-        // The students' copy of a suite lacks the instructor's hidden scenarios, but knows their points, and both totals include those.
+        // The students' copy of a suite lacks the instructor's hidden scenarios, but knows their points. Those points count for the lab,
+        // and for each part that is graded in full.
         int pointsOfLab = Suite.Scenarios.Sum(scenario => scenario.Points) + Suite.Lab.Parts.Sum(part => part.HiddenPoints);
         int points = graded.Sum(scenario => scenario.Points) + Suite.HiddenPointsBeside(graded);
         if (incompleteParts.Length == 0 || points == pointsOfLab) return null;
