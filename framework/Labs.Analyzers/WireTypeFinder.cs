@@ -22,7 +22,7 @@ internal sealed class WireTypeFinder(Compilation compilation, CancellationToken 
     public IEnumerable<TypeUse> Requests()
     {
         // A call sends the object's run-time type, so a base type says nothing about what is sent, and is skipped. But a handler is
-        // registered for exactly the type that it names, so that type is always checked.
+        // registered for exactly the type that it names, so that type is checked even if it is a base type.
         var declaredOrSent = DeclaredRequests().Concat(SentRequests()).Where(request => IsConcreteLeafType(request.Type));
         return WithoutUnknown(declaredOrSent).Concat(TypesPassedTo("Labs.Framework.INode", "Handle"));
     }

@@ -29,7 +29,7 @@ internal sealed class MyTestsCode
         WithoutSubmission = reference is null ? compilation : compilation.RemoveReferences(reference);
 
         var nodes = compilation.SyntaxTrees.SelectMany(tree => tree.GetRoot(cancel).DescendantNodes()).ToList();
-        // Maps each kind of attribute to the declarations that carry it. An attribute's parent is only its [...] list.
+        // Maps each kind of attribute to the declarations that carry it. The first Parent is the attribute's [...] list.
         var attributes = nodes.OfType<AttributeSyntax>()
             .ToLookup(attribute => KindOf(attribute, cancel), attribute => attribute.Parent!.Parent!);
         var plainTests = attributes[AttributeKind.OfNUnit].Except(attributes[AttributeKind.Scenario])
@@ -96,8 +96,8 @@ internal sealed class MyTestsCode
     }
 
     // Classifies an attribute that doesn't resolve. An argument "Part = ..." suggests a misspelled [Scenario], which must get its compile
-    // error instead of being left out silently. NUnit's attributes are recognized by name, because their using directive may come from the
-    // project file, which the grader doesn't read.
+    // error instead of being left out silently. The attributes that mark an NUnit test are recognized by name, because their using
+    // directive may come from the project file, which the grader doesn't read.
     private static AttributeKind GuessKind(AttributeSyntax attribute)
     {
         if (attribute.ArgumentList?.Arguments.Any(argument => argument.NameEquals?.Name.Identifier.ValueText == "Part") == true)

@@ -79,8 +79,8 @@ internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, IS
         name.Parent is MemberAccessExpressionSyntax { Parent: InvocationExpressionSyntax } access
         && !access.GetFirstToken().GetPreviousToken().Parent.IsKind(SyntaxKind.ConditionalAccessExpression);
 
-    // Whether the name follows a dot, or is part of alias::Name. The left side of "Name =", as in a using alias, is excluded in this way
-    // too.
+    // Whether the name follows a dot, or is part of alias::Name. The left side of "Name =", as in a using alias, also counts, because it
+    // must not be rewritten either.
     private static bool IsQualified(SimpleNameSyntax name) => name.Parent switch
     {
         QualifiedNameSyntax qualified => qualified.Right == name,

@@ -46,8 +46,7 @@ internal sealed class UnseenNames(Compilation seen, Compilation whole, Cancellat
 
     private static bool IsUnknown(SymbolInfo found) => found.Symbol is null or IErrorTypeSymbol && found.CandidateSymbols.IsEmpty;
 
-    // Collects the types for which the JSON generator must write code: the root and, recursively, element types and type arguments. For a
-    // type that is declared in source, it also follows the base type and the serialized properties.
+    // Collects the types for which the JSON generator must write code: the root and, recursively, the types that it contains.
     private static HashSet<ITypeSymbol> TypesSerializedWith(ITypeSymbol? root)
     {
         var types = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);

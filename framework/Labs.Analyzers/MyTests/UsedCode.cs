@@ -47,7 +47,6 @@ internal sealed class UsedCode
 
     private static SyntaxNode? DeclarationOf(SyntaxNode? node) => node?.FirstAncestorOrSelf<SyntaxNode>(IsDeclaration);
 
-    // Marks the declaration around a node as used, and queues it for a visit.
     private void Add(SyntaxNode? node)
     {
         if (DeclarationOf(node) is not { } declaration || _used.Contains(declaration))
