@@ -1,8 +1,8 @@
 namespace Labs.Grader.Processes;
 
 /// <summary>A pool of idle child processes, which lets a program that runs many commands, such as the grader's tests, reuse them.</summary>
-/// <remarks>A new process needs one or two seconds to start and warm up. The pool is off by default, so in a real grading it never hands a
-/// process from one submission to another.</remarks>
+/// <remarks>A new process needs one or two seconds to start and warm up. The pool is off by default, so a real grading takes no process
+/// from an earlier command.</remarks>
 internal static class KeptProcesses
 {
     private static readonly List<(object Kind, IDisposable Process)> Kept = [];

@@ -3,8 +3,8 @@ using System.Text;
 namespace Labs.Grader.Processes;
 
 /// <summary>Collects the beginning of a child process's console output, for use in error messages.</summary>
-/// <remarks>One thread per stream appends to a shared buffer. Output beyond the limit is discarded, but must still be read, because the
-/// process would block once its pipe is full.</remarks>
+/// <remarks>Output beyond the limit is discarded, but must still be read, because the process would block once its pipe is
+/// full.</remarks>
 internal sealed class ProcessOutput
 {
     private const int CharactersMax = 16 * 1024;

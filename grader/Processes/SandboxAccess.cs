@@ -1,8 +1,8 @@
 namespace Labs.Grader.Processes;
 
 /// <summary>The files and TCP ports that a child process may still use inside its sandbox.</summary>
-/// <remarks>The child enters the sandbox before it reads any message from the grader, so this record travels in environment variables: the
-/// grader calls <see cref="WriteTo"/>, and the child calls <see cref="OfThisProcess"/>.</remarks>
+/// <remarks>The child enters the sandbox before it reads any message from the grader, so this record travels in environment
+/// variables.</remarks>
 /// <param name="Readable">The files and folders that the process may read; null leaves reading unrestricted. Beware that an empty list
 /// reaches the child as null.</param>
 internal sealed record SandboxAccess(IReadOnlyList<string>? Readable)

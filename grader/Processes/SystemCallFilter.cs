@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Labs.Grader.Processes;
 
-/// <summary>The part of the sandbox that uses Linux's seccomp to refuse the system calls that <see cref="Landlock"/> doesn't cover:
+/// <summary>The part of the sandbox that uses Linux's seccomp to refuse system calls that <see cref="Landlock"/> doesn't cover:
 /// starting programs, opening sockets, and changing the mode, owner, times or attributes of a file.</summary>
 /// <remarks>
 /// <para>A seccomp filter is a small program in classic BPF, which the kernel runs on every system call. The program loads the call's
