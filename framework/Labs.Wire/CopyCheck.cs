@@ -8,7 +8,8 @@ namespace Labs.Wire;
 /// <summary>Refuses to send a set or a dictionary if the receiver's copy would behave differently from the original.</summary>
 /// <remarks>Only a collection's items are sent, not its class or its comparer. So a case-insensitive <c>HashSet</c> would arrive
 /// case-sensitive, and a <c>SortedSet</c> in a member of type <c>ISet</c> would arrive as a <c>HashSet</c>. The declared type doesn't
-/// reveal this, so each collection is checked when it is encoded.</remarks>
+/// reveal this, so the collection itself is checked when it is encoded. <see cref="WireForms.TakesAnyValue"/> exempts some declared
+/// types.</remarks>
 /// <param name="declared">The collection's declared type, which may be an interface.</param>
 /// <param name="copy">The class that the receiver creates for the declared type.</param>
 internal sealed class CopyCheck(Type declared, WireForm copy)

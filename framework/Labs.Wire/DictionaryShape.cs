@@ -8,7 +8,6 @@ namespace Labs.Wire;
 /// <param name="form">The class that reading creates. It must be assignable to <typeparamref name="TDictionary"/>.</param>
 /// <param name="check">Refuses a dictionary whose copy would behave differently; null if the declared type is exempt from that
 /// check.</param>
-/// <param name="key">Serializes the keys.</param>
 /// <param name="item">Serializes the values.</param>
 internal sealed class DictionaryShape<TDictionary, TKey, TValue>(WireForm form, CopyCheck? check, Shape<TKey> key, Shape<TValue> item)
     : Shape<TDictionary?>

@@ -10,8 +10,8 @@ namespace Labs.Wire;
 /// <summary>The serializers (<see cref="Shape{T}"/>) for the simple values in a message, such as numbers, strings and bytes.</summary>
 /// <remarks>
 /// <para>The argument of <see cref="ContentWriter.Add"/> is not the number of bytes written. It is the nominal size that counts toward the
-/// labs' limits: 8 for a number of any width, 1 for null, and 4 plus the length for a string or bytes.</para>
-/// <para>A change must keep both the sizes and the bytes, which FORMAT.md specifies. The hash of a message's bytes decides whether the
+/// labs' limits, such as 8 for a number of any width, or 4 plus the length for a string.</para>
+/// <para>A change must keep the sizes, and also the bytes that FORMAT.md specifies. The hash of a message's bytes decides whether the
 /// simulator loses or delays it, so different bytes would change the trial that a seed produces.</para>
 /// </remarks>
 internal static class LeafShapes

@@ -16,7 +16,6 @@ namespace Labs.Wire;
 /// </remarks>
 /// <param name="form">The class that reading creates. It must be assignable to <typeparamref name="TSequence"/>.</param>
 /// <param name="check">Refuses a collection whose copy would behave differently; null if the declared type is exempt.</param>
-/// <param name="item">Serializes the items.</param>
 internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? check, Shape<T> item) : Shape<TSequence>
     where TSequence : IEnumerable<T>
 {
