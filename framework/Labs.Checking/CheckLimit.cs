@@ -1,7 +1,8 @@
 namespace Labs.Checking;
 
 /// <summary>Limits the resources that a linearizability check may use, because its search can take exponential time.</summary>
-/// <remarks>A key whose search reaches a limit stays undecided, and is listed in <see cref="CheckResult.OutOf"/>.</remarks>
+/// <remarks>A key that reaches a limit before its verdict is known stays undecided, and is listed in
+/// <see cref="CheckResult.OutOf"/>.</remarks>
 public sealed record CheckLimit
 {
     /// <summary>No limit.</summary>

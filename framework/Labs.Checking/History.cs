@@ -3,7 +3,7 @@ namespace Labs.Checking;
 /// <summary>A record of what clients asked a service, when, and with which results, as the input for a consistency checker.</summary>
 /// <remarks>
 /// <para>An operation precedes another if it returned before the other was called. If those two times are equal, the clock was too coarse
-/// to tell, and overlap orders are allowed.</para>
+/// to tell, and both orders are allowed.</para>
 /// <para>The constructor checks only that the times are possible. Whether the results are right is for the checker to decide.</para>
 /// </remarks>
 public sealed class History

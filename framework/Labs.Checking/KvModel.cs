@@ -31,7 +31,6 @@ internal sealed class KvModel : SequentialModel
     {
         if (operation.Result != OperationResult.Ok)
             return $"a {OperationText.Name(operation.Kind)} of {Name} can't have the result '{OperationText.Name(operation.Result)}'";
-        // Only a get that never returned may lack a value.
         bool needsValue = !operation.IsRead || operation.Return is not null;
         return needsValue && operation.Value is null ? "it has no value" : null;
     }

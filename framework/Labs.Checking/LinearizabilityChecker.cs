@@ -71,7 +71,6 @@ public sealed class LinearizabilityChecker(ServiceModel model)
             if (finding.OutOf is { } exhaustedLimit) outOf.Add((finding.Key, exhaustedLimit));
         }
 
-        // One illegal key makes the history illegal, even if other keys are undecided.
         var verdict = contradictions.Length > 0 ? CheckVerdict.Illegal : outOf.Count > 0 ? CheckVerdict.Unknown : CheckVerdict.Ok;
         return new CheckResult(verdict, contradictions, findings.Sum(finding => finding.States), outOf);
     }

@@ -3,7 +3,8 @@ using Labs.Checking.Models;
 namespace Labs.Checking;
 
 /// <summary>One entry of a <see cref="History"/>: what a client asked for, when the call began and returned, and its result.</summary>
-/// <remarks>All models share this record, so <paramref name="Kind"/> decides which of the optional properties have a meaning.</remarks>
+/// <remarks>All models share this record. The model and the <paramref name="Kind"/> decide which of the optional properties have a
+/// meaning.</remarks>
 /// <param name="Client">The client's number. A client starts an operation only after its previous one has returned or was given up, unless
 /// the two differ in <see cref="Line"/>.</param>
 /// <param name="Kind">The kind of operation.</param>

@@ -90,7 +90,8 @@ internal sealed class ContentEquality
         // instead, and "object" stands for the value's run-time class.
         if (IsLibraryTypeComparedByFields(shape)) return type.IsClass && type != typeof(object);
 
-        // An interface with neither properties (IsOpen) nor known implementations (Cases) says nothing about its values.
+        // An interface without properties or known implementations (Cases) says nothing about its values. If such an interface had
+        // properties, it would not be open.
         return shape is { IsOpen: true, Type.IsInterface: true, Family.Cases: [] };
     }
 

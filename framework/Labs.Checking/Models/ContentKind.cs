@@ -45,8 +45,7 @@ internal static class ContentKinds
         typeof(ImmutableSortedDictionary<,>),
     ];
 
-    // The order of the tests matters: a string is also an IEnumerable, and a SortedSet also an ISet. family.Is(...) asks whether the type
-    // is, extends or implements any of the given types, whatever their type arguments.
+    // The order of the tests matters: a string is also an IEnumerable, and a SortedSet also an ISet.
     public static ContentKind Of(TypeFamily family)
     {
         bool isLibrary = TypeOrigin.IsLibrary(family.Type);

@@ -35,7 +35,7 @@ internal sealed record ContentMember(Type Type, Func<object, object?> Read)
 
     /// <summary>Lists the properties of an interface, or the abstract properties of a class, including inherited ones.</summary>
     /// <remarks>Of the properties that .NET declares, only <c>IGrouping.Key</c> is included. Others, such as <c>Count</c>, add nothing
-    /// to the items. Indexers are left out too.</remarks>
+    /// to the items.</remarks>
     public static IEnumerable<ContentMember> AbstractPropertiesOf(TypeFamily family) => family.Supertypes
         .Where(owner => owner.IsInterface == family.Type.IsInterface)
         .Where(owner => !TypeOrigin.IsLibrary(owner) || TypeFamily.DefinitionOf(owner) == typeof(IGrouping<,>))

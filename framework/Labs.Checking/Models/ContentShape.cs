@@ -78,7 +78,6 @@ internal sealed class ContentShape
         return Of(isLabCase ? labClass : value.GetType());
     }
 
-    // The items of a non-generic collection count as "object".
     private static Type ItemTypeOf(TypeFamily family) =>
         family.FindSupertype(typeof(IEnumerable<>), typeof(Memory<>), typeof(ReadOnlyMemory<>))?.GenericTypeArguments[0] ?? typeof(object);
 
