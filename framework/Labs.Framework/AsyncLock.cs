@@ -41,7 +41,8 @@ public sealed class AsyncLock
             _isHeld = false;
     }
 
-    // One holder's critical section. It forgets the lock when it is disposed, so that disposing it again can't release another holder.
+    // One holder's critical section. It forgets the lock when it is disposed, so that disposing it again can't release the lock while
+    // another activity holds it.
     private sealed class Section(AsyncLock owner) : IDisposable
     {
         private AsyncLock? _owner = owner;

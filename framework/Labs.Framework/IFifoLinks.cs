@@ -18,7 +18,7 @@ public interface IFifoLinks
         where TMessage : class;
 
     /// <summary>Registers the handler for one type of message. Call it in the constructor, once for each type.</summary>
-    /// <remarks>A handler for an abstract record gets the messages of all records that derive from it.</remarks>
+    /// <remarks>A handler for an abstract record gets all its kinds: the records in the same project that derive from it.</remarks>
     /// <param name="handler">Gets the sender's number and the message: <c>links.Handle((int sender, Marker m) =&gt; ...);</c>.</param>
     void Handle<TMessage>(Action<int, TMessage> handler)
         where TMessage : class;

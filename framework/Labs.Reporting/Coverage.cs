@@ -2,8 +2,8 @@ namespace Labs.Reporting;
 
 /// <summary>Says how much of a lab was graded when only some parts or scenarios were selected, so that a reader doesn't mistake the points
 /// for a grade of the whole lab.</summary>
-/// <remarks>A result for the whole lab has no coverage. This record is written to the result file as it is, so its property names are part
-/// of that format. The <c>Description</c> attributes go into the published JSON schema.</remarks>
+/// <remarks>This record is written to the result file as it is, so its property names are part of that format. The <c>Description</c>
+/// attributes go into the published JSON schema.</remarks>
 internal sealed record Coverage
 {
     [Description("The parts that were graded; empty if single scenarios were selected.")]

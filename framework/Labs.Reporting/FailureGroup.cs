@@ -9,8 +9,8 @@ namespace Labs.Reporting;
 internal sealed record FailureGroup(TestResult Test, TrialFailure Failure, IReadOnlyList<TestResult> Others)
 {
     /// <summary>The maximum number of bugs that are explained in detail.</summary>
-    /// <remarks>Each can get an annotation (a message beside the code on GitHub), and GitHub shows only a limited number for each step of a
-    /// workflow. Half of them are left for a second lab that is graded in the same step.</remarks>
+    /// <remarks>Each of these bugs can get an annotation (a message beside the code), and GitHub shows only a limited number of annotations
+    /// for each step of a workflow. This leaves half of the annotations for a second lab that is graded in the same step.</remarks>
     public const int ExplainedMax = Annotations.AnnotationsMax / 2;
 
     /// <summary>Whether the scenario passed in spite of the failure, because it tolerates a few failed trials.</summary>

@@ -3,9 +3,8 @@ namespace Labs.Reporting;
 /// <summary>Lays out the description of one bug as lines of plain text, so that all formats of report files describe it in the same
 /// way.</summary>
 /// <remarks>
-/// <para>A <i>bug</i> is a group of scenarios that failed for the same cause, represented by one failed trial. A report uses
-/// <see cref="Whole"/> or the shorter <see cref="Brief"/>. The commands are separate, so that each format can place them as it likes. All
-/// lines but the first, the reason, are indented.</para>
+/// <para>A <i>bug</i> is a group of scenarios that failed for the same cause, represented by one failed trial. The lines are safe to print,
+/// and all but the reason are indented. The commands are separate, so that each format can place them as it likes.</para>
 /// <para>A submission controls many of these texts. So pass each through <see cref="PlainText"/>, directly or with
 /// <see cref="ReportText.SafeLine"/>, before it becomes part of a line.</para>
 /// </remarks>
