@@ -126,7 +126,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
     private IEnumerable<object> SimilarFailures() =>
         from result in _resultsThatRan
         from test in result.Tests.Index()
-        // Skip optional scenarios whose code the student hasn't written.
+            // Skip optional scenarios whose code the student hasn't written.
         where !test.Item.IsLeftOut
         from failure in test.Item.Failures
         group (result.Submission, test.Index, test.Item.Name, failure.Reason) by FailureCause.MarkOf(failure) into sameCause
