@@ -158,6 +158,19 @@ public sealed class ShrinkerTests
         }
     }
 
+    [TestCase(9)]
+    [TestCase(17)]
+    public void Shrinking_ends_when_all_remaining_deviations_are_needed(int count)
+    {
+        // These numbers of keys can't be split into four or eight parts of equal length without leaving the last part empty.
+        var shrinker = Shrink(run => All[..count].All(run.Contains) ? "broken" : null);
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(shrinker.Best.Keys, Is.EqualTo(All[..count]));
+            Assert.That(shrinker.IsSpent, Is.False);
+        }
+    }
+
     [Test]
     public void Shrinking_stops_at_the_limit_of_attempts_with_the_best_run_so_far()
     {
