@@ -20,7 +20,7 @@ internal static class FailuresPage
     {
         var result = report.Result;
         var firstScenarioByReason = result.Tests.Index()
-            .SelectMany(test => test.Item.Failures, (test, failure) => (test.Index, failure.Reason))
+            .SelectMany(test => ShownFailures(test.Item), (test, failure) => (test.Index, failure.Reason))
             .DistinctBy(failure => failure.Reason).ToDictionary(failure => failure.Reason, failure => failure.Index);
         return HtmlPage.Write($"{result.Submission}: {report.FinalPoints}", "failures", new
         {
@@ -36,7 +36,7 @@ internal static class FailuresPage
                 Title = ScenarioColumn.TitleOf(test.Item.Name, [result]),
                 Test = test.Item,
                 Picture = Path.GetFileName(pictures.GetValueOrDefault(test.Item.Name, "")),
-                Failures = test.Item.Failures.DistinctBy(failure => failure.Kind).Select(failure => new
+                Failures = ShownFailures(test.Item).Select(failure => new
                 {
                     failure.Kind,
                     failure.Reason,
@@ -55,6 +55,8 @@ internal static class FailuresPage
     /// <param name="student">The submission's name.</param>
     /// <param name="index">The scenario's index in the result.</param>
     public static string Link(string student, int index) => $"{HtmlPage.Link(student, Name)}#{Anchor(index)}";
+
+    private static IEnumerable<TrialFailure> ShownFailures(TestResult test) => test.Failures.DistinctBy(failure => failure.Kind);
 
     private static string Anchor(int index) => $"s{index + 1}";
 }
