@@ -7,12 +7,15 @@ namespace Labs.Analyzers;
 /// <remarks>All simulated servers and many trials share one process, so a static value that can change would be a hidden channel between
 /// them. The check must therefore be conservative: a type counts as mutable unless a rule here proves otherwise. For example,
 /// <c>ImmutableArray&lt;int&gt;</c> passes, but <c>ImmutableArray&lt;int[]&gt;</c> and <c>IReadOnlyList&lt;int&gt;</c> don't.</remarks>
-internal static class Immutability
+/// <param name="program">The student's assembly, which is searched for subclasses.</param>
+internal sealed class Immutability(IAssemblySymbol program)
 {
     // Ends the recursion. A type that is nested more deeply, or that contains itself, counts as mutable.
     private const int DepthMax = 8;
 
-    public static bool Holds(ITypeSymbol type) => Holds(type, depth: 0);
+    private readonly DeclaredTypes _declaredTypes = new();
+
+    public bool Holds(ITypeSymbol type) => Holds(type, depth: 0);
 
     /// <summary>Whether a type is a single value, such as a number, a string, an enum or a time.</summary>
     public static bool IsScalar(ITypeSymbol type) =>
@@ -24,16 +27,16 @@ internal static class Immutability
 
     private static bool IsInSystem(ITypeSymbol type) => type.ContainingNamespace?.ToDisplayString() == "System";
 
-    private static bool Holds(ITypeSymbol type, int depth)
+    private bool Holds(ITypeSymbol type, int depth)
     {
         if (depth > DepthMax)
             return false;
-        if (IsScalar(type) || (IsInSystem(type) && type.Name is "Index" or "Range" or "Type"))
+        if (IsScalar(type) || (IsInSystem(type) && type.Name is "Index" or "Range"))
             return true;
         if (type is not INamedTypeSymbol named)
             return false;
-        if (IsImmutableContainer(named))
-            return named.TypeArguments.All(argument => Holds(argument, depth + 1));
+        if (IsImmutableContainer(named) || (IsInSystem(named) && named.Name is "Type"))
+            return named.TypeArguments.All(argument => Holds(argument, depth + 1)) && HasOnlyImmutableSubclasses(named, depth);
         return named.Locations.Any(location => location.IsInSource)
             ? IsImmutableSourceType(named, depth)
             : IsImmutableReferencedRecord(named, depth);
@@ -50,11 +53,27 @@ internal static class Immutability
         _ => false,
     };
 
+    /// <summary>Whether the program's subclasses of an immutable library type, if there are any, add only immutable fields.</summary>
+    /// <remarks><c>Tuple</c> and <c>Type</c> are not sealed, so a field of such a type could hold an object of a subclass.</remarks>
+    private bool HasOnlyImmutableSubclasses(INamedTypeSymbol type, int depth) =>
+        type.IsSealed
+        || _declaredTypes.In(program).Where(other => MayDeriveFrom(other, type)).All(subclass => HasOnlyImmutableFields(subclass, depth));
+
+    private static bool MayDeriveFrom(INamedTypeSymbol type, INamedTypeSymbol ancestor) =>
+        type.BaseType is { } parent && (MayStandFor(parent, ancestor) || MayDeriveFrom(parent, ancestor));
+
+    // A type parameter matches any type. So the base class Tuple<T> may stand for Tuple<int>, but Tuple<long> may not.
+    private static bool MayStandFor(ITypeSymbol pattern, ITypeSymbol type) =>
+        pattern is ITypeParameterSymbol
+        || (pattern is INamedTypeSymbol one && type is INamedTypeSymbol other
+            && SymbolEqualityComparer.Default.Equals(one.OriginalDefinition, other.OriginalDefinition)
+            && one.TypeArguments.Zip(other.TypeArguments, MayStandFor).All(matches => matches));
+
     /// <summary>Whether a type from another assembly, such as a message that a lab defines, is a sealed record of immutable init-only
     /// properties.</summary>
     /// <remarks>Roslyn doesn't show the private members of a referenced type, so its fields can't be checked. Instead, all visible methods
     /// other than constructors must be compiler-generated. Then no method can change a hidden field.</remarks>
-    private static bool IsImmutableReferencedRecord(INamedTypeSymbol type, int depth) =>
+    private bool IsImmutableReferencedRecord(INamedTypeSymbol type, int depth) =>
         type is { IsRecord: true, IsSealed: true, BaseType.SpecialType: SpecialType.System_Object }
         && type.GetMembers().Where(member => !member.IsStatic).All(member => member switch
         {
@@ -67,13 +86,19 @@ internal static class Immutability
         method.GetAttributes().Any(attribute => attribute.AttributeClass?.Name is "CompilerGeneratedAttribute");
 
     /// <summary>Whether a type that is declared in the code being compiled is immutable, judging by its instance fields.</summary>
-    private static bool IsImmutableSourceType(INamedTypeSymbol type, int depth)
+    private bool IsImmutableSourceType(INamedTypeSymbol type, int depth)
     {
         // A subclass could add mutable fields, and a base class could contain some.
         if (!(type.IsSealed || type.IsValueType))
             return false;
         if (type.BaseType is { SpecialType: not (SpecialType.System_Object or SpecialType.System_ValueType) })
             return false;
+        return HasOnlyImmutableFields(type, depth);
+    }
+
+    /// <summary>Whether the instance fields that a type itself declares can't change. Inherited fields are not checked.</summary>
+    private bool HasOnlyImmutableFields(INamedTypeSymbol type, int depth)
+    {
         // A field-like event stores its handlers in a mutable field, which GetMembers does not list.
         if (type.GetMembers().Any(member => member is IEventSymbol { IsStatic: false, AddMethod.IsImplicitlyDeclared: true }))
             return false;

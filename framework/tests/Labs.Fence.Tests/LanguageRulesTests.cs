@@ -161,6 +161,28 @@ internal sealed class LanguageRulesTests
         }
     }
 
+    /// <summary>Compiles each case by itself, because a subclass of a tuple affects the whole program.</summary>
+    [TestCase("", "Tuple<int, int>", "")]
+    [TestCase("", "Tuple<int, int>", "class Ballot() : Tuple<int, int>(0, 0) { public int Round => Item1; public string? Name { get; } }")]
+    [TestCase("", "Tuple<int, int>", "class Entry() : Tuple<int, long>(0, 0) { public int Count; }")]
+    [TestCase("LABS002", "Tuple<int>", "class Box() : Tuple<int>(0) { public int Count; }")]
+    [TestCase("LABS002", "Tuple<int>", "class Box() : Tuple<int>(0) { public readonly List<int> All = []; }")]
+    [TestCase("LABS002", "Tuple<int>", "class Box() : Tuple<int>(0) { public event Action? Changed; }")]
+    [TestCase("LABS002", "Tuple<int>", "class Plain<T>(T item) : Tuple<T>(item) { class Box() : Plain<int>(0) { public int Count; } }")]
+    [TestCase("LABS002", "Tuple<int?>", "file class Box<T>() : Tuple<T?>(null) where T : struct { public int Count; }")]
+    [TestCase("LABS002", "Tuple<(int, int)>", "class Box() : Tuple<(int A, int B)>((0, 0)) { public int Count; }")]
+    [TestCase("LABS002", "Kept", "sealed record Kept(Tuple<int>? One); class Box() : Tuple<int>(0) { public int Count; }")]
+    [TestCase("", "Type", "")]
+    [TestCase("LABS002", "Type", "abstract class Box : Type { public int Count; }")]
+    public void A_static_field_can_hold_an_unsealed_class_unless_a_subclass_can_change(string rule, string type, string others)
+    {
+        var own = StudentCompiler.Parse($"class Own {{ static readonly {type}? One = null; }} {others}", "Own.cs");
+
+        var errors = StudentCompiler.Errors(StudentCompiler.Library.AddSyntaxTrees(own));
+
+        Assert.That(string.Join(' ', errors["Own.cs"].Select(error => error.Id)), Is.EqualTo(rule));
+    }
+
     [TestCase("namespace System.Runtime.CompilerServices { class IgnoresAccessChecksToAttribute : Attribute; }")]
     [TestCase("namespace @System.CodeDom.Compiler; class GeneratedCodeAttribute(string tool, string version) : Attribute;")]
     [TestCase("namespace Microsoft { namespace CodeAnalysis { struct Embedded; } }")]
