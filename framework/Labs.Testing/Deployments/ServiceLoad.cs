@@ -31,6 +31,7 @@ internal sealed class ServiceLoad
     private readonly KnownResults _knownResults;
     private readonly string _prefix;
     private readonly int _readsPercent;
+    private readonly HashSet<string> _blocking;
     private readonly ILookup<(OperationRole Role, bool IsObserver), ServiceOperation> _operations;
 
     // One entry for each change in progress, so a key can occur several times. Operations without a key share the empty string.
@@ -48,8 +49,8 @@ internal sealed class ServiceLoad
         (_service, _knownResults, _prefix, _readsPercent) = (service, known, prefix, readsPercent ?? 50);
         // Leave out operations that can block, such as taking from an empty queue, because the load could not end while a call waits.
         // ModelWalk finds them by trying the operations on the service's model.
-        var blocking = ModelWalk.Run(service).Blocking;
-        _operations = service.Operations.Where(one => !blocking.Contains(one.Name)).ToLookup(one => (one.Role, one.IsObserver));
+        _blocking = ModelWalk.Run(service).Blocking;
+        _operations = service.Operations.Where(one => !_blocking.Contains(one.Name)).ToLookup(one => (one.Role, one.IsObserver));
     }
 
     /// <summary>Runs one client until <paramref name="isOver"/> returns true. The last client to finish then reads back the stored data, so
@@ -73,14 +74,7 @@ internal sealed class ServiceLoad
 
         _runningClients--;
         if (_runningClients == 0)
-        {
-            var usable = _operations.SelectMany(group => group).ToHashSet();
-            await new FinalReads(_service, _rememberedCalls, dice, CallIfUsableAsync).RunAsync();
-
-            // An operation that can block gets null instead of a result, which makes FinalReads stop.
-            Task<string?> CallIfUsableAsync(ServiceOperation operation, object?[] input) =>
-                usable.Contains(operation) ? call(operation, input) : Task.FromResult<string?>(null);
-        }
+            await new FinalReads(_service, _rememberedCalls, dice, call) { Skipped = _blocking }.RunAsync();
 
         // Returns false, without calling, if too many changes of the same key are in progress.
         async Task<bool> TryCallAsync(ServiceOperation operation, object?[] drawn)

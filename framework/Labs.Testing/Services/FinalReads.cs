@@ -24,11 +24,14 @@ internal sealed class FinalReads(
     private const int InputsMax = 1000;
     private const int InputsMaxIfReadExists = 30;
 
+    /// <summary>The names of operations that must not be called. The other operations are still called.</summary>
+    public IReadOnlyCollection<string> Skipped { get; init; } = [];
+
     /// <summary>Calls the operations that reveal the state, with the inputs that the earlier calls suggest.</summary>
     public async Task RunAsync()
     {
         // Sorting by role puts the reads before the updates, which may remove what is stored.
-        foreach (var operation in RevealingOperations().OrderBy(operation => operation.Role))
+        foreach (var operation in RevealingOperations().Where(one => !Skipped.Contains(one.Name)).OrderBy(one => one.Role))
         {
             foreach (object?[] input in ChooseInputs(operation))
             {

@@ -135,6 +135,27 @@ public sealed class ServiceTests
     }
 
     [Test]
+    public void The_final_reads_of_a_load_skip_an_operation_that_can_block_and_go_on()
+    {
+        var service = DeploymentWith(Waiting + """
+            Update("take-last", clerk => clerk.AskAsync(null), jobs => jobs.IsEmpty ? [(null, jobs)] : [(jobs[^1], jobs.RemoveAt(jobs.Count - 1))]);
+            """);
+        var world = new World(new WorldOptions { Seed = 1 });
+        List<string?> called = [];
+
+        // The load is over at once, so all calls are final reads.
+        world.Run(() => service.LoadAsync(world.Tester, PerformAsync, prefix: "k", readsPercent: null, isOver: () => true));
+
+        Assert.That(called, Is.EqualTo(["take", "take-last"]));
+
+        Task<Operation> PerformAsync(Operation operation)
+        {
+            called.Add(operation.Name);
+            return Task.FromResult(operation with { Value = "null" });
+        }
+    }
+
+    [Test]
     public void Keys_that_share_their_state_are_refused()
     {
         string source = Source.Replace("StepWord.Text", "StepWord.Key", StringComparison.Ordinal)
