@@ -4,170 +4,257 @@ namespace Labs.Testing;
 
 /// <summary>Runs one trial of a generated scenario for a service: random calls and faults, and then a check that it still works.</summary>
 /// <remarks>
-/// <para>All generated scenarios of a service use this class. They differ in their <see cref="Rung"/>, which says which faults and how many
-/// clients a scenario has. A trial <i>draws</i> (randomly chooses) a list of steps, its <i>plan</i>, which can be replayed and
-/// shrunk.</para>
-/// <para>This class mostly connects the parts. <see cref="ServiceSteps"/> supplies the clients' calls, <see cref="DeclaredMoves"/> mixes
-/// them with faults, and <see cref="ServiceEnd"/> checks for progress afterwards. "Own" steps are those that the lab's author has added. If
-/// a change makes a seed draw another plan, raise <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// <para>A lab's author only <i>declares</i> a service: its nodes, its operations, and the faults that it must survive. All scenarios that
+/// are generated from that declaration use this class. The base class runs a trial in these phases:</para>
+/// <list type="number">
+/// <item><see cref="Draw"/> chooses random <i>steps</i>, such as a client's call or a crash, and runs them. The steps are recorded as the
+/// trial's <i>plan</i>. If a plan is replayed or shrunk, its steps run without any drawing.</item>
+/// <item>Some trials run an <i>ending</i>, an extra check for progress, such as "the service answers while a minority is down".</item>
+/// <item><see cref="FinishAsync"/> ends all faults, and checks that the service answers.</item>
+/// <item>Some trials run one more ending, <see cref="HealthyAgainAsync"/>.</item>
+/// </list>
+/// <para>A seed must keep its plan from one release to the next. If you add, remove or reorder a random choice or an ending, raise
+/// <see cref="Release.SameDeclaredPlansSince"/>.</para>
 /// </remarks>
 internal sealed class ServiceSearch : PlanSearch
 {
-    // A trial with much data gives each wait extra time (Cluster.Grace). Servers also need longer to copy that data, so the recovery time
-    // grows by Grace divided by this number. LAB-AUTHORS.md tells authors to use the same divisor.
+    // See RecoveryTime. LAB-AUTHORS.md tells authors to use the same divisor.
     private const int GraceDivisor = 8;
 
     private readonly ServiceDeclaration _service;
-    private readonly Rung _rung;
-    private readonly ServiceEnd _end;
-    private readonly ServiceSteps _calls;
-    private readonly DeclaredMoves _moves;
-    private readonly bool _hasOwnSteps;
 
+    // What distinguishes this scenario from the service's others: its kinds of fault (Harm), its number of clients, and so on.
+    private readonly Rung _scenario;
+
+    // Chooses which client calls which operation, and with which arguments.
+    private readonly ServiceSteps _workload;
+
+    // Draws the plan, by mixing the workload with faults and with the author's steps.
+    private readonly DeclaredMoves _planGenerator;
+
+    // Its Demand methods wait for calls to return, and fail the trial if a call exceeds the time limit of the given rule.
+    private readonly ServiceEnd _liveness;
+
+    // The kinds of step that the lab's author has added to this scenario.
+    private readonly List<StepForm> _authorSteps;
+
+    /// <summary>Defines the steps, faults and endings that a trial can have.</summary>
+    /// <remarks>Keep the order of the statements from the workload on, because most of them define kinds of step. If a line of a saved plan
+    /// matches several kinds, the kind that was defined first wins.</remarks>
+    /// <param name="facts">What the service's sequential model has shown about the operations, such as which of them can block.</param>
     public ServiceSearch(ServiceDeclaration service, Rung rung, ModelFacts facts)
         : base(service.Cluster)
     {
+        _service = service;
+        _scenario = rung;
+
+        // Allow the faults that both the declaration and the scenario have. Parts bundles the base class's helpers, such as Faults.
         service.Prepare(Parts, rung);
-        // Patience, the timeout for each operation, is turned off, because an operation need not return while faults are in force.
-        (_service, _rung, service.Operate, service.Cluster.Patience) = (service, rung, Operate, null);
-        // LimitCrashes sets delegates that the lab may wrap or replace, so it must run before DefineOwnSteps.
+        // Let the author's steps begin operations.
+        service.Operate = Operate;
+        // Turn off the time limit for each operation, because an operation need not return while faults are in force.
+        service.Cluster.Patience = null;
+        // This sets delegates that the author may wrap or replace, so it must run before DefineAuthorSteps.
         LimitCrashes();
+
         NodeHandle[] clients = [.. service.ClientHandles.Take(rung.Clients)];
-        bool mayBlock = facts.Blocking.Count > 0;
-        _end = new ServiceEnd(service, mayBlock, client => clients.Contains(client) && IsReady(client));
-        _calls = new ServiceSteps(Parts, Dice, service, facts, clients, IsReady, Operate)
+        bool hasBlockingOperations = facts.Blocking.Count > 0;
+        _liveness = new ServiceEnd(service, hasBlockingOperations, isReady: client => clients.Contains(client) && IsReady(client));
+        _workload = new ServiceSteps(Parts, Dice, service, facts, clients, IsReady, Operate)
         {
-            MayBlock = mayBlock && rung.Faults == Harm.None,
+            // If set, the workload avoids blocking its last free client, as with take() on an empty queue, because no call could follow.
+            MayBlock = hasBlockingOperations && !HasFaults,
         };
-        var ownMoves = DefineOwnSteps().ConvertAll<Action>(step => () => DrawOwnStep(step));
-        _moves = new DeclaredMoves(
-            new MoveContext(Parts, Dice, service, rung, _calls, Scale) { OwnMoves = ownMoves, RecoveryTime = RecoveryTime });
-        _hasOwnSteps = ownMoves.Count > 0;
-        // The small fixed situation to which an exhaustive search adds faults.
-        DefineStart("a change, and then each read", _calls.Example);
-        // Coverage goals: "labs soak" reports how often a trial sees each operation return.
-        foreach (var operation in service.Operations)
-            Sometimes($"{operation.Name} returns", _ =>
-                service.History.Calls.Any(call => call.Operation == operation && call.Answer is not null));
+        _authorSteps = DefineAuthorSteps();
+        _planGenerator = new DeclaredMoves(new MoveContext(Parts, Dice, service, rung, _workload, Scale)
+        {
+            OwnMoves = _authorSteps.ConvertAll<Action>(step => () => DrawAuthorStep(step)),
+            RecoveryTime = RecoveryTime,
+        });
+
+        // An exhaustive search draws nothing. It replays this small, fixed situation again and again, each time with other faults.
+        DefineStart("a change, and then each read", _workload.Example);
+        DefineCoverageGoals();
         DefineEndings();
-        Scale.MayRepeat = service.History.Room.CheckForRepetition;
-        _moves.AllowLargeSteps();
+        DefineLargeTrials();
     }
+
+    private bool HasFaults => _scenario.Faults != Harm.None;
 
     protected override void Draw()
     {
-        _calls.Inputs.DrawStyle();
-        _moves.Draw();
+        // First choose the pools of keys and values from which this trial's calls take their arguments.
+        _workload.Inputs.DrawStyle();
+        _planGenerator.Draw();
     }
 
-    // A point is a moment within a step, such as just before a message arrives.
+    // A point is a moment within a step, such as just before a message arrives. A fault can be aimed at that moment.
     protected override void DrawAt(SearchPoint point)
     {
-        _calls.Notice(point);
-        _moves.DrawAt(point);
+        // The workload watches which server replies to the clients, in order to guess the leader.
+        _workload.Notice(point);
+        _planGenerator.DrawAt(point);
     }
 
     protected override async Task FinishAsync()
     {
-        _moves.NotePairs();
+        // Record which combinations of faults and loads the plan has covered, for the statistics of "labs soak".
+        _planGenerator.NotePairs();
         Repair();
-        // Repair ends only the faults that the search knows about, and the lab's own steps may have caused others.
-        if (_hasOwnSteps)
+        // Repair ends only the faults that the base class knows about, and the author's steps may have caused others.
+        if (_authorSteps.Count > 0)
             _service.Cluster.EndFaults();
-        await _end.DemandServiceAsync(_rung.Faults == Harm.None ? _service.Rules.Answer : _service.Rules.AfterFaults);
-        if (_rung.Faults == Harm.None)
-            await CheckHealthAsync();
+
+        // The pending calls must return, the stored data must be readable, and a new change must work.
+        await _liveness.DemandServiceAsync(HasFaults ? _service.Rules.AfterFaults : _service.Rules.Answer);
+        if (!HasFaults)
+            await RunHealthChecksAsync();
     }
 
-    // Runs the lab's DefineSteps hook, and returns the kinds of step that it has added. The hook can add steps, allow further faults, and
-    // limit faults. The limits hold in every scenario with faults, but the additions belong only to the scenarios with all faults.
-    private List<StepForm> DefineOwnSteps()
-    {
-        var forms = Parts.Run.Forms;
-        int firstOwn = forms.Count;
-        if (_rung.HasOwnSteps)
-        {
-            _service.DefineSteps(Steps, Faults, Time);
-        }
-        else if (_rung.Faults != Harm.None)
-        {
-            // Keep only the limits: ignore any further faults that the hook allows, and remove its steps again.
-            Faults.IsClosed = true;
-            _service.DefineSteps(Steps, Faults, Time);
-            forms.RemoveRange(firstOwn, forms.Count - firstOwn);
-        }
-
-        return forms[firstOwn..];
-    }
-
-    private void DrawOwnStep(StepForm step)
-    {
-        // The lab's step may begin operations, so the history must have room for them.
-        if (_service.History.Room.CheckForOperation() && _calls.Inputs.Draw(step) is { } values)
-            Parts.Run.Call(new StepCall(step, values));
-    }
-
-    // The fault-free time that the servers get to catch up, or zero if the declaration asks for none.
-    private TimeSpan RecoveryTime() =>
-        (_service.Recovery ?? _service.CatchUp) is { } time ? time + (_service.Cluster.Grace / GraceDivisor) : TimeSpan.Zero;
-
-    // If the declaration sets Recovery, a server may crash only after that much time without faults.
+    // Servers without disks lose their data in a crash. Their declaration sets Recovery, and a server may then crash only after that much
+    // time without faults.
     private void LimitCrashes()
     {
         if (_service.Recovery is null)
             return;
         var limit = new CrashLimit(Faults, _service.Servers.Nodes, RecoveryTime);
         Faults.CrashLimit = limit;
-        // Faults.CrashLimit enforces the limit even if the lab replaces Permits. But a declaration with Recovery may also wrap these two
-        // delegates, so they must not be null.
+
+        // The line above is enough to enforce the limit. But the author's DefineSteps hook may call the previous values of these two
+        // delegates from its own, so they must not be null. Permits can forbid a fault, and Changed is told when one begins or ends.
         Faults.Permits = (harm, node, _) => limit.Allows(harm, node);
         Faults.Changed = (_, _, _) => { };
     }
 
-    // An ending is an extra check for progress that some trials run before or after FinishAsync.
+    // The time without faults that the servers get to catch up, before a server crashes or stays away.
+    private TimeSpan RecoveryTime()
+    {
+        // A declaration sets at most one of these. Recovery applies in both cases, and CatchUp only before servers stay away.
+        if ((_service.Recovery ?? _service.CatchUp) is not { } declaredTime)
+            return TimeSpan.Zero;
+        // A trial with much data gives each wait extra time, called Grace. The servers need longer to copy that data, too.
+        return declaredTime + (_service.Cluster.Grace / GraceDivisor);
+    }
+
+    // Runs the author's DefineSteps hook, and returns the kinds of step that it has added. The hook can add steps, allow further faults,
+    // and limit faults. The limits hold in every scenario with faults, but the additions belong only to the scenarios with HasOwnSteps.
+    private List<StepForm> DefineAuthorSteps()
+    {
+        // The hook appends its kinds of step to this list.
+        var allSteps = Parts.Run.Forms;
+        int countBefore = allSteps.Count;
+        if (_scenario.HasOwnSteps)
+        {
+            _service.DefineSteps(Steps, Faults, Time);
+            return allSteps[countBefore..];
+        }
+
+        if (HasFaults)
+        {
+            // Keep only the limits. IsClosed makes Faults ignore any further faults that the hook allows, and its steps are removed again.
+            Faults.IsClosed = true;
+            _service.DefineSteps(Steps, Faults, Time);
+            allSteps.RemoveRange(countBefore, allSteps.Count - countBefore);
+        }
+
+        return [];
+    }
+
+    // Runs one of the author's steps with random arguments.
+    private void DrawAuthorStep(StepForm step)
+    {
+        // The step may begin operations. Skip it if the history of calls would then be too long to check for linearizability.
+        if (!_service.History.Room.CheckForOperation())
+            return;
+        if (_workload.Inputs.Draw(step) is { } arguments)
+            Parts.Run.Call(new StepCall(step, arguments));
+    }
+
+    // "labs soak" runs many trials, and reports how often they reach each of these situations.
+    private void DefineCoverageGoals()
+    {
+        foreach (var operation in _service.Operations)
+            Sometimes($"{operation.Name} returns", _ => HasReturned(operation));
+
+        bool HasReturned(ServiceOperation operation) =>
+            _service.History.Calls.Any(call => call.Operation == operation && call.Answer is not null);
+    }
+
+    // A few trials are large: they repeat steps many times, for example. The repetitions stop before the history is too long to check.
+    private void DefineLargeTrials()
+    {
+        Scale.MayRepeat = _service.History.Room.CheckForRepetition;
+        _planGenerator.AllowLargeSteps();
+    }
+
+    // Each ending is defined with the percentage of trials that get it (from DeclaredOdds), and with its check. A trial gets at most one of
+    // the first three, which run before FinishAsync. HealthyAgain is chosen independently, and runs after FinishAsync.
     private void DefineEndings()
     {
-        var (rules, servers, awayMax) = (_service.Rules, _service.Servers, _service.MayBeAway(_service.Size));
         Endings.RecoveryTime = RecoveryTime;
-        // A message fault counts against the node that made the call, and any node may call over the bad links of a server. So the lab must
-        // permit the fault for every node.
-        Endings.PermitsBadLinks = (harm, delay) => World.Nodes.All(caller => Faults.Permits?.Invoke(harm, caller, delay) != false);
-        if (awayMax > 0 && (servers.Faults & _rung.Faults & DeclaredSystem.Absences) != Harm.None)
-            Endings.WithoutMinority(
-                DeclaredOdds.WithoutServers,
-                servers.Nodes,
-                absent => absent.Count <= awayMax,
-                _ => _end.DemandServiceAsync(rules.ServersAway));
-        if (!_rung.IsSearch || _rung.Faults == Harm.None)
+        Endings.PermitsBadLinks = PermitsBadLinks;
+        DefineEndingWithoutMinority();
+
+        // The other endings belong only to the service's last and hardest scenario, which is called its search.
+        if (!_scenario.IsSearch || !HasFaults)
             return;
-        Endings.Quiet(DeclaredOdds.Quiet, QuietAsync);
-        if (rules.HasBadLinks)
-            Endings.OverBadLinks(DeclaredOdds.BadLinks, servers.Nodes, rules.SlowMessage, _ => _end.DemandChangeAsync(rules.BadLinks));
+        Endings.Quiet(DeclaredOdds.Quiet, StayIdleAsync);
+        if (_service.Rules.HasBadLinks)
+            DefineEndingOverBadLinks();
         if (_service.HealthChecks.Count > 0)
             Endings.HealthyAgain(DeclaredOdds.HealthyAgain, HealthyAgainAsync);
     }
 
-    // Leaves the service idle for a while. FinishAsync runs afterwards, and shows whether the service still works.
-    private async Task QuietAsync()
+    // In this ending, some servers stay "away" (crashed, paused or cut off), and the others must provide the whole service.
+    private void DefineEndingWithoutMinority()
     {
-        await _end.DemandAnswersAsync(_service.Rules.AfterFaults);
+        int toleratedAway = _service.MayBeAway(_service.Size);
+        var serverFaultsInScenario = _service.Servers.Faults & _scenario.Faults;
+        bool canTakeServersAway = (serverFaultsInScenario & DeclaredSystem.Absences) != Harm.None;
+        if (toleratedAway <= 0 || !canTakeServersAway)
+            return;
+        Endings.WithoutMinority(
+            DeclaredOdds.WithoutServers,
+            _service.Servers.Nodes,
+            canSpare: away => away.Count <= toleratedAway,
+            check: _ => _liveness.DemandServiceAsync(_service.Rules.ServersAway));
+    }
+
+    // In this ending, the links of one server stay slow or lossy. The pending calls and one new change must still return.
+    private void DefineEndingOverBadLinks() => Endings.OverBadLinks(
+        DeclaredOdds.BadLinks,
+        _service.Servers.Nodes,
+        delayMax: _service.Rules.SlowMessage,
+        check: _ => _liveness.DemandChangeAsync(_service.Rules.BadLinks));
+
+    // Whether the author's limits on faults let a server's links lose or delay messages. For a message, Faults.Permits is asked about the
+    // node that made the call. Any node may call over those links, so the fault must be permitted for every node.
+    private bool PermitsBadLinks(Harm harm, TimeSpan delay) =>
+        Faults.Permits is not { } permits || World.Nodes.All(caller => permits(harm, caller, delay));
+
+    // In this ending, the pending calls must return without the help of a new call. Then the service is idle for a while, and FinishAsync
+    // shows whether it still works. ProgressLimit is the time within which a call must return; here it just serves as a long time.
+    private async Task StayIdleAsync()
+    {
+        await _liveness.DemandAnswersAsync(_service.Rules.AfterFaults);
         await _service.Cluster.PassAsync(_service.ProgressLimit);
     }
 
-    // Checks that the limits for a fault-free service hold again after the faults. First, servers that were away get time to catch up, and
-    // one call lets the client find its server again.
+    // In this ending, the limits for a service without faults must hold again. First, servers that were away get time to catch up, and one
+    // call lets the client find its server again.
     private async Task HealthyAgainAsync()
     {
         await _service.Cluster.PassAsync(_service.ProgressLimit);
-        await _end.DemandChangeAsync(_service.Rules.Answer);
-        await CheckHealthAsync();
+        await _liveness.DemandChangeAsync(_service.Rules.Answer);
+        await RunHealthChecksAsync();
     }
 
-    // Runs the lab's WhenHealthy checks, with a time limit on each operation. A check is skipped if no client is free.
-    private async Task CheckHealthAsync()
+    // Runs the checks that the author has declared with WhenHealthy, such as a budget of messages. A check is skipped if no client is free.
+    private async Task RunHealthChecksAsync()
     {
+        // The checks begin operations of their own, so turn the time limit for each operation on again.
         _service.Cluster.PatienceRule = _service.Rules.Answer;
         foreach (var check in _service.HealthChecks)
-            await (_end.Client is { } client ? check(client) : Task.CompletedTask);
+            await (_liveness.Client is { } freeClient ? check(freeClient) : Task.CompletedTask);
     }
 }
