@@ -99,7 +99,8 @@ internal sealed class IneffectiveDecisions(
         if (decision.Ignores)
             return $"has no effect: no other version is left; to leave out the submission, write 'ignore' beside {submission.Name}";
 
-        var overrides = submission.Candidates.SelectMany(version => new[] { version.TimeOverride, version.OverrideOfReplaced });
+        var overrides = submission.Candidates
+            .SelectMany(version => new[] { TimeOverride.OfUpload(version), version.OverrideRows.OfReplaced });
         bool isTimeUnused = decision.At is not null && !overrides.Contains(decision.At);
         bool areStudentsUnused = decision.NamesStudents
             && import.Settings.Decisions.AboutStudentsOf(submission)?.StudentCell != decision.StudentCell;

@@ -56,7 +56,7 @@ internal sealed class AttemptLogWriter(AttemptLog log)
         foreach (var attempt in attempts.Where(attempt => attempt.IsTimeSettled && attempt.IsGone))
         {
             var lateness = attempt.Work.Lateness;
-            if (lateness.Times.Overrides.IsAttemptWithSubmissionOverride) byLastingName[attempt.Version.LastingName] = lateness.Time;
+            if (lateness.Times.Override.MayBeForOtherAttempt) byLastingName[attempt.Version.LastingName] = lateness.Time;
         }
 
         return byLastingName;

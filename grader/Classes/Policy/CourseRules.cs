@@ -69,8 +69,8 @@ internal sealed class CourseRules
     public bool HasAnyTime =>
         Authorship.Roster.Members.SelectMany(member => member.Rows()).Any(row => row.HandedInAt is not null || row.UnreadTimes.Count > 0)
         || Authorship.Submissions.SelectMany(submission => submission.Versions).Any(version =>
-            version is { IsTimedByDownload: true } or { Git: not null } or { TimeOverride: not null } or { OverrideOfReplaced: not null }
-                or { Uploads: [{ UnreadTime: not null }, ..] });
+            version is { IsTimedByDownload: true } or { Git: not null } or { Uploads: [{ UnreadTime: not null }, ..] }
+            || TimeOverride.OfUpload(version) is not null || version.OverrideRows.OfReplaced is not null);
 
     private TeamTimes TeamTimes => new(Authorship, Deadline, TimeBindings, MaxScore);
 

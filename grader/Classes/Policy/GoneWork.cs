@@ -24,17 +24,14 @@ internal sealed class GoneWork(PastWork past, Decisions decisions, IEnumerable<C
     /// <param name="copy">The path at which the results folder keeps its copy of the sources.</param>
     public SubmittedVersion ToVersion(UserPath copy)
     {
-        var timeOverride = FindOverride();
-        var recorded = Describe(hasOverride: timeOverride is not null);
+        var rows = ReadOverrideRows();
+        var recorded = Describe(hasOverride: rows.OfSources is not null || rows.OfSubmission is not null);
         var sources = Sources ?? past.WithoutSources(isChosen: recorded.Choice is not null);
         return new SubmittedVersion(past.Label, copy, sources)
         {
             AttemptsAgo = past.AttemptsAgo,
             At = past.Attempt.At,
-            TimeOverride = timeOverride?.At,
-            OverrideKind = timeOverride?.Kind ?? OverrideKind.ForEntry,
-            // If the instructor is asked for this work's time, it belongs in the work's own row, not in the row for the whole submission.
-            OverrideNeedsOwnRow = true,
+            OverrideRows = rows,
             Recorded = recorded,
         };
     }
@@ -58,20 +55,29 @@ internal sealed class GoneWork(PastWork past, Decisions decisions, IEnumerable<C
         };
     }
 
-    // Finds the submission time that the instructor has entered for this work, or null if there is none. The work's own row, such as
-    // lab.zip~3f2a91c, takes precedence over the row for the whole submission, such as ana.
-    private OverrideTarget? FindOverride()
+    // Only two rows can give this work a time: its own, such as lab.zip~3f2a91c, and the row for the whole submission, such as ana.
+    private OverrideRows ReadOverrideRows()
     {
-        if (decisions.TimeOf(past.Label) is { } at)
-            return new OverrideTarget(past.Attempt.Hash, at, OverrideKind.ForSources);
+        var target = FindSubmissionOverride();
+        return new OverrideRows
+        {
+            OfSources = decisions.TimeOf(past.Label),
+            OfSubmission = target?.At,
+            ScopeOfSubmission = target?.Scope ?? OverrideScope.None,
+            NeedsOwnRow = true,
+        };
+    }
 
+    // Returns null unless the row for the whole submission has a time that is meant for this work.
+    private OverrideTarget? FindSubmissionOverride()
+    {
         // An attempt that Canvas has shown as on time never takes the submission's override.
         if (past.Attempt.IsLate == false)
             return null;
 
-        // The submission's override applies only if the import has traced it to an attempt that the download lacks (OverrideOfReplaced),
+        // The submission's override applies only if the import has traced it to an attempt that the download lacks (OfReplaced),
         // and that attempt is this one.
-        var withOverrideForGoneAttempt = downloaded.Where(submission => submission.First.OverrideOfReplaced is not null);
+        var withOverrideForGoneAttempt = downloaded.Where(submission => submission.First.OverrideRows.OfReplaced is not null);
         return withOverrideForGoneAttempt.Select(submission => submission.OverrideTarget)
             .FirstOrDefault(target => target?.Hash == past.Attempt.Hash);
     }

@@ -120,7 +120,7 @@ internal sealed class MatchingTable
         var row = graded.Question is { } question && versions.Exists(version => question.Rows.Contains(version.Label))
             ? counted with { Note = "this attempt may count instead" }
             : new MatchingRow(OfDownload, "", MatchingOutcome.Replaced) { Note = $"{graded.Counted.Label} counts" };
-        return row with { Item = entry, Time = $"{versions[0].TimeOverride ?? versions[0].At}" };
+        return row with { Item = entry, Time = $"{TimeOverride.OfUpload(versions[0]) ?? versions[0].At}" };
     }
 
     private static MatchingRow RowOfSubmission(GradedSubmission graded, Authorship authorship)

@@ -25,10 +25,6 @@ internal sealed class CloneCommits(CloneHistory history, CommitDecisions decisio
     public SubmittedVersion VersionOf(Snapshot snapshot, SubmittedVersion checkedOut, Inspection? sources = null)
     {
         var commit = snapshot.First;
-        // An override is a submission time that the instructor has entered by hand. If the clone was uploaded to a learning platform, the
-        // upload's time applies to all its commits, and so does an override of that time. Otherwise each commit has its own date, and the
-        // clone's override goes only to the commit that it was meant for.
-        bool getsOverride = checkedOut.IsTimedByDownload || decisions.TargetOf(checkedOut.TimeOverride) == snapshot;
         return new SubmittedVersion($"commit {commit.ShortId}", copyPrefix.Change(path => $"{path}~{commit.ShortId}"), sources)
         {
             IsOtherCommit = true,
@@ -36,7 +32,7 @@ internal sealed class CloneCommits(CloneHistory history, CommitDecisions decisio
             AttemptsAgo = checkedOut.AttemptsAgo,
             Uploads = checkedOut.Uploads,
             At = checkedOut.At,
-            TimeOverride = getsOverride ? checkedOut.TimeOverride : null,
+            OverrideRows = new() { OfEntry = TimeOverride.InheritedBy(snapshot, checkedOut, decisions) },
         };
     }
 

@@ -39,21 +39,6 @@ internal sealed class CommitDecisions
     /// <summary>Whether a decision is about one of this clone's commits, or about its uncommitted files.</summary>
     public bool Contains(Decision decision) => _bySnapshot.Any(rows => rows.Contains(decision));
 
-    /// <summary>Finds the snapshot that the instructor meant when entering a time for the whole clone, in a row such as
-    /// <c>ana</c>.</summary>
-    /// <remarks>The best evidence is a commit's row with the same time, and the next best is a commit's row that chooses it, as with
-    /// 'counts'. Among equally good snapshots, the one whose date is closest to the entered time wins.</remarks>
-    /// <returns>The snapshot; null if no time was entered, or if there is no such row.</returns>
-    public Snapshot? TargetOf(Moment? timeOverride)
-    {
-        if (timeOverride is null) return null;
-        var nearestFirst = DecidedSnapshots.OfType<Snapshot>()
-            .OrderBy(snapshot => (snapshot.First.At.UtcDateTime - timeOverride.SortKey).Duration())
-            .ToList();
-        return nearestFirst.Find(snapshot => About(snapshot).Any(decision => decision.At == timeOverride))
-            ?? nearestFirst.Find(snapshot => About(snapshot).Any(decision => decision.IsChoice));
-    }
-
     /// <summary>Returns a copy of the state with its row name, such as <c>ana~3f2a91c</c>, and its decisions filled in.</summary>
     public CloneState AddTo(CloneState state) => state with
     {

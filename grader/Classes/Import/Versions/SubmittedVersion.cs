@@ -12,7 +12,7 @@ namespace Labs.Grader.Classes;
 /// <see cref="StoredWork"/> supplies the work that an earlier run saw (<see cref="Recorded"/>). The facts about the sources are inherited
 /// from <see cref="Inspection"/>.</para>
 /// <para>This record only carries the possible submission times; <see cref="VersionTimes"/> decides between them. An <i>override</i>, a
-/// time that the instructor has entered in <c>decisions.csv</c>, replaces all other evidence (see <see cref="VersionOverrides"/>). Without
+/// time that the instructor has entered in <c>decisions.csv</c>, replaces all other evidence (see <see cref="TimeOverride"/>). Without
 /// one, the order of precedence is the roster's time, <see cref="At"/>, a receipt's time, and the commit's date.</para>
 /// </remarks>
 internal sealed record SubmittedVersion : Inspection
@@ -90,23 +90,8 @@ internal sealed record SubmittedVersion : Inspection
     /// <summary>Whether the download gives the version's submission time, or at least says whether it is late.</summary>
     public bool IsTimedByDownload => At is not null || IsLate is not null;
 
-    // What the instructor says about the submission time. OverrideAssigner sets these for the versions in the download.
-
-    /// <summary>The time in <c>decisions.csv</c> that applies to this version; null if there is none.</summary>
-    public Moment? TimeOverride { get; init; }
-
-    /// <summary>Which kind of row <see cref="TimeOverride"/> comes from. It is meaningless if there is no override.</summary>
-    public OverrideKind OverrideKind { get; init; }
-
-    /// <summary>The override in the row for the whole submission, if it belongs to an attempt that is no longer in the download; otherwise
-    /// null.</summary>
-    /// <remarks>It doesn't apply to this version. <see cref="TimeDoubts"/> uses it to ask the instructor about this version's
-    /// time.</remarks>
-    public Moment? OverrideOfReplaced { get; init; }
-
-    /// <summary>Whether the instructor must enter a time for this version in a row such as <c>lab.zip</c>, because the row for the whole
-    /// submission, such as <c>ana</c>, applies to another attempt.</summary>
-    public bool OverrideNeedsOwnRow { get; init; }
+    /// <summary>What the instructor says about the submission time of this version's upload.</summary>
+    public OverrideRows OverrideRows { get; init; } = OverrideRows.None;
 
     /// <summary>Returns a name such as <c>lab.zip~3f2a91c</c>.</summary>
     public static string NameWithHash(string name, string hash) => $"{name.Trim()}~{hash[..Math.Min(hash.Length, IdLength)]}";

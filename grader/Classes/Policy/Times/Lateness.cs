@@ -49,7 +49,7 @@ internal sealed class Lateness(
 
     /// <summary>The lateness that an upload would have without the time entered for it in <c>decisions.csv</c>.</summary>
     public Lateness WithoutOverride =>
-        field ??= new(submission, version with { TimeOverride = null }, authors, team, classDeadline, bindings);
+        field ??= new(submission, version with { OverrideRows = OverrideRows.None }, authors, team, classDeadline, bindings);
 
     private DateTimeZone Zone => classDeadline?.Zone ?? Zones.OfMachine;
 
@@ -159,7 +159,7 @@ internal sealed class Lateness(
         if (isAfterDeadline)
             return Reasons.Waived;
 
-        return Times.Overrides.Time is null ? null : Reasons.DecidedTime;
+        return Times.Override.Time is null ? null : Reasons.DecidedTime;
     }
 
     private string TimeText(DateTimeOffset at, Deadline classDeadline)

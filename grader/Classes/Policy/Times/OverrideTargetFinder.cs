@@ -15,7 +15,7 @@ namespace Labs.Grader.Classes;
 /// <item>The default version is in the log, so the instructor could have seen it. It gets the override.</item>
 /// <item>The latest logged attempt for which the time is plausible gets the override. If there is none, the default version does.</item>
 /// </list>
-/// <para>The result's <see cref="OverrideKind"/> says how certain this is. Later, <see cref="CandidateAttempts"/> checks whether the
+/// <para>The result's <see cref="OverrideScope"/> says how certain this is. Later, <see cref="CandidateAttempts"/> checks whether the
 /// instructor must be asked. The commits of a Git clone are not attempts, and <see cref="CandidateCommits"/> deals with them.</para>
 /// </remarks>
 internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, TimeBindings bindings, Deadline? deadline)
@@ -31,7 +31,7 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
 
         var attempts = LoggedAttemptsOf(submission, downloaded);
         if (FindClaimedByOwnRow(attempts, time) is { } named)
-            return new OverrideTarget(named.Hash, time, OverrideKind.ForSources);
+            return new OverrideTarget(named.Hash, time, OverrideScope.Sources);
 
         string[] boundHashes = bindings.HashesOfOverride(submission, time);
         string? hash = boundHashes.Length > 0
@@ -41,7 +41,7 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
             return null;
 
         var target = attempts.Find(attempt => attempt.Hash == hash);
-        return new OverrideTarget(hash, time, Postpones(time, target) ? OverrideKind.Postponement : OverrideKind.ForSubmission);
+        return new OverrideTarget(hash, time, Postpones(time, target) ? OverrideScope.Postponement : OverrideScope.Submission);
     }
 
     // Lists the logged attempts in order of preference: those still in the download, in its order, and then the rest, latest first.

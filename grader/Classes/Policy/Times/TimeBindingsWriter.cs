@@ -31,10 +31,10 @@ internal sealed class TimeBindingsWriter(TimeBindings stored)
     }
 
     // Binds an override (a time in decisions.csv) for the whole submission to the attempt that it was found to be for, which may be missing
-    // from the download. With ForSources, a row of decisions.csv already names the sources, so no binding is needed.
+    // from the download. No binding is needed if a row of decisions.csv already names the sources.
     private static IEnumerable<TimeBinding> BindingOfOverrideTarget(GradedSubmission row)
     {
-        if (row.Submission.OverrideTarget is { Kind: not OverrideKind.ForSources } target)
+        if (row.Submission.OverrideTarget is { Scope: not OverrideScope.Sources } target)
             yield return new TimeBinding(new DeclaredTime(row.Submission.Name, target.At, DeclaredTime.FromDecision), target.Hash);
     }
 

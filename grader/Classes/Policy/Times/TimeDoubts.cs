@@ -38,7 +38,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         string fix = unread is null ? EnterTimeFix : $"{EnterTimeFix}; or {unread.Fix}";
 
         // The submission has an override, but it was for an upload that this one has replaced.
-        if (version.OverrideOfReplaced is { } old)
+        if (version.OverrideRows.OfReplaced is { } old)
             return Ask($"has changed since its time {old} was read from the {DeclaredTime.FromDecision}", $"keep the old row, and {fix}");
 
         if (version.IsLate == true)
@@ -66,8 +66,8 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
             string fix = $"{EnterTimeFix}; if the old time is still right, delete the lines of {old.Name} in {ResultsLayout.Times}";
             if (old.Origin != DeclaredTime.FromDecision)
                 fix = $"use a roster that is as new as the download, or {fix}";
-            if (times.Overrides.CommitWithCloneOverride is not null)
-                fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.Overrides.RowName}";
+            if (times.Override.CommitWithCloneOverride is not null)
+                fix = $"in {Decisions.FileName}, move the time to the commit that it is for, as in {times.Override.RowToAsk}";
             return Ask($"has changed since its time {old.ClockText} was read from the {old.Origin}", fix);
         }
 
@@ -122,7 +122,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
 
     // The question adds a row to decisions.csv in which the instructor can enter the time.
     private OpenQuestion Question(string sentence, string fix) =>
-        new(QuestionKind.Score, sentence, fix, [times.Overrides.RowName]) { AsksForTime = true };
+        new(QuestionKind.Score, sentence, fix, [times.Override.RowToAsk]) { AsksForTime = true };
 
     private bool ChangesScore(DateTimeOffset other) => teamDeadline.ScoreOf(Score, other) != Kept;
 
@@ -141,8 +141,8 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
         // Only times from the roster or an override are checked for typos. An override may be long after the deadline, because entering one
         // is how the instructor confirms that the work really was that late.
         bool isLongBefore = classDeadline.End - at > DistanceMax;
-        bool isLongAfter = at - classDeadline.End > DistanceMax && times.Overrides.Time is null;
-        if ((times.Declared.Any() || version.OverrideKind == OverrideKind.ForSources) && (isLongBefore || isLongAfter))
+        bool isLongAfter = at - classDeadline.End > DistanceMax && times.Override.Time is null;
+        if ((times.Declared.Any() || times.Override.IsTiedToSources) && (isLongBefore || isLongAfter))
             return $"{name}'s submission time is {first}, which is more than {DistanceMax.Days} days from the deadline";
 
         if (times.DoubtAboutCommit is { } doubt && ChangesScore(doubt.At))
@@ -155,7 +155,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     // the platform has a different due date than the grader. An override settles the matter.
     private string? DescribeConflictingMark(DateTimeOffset at)
     {
-        if (times.Overrides.Time is not null)
+        if (times.Override.Time is not null)
             return null;
 
         if (version.IsLate == false && CostsPoints)

@@ -6,7 +6,7 @@ namespace Labs.Grader.Classes;
 /// in order of precedence. The late penalty is based on the first time in the list.</summary>
 /// <remarks>
 /// <para>An <i>override</i> is a time that the instructor has entered in <c>decisions.csv</c>. It replaces all other evidence
-/// (<see cref="VersionOverrides"/>).</para>
+/// (<see cref="TimeOverride"/>).</para>
 /// <para>Without an override, the order is: the roster's time, the time in the download, the time in the platform's receipt, and the
 /// commit's date. Times that the same sources had in earlier runs are listed, too. If any listed time would give a different score than the
 /// first, <see cref="TimeDoubts"/> asks the instructor. For example, each late day costs points, the roster says 23:50, and the download
@@ -23,8 +23,8 @@ internal sealed class VersionTimes(
 {
     private readonly RosterTimes _roster = new(version, authors, zone, bindings);
 
-    /// <summary>The instructor's overrides.</summary>
-    public VersionOverrides Overrides { get; } = new(submission, version);
+    /// <summary>The instructor's override. Its time is null if there is none.</summary>
+    public TimeOverride Override => field ??= TimeOverride.Resolve(submission, version);
 
     /// <summary>The submission time that an earlier run used when it graded these sources, or null if it is unknown.</summary>
     public DateTimeOffset? TimeWhenGraded { get; init; }
@@ -32,7 +32,7 @@ internal sealed class VersionTimes(
     /// <summary>All known times, in order of precedence. The first one counts, and the others are checked against it. The list is empty if
     /// the time is unknown.</summary>
     public IReadOnlyList<SourcedTime> All =>
-        field ??= Overrides.Time is { } at ? [new SourcedTime(at, Overrides.Place)] : ListEvidence();
+        field ??= Override.Time is { } at ? [new SourcedTime(at, Override.Place)] : ListEvidence();
 
     /// <inheritdoc cref="RosterTimes.Rows"/>
     public IReadOnlyList<RosterStudent> RosterRows => _roster.Rows;
@@ -49,15 +49,13 @@ internal sealed class VersionTimes(
         get
         {
             // A specific commit, work from an earlier run, and an override that names a hash all refer to sources that can't change.
-            bool hasFixedSources = version.IsOtherCommit || version.Recorded is not null || version.OverrideKind == OverrideKind.ForSources;
+            bool hasFixedSources = version.IsOtherCommit || version.Recorded is not null || Override.IsTiedToSources;
             if (hasFixedSources)
                 return [];
 
-            if (Overrides.OfUpload is not { } at)
-                return DeclaredInRoster;
-
-            // Identify the override by its row: the upload's (lab.zip) if the submission's row (ana) is for another attempt.
-            return [new DeclaredTime(version.OverrideNeedsOwnRow ? version.Label : submission, at, DeclaredTime.FromDecision)];
+            return Override is { IsOfUpload: true, Row: { } row, Time: { } at }
+                ? [new DeclaredTime(row, at, DeclaredTime.FromDecision)]
+                : DeclaredInRoster;
         }
     }
 
@@ -66,7 +64,7 @@ internal sealed class VersionTimes(
 
     /// <summary>Another time that the Git history suggests for these sources, as when the clone is shallow or its history was rewritten. It
     /// is null if there is none, or if the commit's date is not the only evidence.</summary>
-    public OtherTime? DoubtAboutCommit => All.Count == 1 && Overrides.Time is null ? CloneWithRelevantDate?.Snapshot?.Doubt : null;
+    public OtherTime? DoubtAboutCommit => All.Count == 1 && Override.Time is null ? CloneWithRelevantDate?.Snapshot?.Doubt : null;
 
     /// <summary>A declared time that is probably stale, because an earlier run saw it with different sources and no other evidence can
     /// confirm it for these. It is null if there is none.</summary>
@@ -76,7 +74,7 @@ internal sealed class VersionTimes(
         {
             // If the version has its own evidence, TimeDoubts checks the roster's time against that. But an override for the upload hides
             // all other evidence, so then only the binding can reveal that the sources have changed.
-            bool onlyBindingCanTell = Overrides.OfUpload is not null || !HasOwnEvidence;
+            bool onlyBindingCanTell = Override.IsOfUpload || !HasOwnEvidence;
             return onlyBindingCanTell ? Declared.FirstOrDefault(time => bindings.IsBoundToOtherSources(time, version.Hash)) : null;
         }
     }
@@ -84,14 +82,14 @@ internal sealed class VersionTimes(
     // Whether there is evidence that changes together with the sources: a time in the download, Canvas reporting the work as on time
     // (IsLate is null on other platforms), or a commit's date or override.
     private bool HasOwnEvidence =>
-        version.At is not null || version.IsLate == false || CloneWithRelevantDate is not null || Overrides.OfCommit is not null;
+        version.At is not null || version.IsLate == false || CloneWithRelevantDate is not null || Override.Scope == OverrideScope.Commit;
 
     // The state of the version's Git clone if the commit's date is evidence of the submission time, and otherwise null.
     private CloneState? CloneWithRelevantDate
     {
         get
         {
-            if (version.IsTimedByDownload || Overrides.OfUpload is not null)
+            if (version.IsTimedByDownload || Override.IsOfUpload)
                 return null;
 
             if (version.Git?.Value is not { At: { } committedAt } clone)

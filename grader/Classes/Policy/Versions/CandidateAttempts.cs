@@ -18,14 +18,14 @@ internal static class CandidateAttempts
 
         // The attempt has no time except perhaps an override. An override that names this very attempt is unambiguous, so it counts as the
         // attempt's own time.
-        return lateness.Times.Overrides.IsAttemptWithSubmissionOverride ? null : lateness.At;
+        return lateness.Times.Override.MayBeForOtherAttempt ? null : lateness.At;
     }
 
     /// <summary>Lists the candidates, the earliest first, without grading them.</summary>
     /// <param name="target">Any attempt. The list is empty unless its time is the override for the whole submission.</param>
     public static List<WorkVersion> Find(WorkVersion target, IEnumerable<WorkVersion> attempts)
     {
-        if (!target.Lateness.Times.Overrides.IsAttemptWithSubmissionOverride || target.Lateness.At is not { } overrideTime)
+        if (!target.Lateness.Times.Override.MayBeForOtherAttempt || target.Lateness.At is not { } overrideTime)
             return [];
 
         var others = EarliestFirst(attempts.Where(attempt => HasDifferentWork(attempt, target)));
@@ -55,7 +55,7 @@ internal static class CandidateAttempts
 
     private static List<WorkVersion> LaterCandidates(WorkVersion target, DateTimeOffset overrideTime, List<WorkVersion> others)
     {
-        var later = others.Where(attempt => IsEarlier(target, than: attempt) && attempt.Open().TimeOverride is null);
+        var later = others.Where(attempt => IsEarlier(target, than: attempt) && TimeOverride.OfUpload(attempt.Open()) is null);
         return [.. new SubmissionOverride(target, overrideTime, OwnTimeOf).FirstFewAfter(later)];
     }
 
@@ -81,7 +81,7 @@ internal static class CandidateAttempts
     private static bool HasDifferentWork(WorkVersion attempt, WorkVersion target) =>
         attempt.Open() is { MayHaveWork: true, Refusal: null } && attempt.Open().ResultKey != target.Open().ResultKey;
 
-    private static bool IsPostponed(WorkVersion target) => target.Lateness.Version.OverrideKind == OverrideKind.Postponement;
+    private static bool IsPostponed(WorkVersion target) => target.Lateness.Times.Override.Scope == OverrideScope.Postponement;
 
     // Whether an earlier attempt was late, so that the override could be meant to excuse it.
     private static bool WouldBeForgiven(WorkVersion attempt, WorkVersion target, DateTimeOffset overrideTime)

@@ -20,7 +20,7 @@ internal static class CandidateCommits
         var target = clone.CheckedOut;
         var targetLateness = target.Lateness;
         // In a team, the override may belong to a teammate's clone.
-        bool hasOverrideForThisClone = targetLateness.Times.Overrides.CommitWithCloneOverride == clone.Head;
+        bool hasOverrideForThisClone = targetLateness.Times.Override.CommitWithCloneOverride == clone.Head;
         if (!hasOverrideForThisClone || targetLateness.At is not { } at)
             return [];
 

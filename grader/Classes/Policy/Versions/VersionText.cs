@@ -169,7 +169,7 @@ internal static class VersionText
     {
         // The time is uncertain if it is lost, if it raises a question, or if it was entered for the whole clone and not for this commit.
         bool isUnclear = HasLostItsTime(version) || version.Lateness.Question(score, othersHaveTimes: false) is not null
-            || (version.Git is { } head && version.Lateness.Times.Overrides.CommitWithCloneOverride == head);
+            || (version.Git is { } head && version.Lateness.Times.Override.CommitWithCloneOverride == head);
         return $"{PlainText.Line(version.Name)}{TimeSuffix(version)} would get {(isUnclear ? "up to " : "")}{Points(points)}";
     }
 

@@ -1,0 +1,90 @@
+namespace Labs.Grader.Classes;
+
+/// <summary>The submission times that the instructor has entered in those rows of <c>decisions.csv</c> that refer to one version's
+/// upload.</summary>
+/// <remarks>
+/// <para>Such a time is called an <i>override</i>. This record only collects the times, each null if its row has none.
+/// <see cref="TimeOverride"/> decides which of them applies, and also considers the rows for Git commits.</para>
+/// <para>Most rows name what they are about. But the row for the whole submission, such as <c>ana</c>, names none of the student's
+/// attempts. It is given to only one attempt, so that a later upload doesn't inherit the time. <see cref="OverrideTargetFinder"/> traces
+/// that attempt through the records of earlier runs.</para>
+/// </remarks>
+internal sealed record OverrideRows
+{
+    /// <summary>No row has a time.</summary>
+    public static readonly OverrideRows None = new();
+
+    /// <summary>The time in the row for the exact sources, such as <c>lab.zip~3f2a91c</c>.</summary>
+    public Moment? OfSources { get; init; }
+
+    /// <summary>The time in the row for the whole submission, if it is meant for this version's attempt.</summary>
+    public Moment? OfSubmission { get; init; }
+
+    /// <summary>How certain it is that <see cref="OfSubmission"/> is meant for this attempt.</summary>
+    public OverrideScope ScopeOfSubmission { get; init; }
+
+    /// <summary>The time in the row for the version's label, such as <c>lab.zip/old</c>.</summary>
+    public Moment? OfFolder { get; init; }
+
+    /// <summary>The first time in the rows for the attempt's files and folders, such as <c>lab.zip</c>.</summary>
+    public Moment? OfEntry { get; init; }
+
+    /// <summary>The time in the row for the whole submission, if it is meant for an attempt that is no longer in the download. It never
+    /// applies to this version, but is a reason to ask for this version's time.</summary>
+    public Moment? OfReplaced { get; init; }
+
+    /// <summary>Whether a new time for this version must go into a row such as <c>lab.zip</c>, because in the row for the whole submission
+    /// it would apply to another attempt.</summary>
+    public bool NeedsOwnRow { get; init; }
+
+    /// <summary>Returns a copy of a downloaded submission in which each version has its rows.</summary>
+    public static ClassSubmission AddTo(ClassSubmission submission, ImportSettings settings)
+    {
+        var decisions = settings.Decisions;
+        var (recipient, target) = FindRecipient(submission, settings);
+        return submission with
+        {
+            Candidates = [.. submission.Candidates.Select(WithRows)],
+            SetAside = [.. submission.SetAside.Select(WithRows)],
+            OverrideTarget = target,
+        };
+
+        SubmittedVersion WithRows(SubmittedVersion version)
+        {
+            bool isRecipient = version.AttemptsAgo == recipient?.AttemptsAgo;
+            var rows = new OverrideRows
+            {
+                OfSources = decisions.TimeOf(version.LastingName),
+                OfSubmission = isRecipient ? decisions.TimeOf(submission.Name) : null,
+                ScopeOfSubmission = target?.Scope ?? OverrideScope.Submission,
+                OfFolder = TimeOfEntry(version.Label),
+                OfEntry = version.Entries.Select(TimeOfEntry).FirstOrDefault(time => time is not null),
+                OfReplaced = recipient is null ? target?.At : null,
+                NeedsOwnRow = !isRecipient,
+            };
+            return version with { OverrideRows = rows };
+        }
+
+        // A student's folder may have the same name as the submission, whose row must not reach other attempts in this way.
+        Moment? TimeOfEntry(string name) => name == submission.Name ? null : decisions.TimeOf(name);
+    }
+
+    // Finds the attempt that the row for the whole submission applies to. Recipient is a version of that attempt, or null if the attempt is
+    // no longer in the download. Target is null if the recipient is only presumed.
+    private static (SubmittedVersion? Recipient, OverrideTarget? Target) FindRecipient(ClassSubmission submission, ImportSettings settings)
+    {
+        // Start by presuming that the row is for the default version, First. But if Canvas marks that version as on time, it needs no
+        // override, so the time must be meant for the latest attempt. (IsLate is null on other platforms.)
+        bool isDefaultOnTime = settings.Decisions.TimeOf(submission.Name) is not null && submission.First.IsLate == false;
+        var presumed = isDefaultOnTime ? submission.Versions.MinBy(version => version.AttemptsAgo)! : submission.First;
+
+        // A clone that is timed by its commits has no attempts to choose from, and its commits have their own rows.
+        if (presumed is { Git: not null, IsTimedByDownload: false }) return (presumed, null);
+
+        // The records of earlier runs may point to a different attempt. The finder treats the first hash as the default, and returns null
+        // if there is no override or the presumption stands.
+        var versionsByPreference = submission.Versions.Prepend(presumed).ToList();
+        var target = settings.FindOverrideTarget(submission.Name, [.. versionsByPreference.Select(version => version.Hash)]);
+        return target is null ? (presumed, null) : (versionsByPreference.Find(version => version.Hash == target.Hash), target);
+    }
+}

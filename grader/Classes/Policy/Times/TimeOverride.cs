@@ -1,0 +1,186 @@
+namespace Labs.Grader.Classes;
+
+/// <summary>Decides which of the times that the instructor has entered applies to one version of a student's work (an upload, a folder or
+/// a commit), and holds the result.</summary>
+/// <remarks>
+/// <para>An <i>override</i> is a submission time in a row of <c>decisions.csv</c>, entered for example to waive a delay. It replaces all
+/// other evidence of when the work was handed in. Several rows can refer to the same version, and the first of these with a time
+/// wins:</para>
+/// <list type="number">
+/// <item>The row for the version's commit, such as <c>ana~3f2a91c</c>. It is ignored if the clone was uploaded to a platform that times
+/// its uploads, because the upload's time holds for all of its commits.</item>
+/// <item>The row for the exact sources, such as <c>lab.zip~3f2a91c</c>.</item>
+/// <item>The row for the whole submission, such as <c>ana</c>, if it is meant for the version's attempt.</item>
+/// <item>The row for the version's folder, such as <c>lab.zip/old</c>, and then the row for its file, such as <c>lab.zip</c>.</item>
+/// </list>
+/// <para>Rules 2 to 4 give the <i>upload's override</i>, which is known without running Git. In a clone whose commits are timed by their
+/// own dates, it goes to only one commit: the commit that the instructor has tied it to, or else the checked-out commit.</para>
+/// </remarks>
+internal sealed record TimeOverride
+{
+    private TimeOverride()
+    {
+    }
+
+    /// <summary>The time that applies; null if the version has no override.</summary>
+    public required Moment? Time { get; init; }
+
+    /// <summary>The row under which <see cref="Time"/> is known, as in <c>times.csv</c>; null if there is no time.</summary>
+    public required string? Row { get; init; }
+
+    /// <summary>What that row stands for, and thus whether the instructor may have meant another version.</summary>
+    public required OverrideScope Scope { get; init; }
+
+    /// <summary>The row in which the instructor should enter a time for this version, if Labs has to ask for one.</summary>
+    public required string RowToAsk { get; init; }
+
+    /// <summary>Whether the upload's override names these exact sources, so that later work can't inherit it. This holds even if a commit's
+    /// row takes precedence.</summary>
+    public required bool IsTiedToSources { get; init; }
+
+    /// <summary>Whether the time is the upload's override, rather than a commit's own.</summary>
+    public bool IsOfUpload => Scope is not (OverrideScope.None or OverrideScope.Commit);
+
+    /// <summary>Whether the version is an attempt with the time of the whole submission, which may be meant for another attempt.</summary>
+    public bool MayBeForOtherAttempt => Scope is OverrideScope.Submission or OverrideScope.Postponement;
+
+    /// <summary>The version's commit if it has the time of the whole clone, which may be meant for another commit; otherwise
+    /// null.</summary>
+    public CloneState? CommitWithCloneOverride => Scope == OverrideScope.Clone ? Commit : null;
+
+    /// <summary>How messages cite the override: "decisions.csv" or, for a commit, "decisions.csv, for ana~3f2a91c".</summary>
+    public string Place => Commit?.Name is { } commitName ? $"{Decisions.FileName}, for {commitName}" : Decisions.FileName;
+
+    // Null if the sources are not in a clone, are not committed, or get their time from the download.
+    private CloneState? Commit { get; init; }
+
+    /// <summary>Applies all rules to a version. This may run Git.</summary>
+    /// <param name="submission">The name of the submission, such as <c>ana</c>.</param>
+    public static TimeOverride Resolve(string submission, SubmittedVersion version)
+    {
+        var commit = !version.IsTimedByDownload && version.Git?.Value is { Snapshot: not null } state ? state : null;
+        var ofUpload = FindForUpload(version.OverrideRows);
+        var winner = commit is null ? FindWithoutCommit(version, ofUpload) : FindForCommit(commit, ofUpload.Time);
+        return new TimeOverride
+        {
+            Time = winner.Time,
+            Scope = winner.Scope,
+            Row = winner.Scope switch
+            {
+                OverrideScope.None => null,
+                OverrideScope.Commit => commit?.Name,
+                _ => RowOfUpload(submission, version, ofUpload.Scope),
+            },
+            RowToAsk = commit?.Name ?? RowToAskForUpload(submission, version, ofUpload.Scope),
+            IsTiedToSources = ofUpload.Scope == OverrideScope.Sources,
+            Commit = commit,
+        };
+    }
+
+    /// <summary>Returns the upload's override, whatever the rows for commits say; null if there is none.</summary>
+    public static Moment? OfUpload(SubmittedVersion version) => FindForUpload(version.OverrideRows).Time;
+
+    /// <summary>Returns the upload's override if it passes to a commit that is not checked out, and otherwise null.</summary>
+    public static Moment? InheritedBy(Snapshot otherCommit, SubmittedVersion checkedOut, CommitDecisions decisions)
+    {
+        if (OfUpload(checkedOut) is not { } time) return null;
+        return checkedOut.IsTimedByDownload || FindTiedCommit(time, decisions) == otherCommit ? time : null;
+    }
+
+    // Rule 1. Without a time of its own, a commit gets the upload's override, unless the instructor has tied that to another commit.
+    private static Finding FindForCommit(CloneState commit, Moment? ofUpload)
+    {
+        if (commit.Decisions.Select(decision => decision.At).FirstOrDefault(at => at is not null) is { } own)
+            return new(own, OverrideScope.Commit);
+
+        if (ofUpload is null)
+            return Finding.None;
+
+        var tied = commit.Commits is { } commits ? FindTiedCommit(ofUpload, commits.Decisions) : null;
+        return tied is null || tied == commit.Snapshot ? new(ofUpload, OverrideScope.Clone) : Finding.None;
+    }
+
+    // Rules 2 to 4.
+    private static Finding FindForUpload(OverrideRows rows)
+    {
+        if (rows.OfSources is { } ofSources) return new(ofSources, OverrideScope.Sources);
+        if (rows.OfSubmission is { } ofSubmission) return new(ofSubmission, rows.ScopeOfSubmission);
+        if (rows.OfFolder is { } ofFolder) return new(ofFolder, OverrideScope.Entry);
+        if (rows.OfEntry is { } ofEntry) return new(ofEntry, OverrideScope.Entry);
+        return Finding.None;
+    }
+
+    // A clone that the download doesn't time is not one of several attempts, even if its sources are not committed. So its override can't
+    // be meant for another attempt.
+    private static Finding FindWithoutCommit(SubmittedVersion version, Finding ofUpload)
+    {
+        bool isAttempt = version.Git is null || version.IsTimedByDownload;
+        bool namesSubmission = ofUpload.Scope is OverrideScope.Submission or OverrideScope.Postponement;
+        return namesSubmission && !isAttempt ? ofUpload with { Scope = OverrideScope.Entry } : ofUpload;
+    }
+
+    // The instructor ties a clone's time to a commit by repeating the time in that commit's row. Failing that, a row that chooses a commit,
+    // as with 'counts', ties it. If several commits qualify, the one whose date is closest to the time wins. Null means that none does.
+    private static Snapshot? FindTiedCommit(Moment time, CommitDecisions decisions)
+    {
+        var nearestFirst = decisions.DecidedSnapshots.OfType<Snapshot>()
+            .OrderBy(snapshot => (snapshot.First.At.UtcDateTime - time.SortKey).Duration())
+            .ToList();
+        return nearestFirst.Find(snapshot => decisions.About(snapshot).Any(decision => decision.At == time))
+            ?? nearestFirst.Find(snapshot => decisions.About(snapshot).Any(decision => decision.IsChoice));
+    }
+
+    // The submission's name (ana) stands for the attempt that its row applies to, even if the time is written beside the upload's name.
+    // Other attempts go by their labels (lab.zip).
+    private static string RowOfUpload(string submission, SubmittedVersion version, OverrideScope scope)
+    {
+        if (scope == OverrideScope.Sources) return version.LastingName;
+        return version.OverrideRows.NeedsOwnRow ? version.Label : submission;
+    }
+
+    private static string RowToAskForUpload(string submission, SubmittedVersion version, OverrideScope scope)
+    {
+        // The plain names are ambiguous if an existing override was for an upload that has since been replaced.
+        if (version.OverrideRows.OfReplaced is not null)
+            return version.LastingName;
+
+        // Ask about an earlier attempt by its label, because a new time in the submission's row could go to a later attempt.
+        if (scope == OverrideScope.None && version is { AttemptsAgo: > 0, IsOtherCommit: false })
+            return version.Label;
+
+        return RowOfUpload(submission, version, scope);
+    }
+
+    private sealed record Finding(Moment? Time, OverrideScope Scope)
+    {
+        public static readonly Finding None = new(null, OverrideScope.None);
+    }
+}
+
+/// <summary>What the row of an override in <c>decisions.csv</c> stands for, and thus how certain it is that the instructor meant the
+/// version that gets the time.</summary>
+internal enum OverrideScope
+{
+    /// <summary>The version has no override.</summary>
+    None,
+
+    /// <summary>The row names the version's commit, such as <c>ana~3f2a91c</c>.</summary>
+    Commit,
+
+    /// <summary>The row stands for a whole clone, so the time may be meant for another commit.</summary>
+    Clone,
+
+    /// <summary>A row such as <c>lab.zip~3f2a91c</c> names the exact sources. Either that row has the time, or it says 'counts' and the
+    /// time in the submission's row is plausible for these sources.</summary>
+    Sources,
+
+    /// <summary>The row names the whole submission, such as <c>ana</c>, so the time may be meant for an earlier attempt.</summary>
+    Submission,
+
+    /// <summary>The row names the whole submission, and its time is later than the attempt's own, so it may be meant for a later
+    /// attempt.</summary>
+    Postponement,
+
+    /// <summary>The row stands for one file or folder of the download, such as <c>lab.zip</c>.</summary>
+    Entry,
+}
