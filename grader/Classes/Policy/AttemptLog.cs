@@ -9,7 +9,8 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
 {
-    /// <summary>The file's rows. Attempts that only earlier downloads contained come first.</summary>
+    /// <summary>The file's rows. Attempts that only earlier downloads contained come first, and a submission's older attempts precede
+    /// its later ones.</summary>
     public IReadOnlyList<LoggedAttempt> Entries => entries;
 
     /// <summary>The attempts, by the submission's name.</summary>

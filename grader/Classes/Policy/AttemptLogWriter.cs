@@ -6,8 +6,8 @@ namespace Labs.Grader.Classes;
 /// download no longer contains them.</summary>
 /// <remarks>
 /// <para>An attempt is <i>gone</i> if an earlier run saw it but the current download lacks it. The entries of gone attempts are kept, and
-/// those of downloaded attempts are written afresh below them. The order matters: later runs take an earlier row for an older
-/// attempt.</para>
+/// those of downloaded attempts are written afresh below them, each submission's oldest attempt first. The order matters: later runs
+/// take an earlier row for an older attempt.</para>
 /// <para>Later runs trust a logged time without asking the instructor, so a time that is still in doubt must never be written.</para>
 /// </remarks>
 /// <param name="log">The log as it was before the run.</param>
@@ -23,7 +23,7 @@ internal sealed class AttemptLogWriter(AttemptLog log)
         List<CurrentAttempt> attempts =
         [
             .. from row in rows
-               from work in row.HandedIn.Union(row.SetAside)
+               from work in row.HandedIn.Union(row.SetAside).OrderByDescending(work => work.Open().AttemptsAgo)
                select new CurrentAttempt(row, work, IsTimeSettled(work, row, maxScore)),
         ];
         var lines = UpdatedEntries(attempts).Select(CellsOf).Prepend(Header);
@@ -78,8 +78,9 @@ internal sealed class AttemptLogWriter(AttemptLog log)
     private IEnumerable<LoggedAttempt> NewEntriesOf(CurrentAttempt attempt)
     {
         var (row, work, isTimeSettled) = attempt;
-        // While the time is in doubt, keep the time that was logged before, if any.
-        var at = isTimeSettled ? work.Lateness.Time : OldEntriesOf(attempt).FirstOrDefault()?.At;
+        // While the time is in doubt, keep the time that was logged before, if any. Several attempts can have the same sources, so prefer
+        // the entry with this attempt's name.
+        var at = isTimeSettled ? work.Lateness.Time : OldEntriesOf(attempt).MinBy(entry => entry.Label != work.Name.Trim())?.At;
         return
             from login in row.Authors.Select(author => author.Login).DefaultIfEmpty("")
             select new LoggedAttempt(row.Submission.Name, login, work.Name, attempt.Version.Hash, at, attempt.Version.IsLate);

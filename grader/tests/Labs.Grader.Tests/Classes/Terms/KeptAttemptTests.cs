@@ -149,6 +149,37 @@ public sealed partial class KeptAttemptTests
         Assert.That(ana.Grade(), Is.EqualTo(score), ana.Output);
     }
 
+    [Test]
+    public void A_question_about_two_attempts_stays_open_when_a_download_replaces_both()
+    {
+        using var ana = new OneStudent();
+        ana.Download((OfDay(6), 99), (OfDay(7), 2));
+        ana.Grade();
+        ana.Decide($"ana,,{Punctual}");
+        Assert.That(ana.Grade(), Is.Empty);
+
+        ana.Download((OfDay(8), 0));
+
+        Assert.That(new[] { ana.Grade(), ana.Grade() }, Is.All.Empty, ana.Output);
+        Assert.That(ana.Rows.Select(row => row.Split('~')[0]), Is.EqualTo(new[] { OfDay(6), OfDay(7) }));
+    }
+
+    [TestCase(false)]
+    [TestCase(true)]
+    public void The_latest_of_several_vanished_attempts_is_offered_first(bool choosesLatest)
+    {
+        using var ana = new OneStudent();
+        ana.Folder.Write("roster.csv", "login,name\nana,Ana Roth\nben,Ben Voss\n");
+        ana.Download((OfDay(3), 1), (OfDay(4), 2), (OfDay(5), 99));
+        if (choosesLatest) ana.Decide($"{OfDay(5)},counts");
+        ana.Grade();
+
+        ana.Download((OfDay(5, "ben"), 99));
+        ana.Grade();
+
+        Assert.That(ana.Rows.Select(row => row.Split('~')[0]), Is.EqualTo(new[] { OfDay(5), OfDay(4), OfDay(3) }), ana.Output);
+    }
+
     [TestCase("11/6/2026 9:30")]
     [TestCase("06.11.26 09:30")]
     public void Records_that_a_spreadsheet_has_saved_keep_their_times(string time)
@@ -179,6 +210,9 @@ public sealed partial class KeptAttemptTests
         Assert.That(outcome.Error, Does.Contain($"{file}, line 2: ").And.Contain(cause));
         Assert.That(ana.Folder.Read($"out/{file}"), Is.EqualTo(text));
     }
+
+    // Blackboard's download can hold several attempts of a student.
+    private static string OfDay(int day, string login = "ana") => $"Lab_{login}_attempt_2026-11-0{day}-09-30-00_Server.cs";
 
     private static OneStudent Graded(string file, int passes, string time = "")
     {
