@@ -43,10 +43,10 @@ internal static class Folders
     public static bool IsLink(ref FileSystemEntry entry) =>
         entry.Attributes.HasFlag(FileAttributes.ReparsePoint) && entry.ToFileSystemInfo().LinkTarget is not null;
 
-    /// <summary>Lists the sorted paths of a folder's files that match a pattern, except for <see cref="Litter"/> such as editors' backups.
-    /// A missing folder counts as empty.</summary>
+    /// <summary>Lists the sorted paths of a folder's files that match a pattern, except for <see cref="JunkFiles"/> such as editors'
+    /// backups. A missing folder counts as empty.</summary>
     public static string[] FilesIn(string folder, string pattern) => Directory.Exists(folder)
-        ? [.. Directory.EnumerateFiles(folder, pattern).Where(path => !Litter.Is(path)).Order(StringComparer.Ordinal)]
+        ? [.. Directory.EnumerateFiles(folder, pattern).Where(path => !JunkFiles.IsJunk(path)).Order(StringComparer.Ordinal)]
         : [];
 
     /// <summary>Lists the paths of all files below a folder, without following or listing a link.</summary>

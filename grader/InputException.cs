@@ -12,7 +12,7 @@ internal sealed class InputException(string message) : Exception(message)
 
     /// <summary>Runs code that accesses the user's files, and rethrows its I/O errors as an <see cref="InputException"/>.</summary>
     /// <param name="problem">The words before the system's message, such as <c>FILE can't be read</c>.</param>
-    public static T OnFileError<T>(string problem, Func<T> work)
+    public static T WrapFileErrors<T>(string problem, Func<T> work)
     {
         try
         {
@@ -24,8 +24,8 @@ internal sealed class InputException(string message) : Exception(message)
         }
     }
 
-    /// <inheritdoc cref="OnFileError{T}"/>
-    public static void OnFileError(string problem, Action work) => OnFileError(problem, () =>
+    /// <inheritdoc cref="WrapFileErrors{T}"/>
+    public static void WrapFileErrors(string problem, Action work) => WrapFileErrors(problem, () =>
     {
         work();
         return true;
@@ -34,7 +34,7 @@ internal sealed class InputException(string message) : Exception(message)
     /// <summary>Runs a parser on the user's input, and rethrows its <see cref="FormatException"/> as an
     /// <see cref="InputException"/>.</summary>
     /// <param name="prefix">The text before the parser's message, such as the file's name and a comma.</param>
-    public static T OnFormatError<T>(string prefix, Func<T> parse)
+    public static T WrapFormatErrors<T>(string prefix, Func<T> parse)
     {
         try
         {

@@ -26,7 +26,7 @@ internal static class InputFile
     public static byte[] Read(UserPath path, int bytesMax = BytesMax, string fix = "check that it is the right file")
     {
         Check(path);
-        return InputException.OnFileError($"{path} can't be read", () =>
+        return InputException.WrapFileErrors($"{path} can't be read", () =>
         {
             // On Windows, a spreadsheet program keeps its file open for writing, so the file can be read only if we allow writers.
             using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);

@@ -16,7 +16,7 @@ internal static class OutputFile
         string full = Path.GetFullPath(path);
         if (Directory.Exists(full)) throw new InputException($"{path} can't be written: it is a folder");
         if (!Directory.Exists(Path.GetDirectoryName(full))) throw new InputException($"{path} can't be written: its folder does not exist");
-        InputException.OnFileError($"{path} can't be written", () => ProbeWriteAccess(full));
+        InputException.WrapFileErrors($"{path} can't be written", () => ProbeWriteAccess(full));
     }
 
     /// <summary>Creates a folder for new files, if it does not exist.</summary>
@@ -45,7 +45,7 @@ internal static class OutputFile
 
     /// <inheritdoc cref="Write(UserPath, Action{Stream})"/>
     public static void Write(UserPath path, byte[] content) =>
-        InputException.OnFileError($"{path} can't be written", () => ReplaceOrOverwrite(path, content));
+        InputException.WrapFileErrors($"{path} can't be written", () => ReplaceOrOverwrite(path, content));
 
     /// <summary>Writes files into a folder, and creates the folders that they need.</summary>
     /// <exception cref="InputException">A file can't be written.</exception>
@@ -63,7 +63,7 @@ internal static class OutputFile
     /// caller.</summary>
     /// <param name="ending">The suffix that is appended to the path to name the temporary file; null for a random suffix.</param>
     public static void Replace(string path, Action<FileStream> write, string? ending = null) =>
-        WholeFile.Replace(path, write, ending, rename: temporaryPath => Rename(temporaryPath, path));
+        AtomicFile.Replace(path, write, ending, rename: temporaryPath => Rename(temporaryPath, path));
 
     private static void Rename(string temporaryPath, string path)
     {

@@ -14,7 +14,7 @@ internal static class RealPath
     /// that the relative path between the two takes no detour.</summary>
     /// <remarks>Linux and macOS report the working directory with its links resolved, even if the user entered it through a link. Windows
     /// keeps the links.</remarks>
-    public static string Like(string here, string path) => Of(here) == Path.TrimEndingDirectorySeparator(here) ? Of(path) : path;
+    public static string ResolveLike(string here, string path) => Of(here) == Path.TrimEndingDirectorySeparator(here) ? Of(path) : path;
 
     /// <summary>Whether two paths lead to the same place. On Windows, neither case nor the kind of slash matters.</summary>
     public static bool AreSame(string one, string other) => Path.GetRelativePath(Of(one), Of(other)) == ".";

@@ -27,5 +27,5 @@ internal sealed record SourceFile(string Path, byte[] Content)
     }
 
     /// <summary>Returns a copy whose path has a folder prepended.</summary>
-    public SourceFile In(string folder) => this with { Path = $"{folder}/{Path}" };
+    public SourceFile UnderFolder(string folder) => this with { Path = $"{folder}/{Path}" };
 }

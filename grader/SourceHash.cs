@@ -20,7 +20,7 @@ internal static class SourceHash
     /// recognized.</summary>
     /// <remarks>Those releases did not normalize line endings. They hashed the files either as they are here, or with the CRLF endings of a
     /// checkout on Windows.</remarks>
-    public static IReadOnlyList<string> Former(IReadOnlyCollection<SourceFile> files) =>
+    public static IReadOnlyList<string> FormerHashesOf(IReadOnlyCollection<SourceFile> files) =>
         [Of(files, content => content), Of(files, content => WithLineEnds(content, "\r\n"))];
 
     private static string Of(IEnumerable<SourceFile> files, Func<byte[], byte[]> convert)

@@ -18,7 +18,7 @@ internal sealed class ChannelTokenAnalyzer : DiagnosticAnalyzer
     {
         context.ConfigureGeneratedCodeAnalysis(Rules.AllCode);
         context.EnableConcurrentExecution();
-        ServerCode.Register(context, start => start.RegisterOperationAction(Check, OperationKind.Invocation));
+        OutsideMyTests.Register(context, start => start.RegisterOperationAction(Check, OperationKind.Invocation));
     }
 
     private static void Check(OperationAnalysisContext context)

@@ -10,13 +10,13 @@ internal sealed class DeclaredTypes
     private readonly Dictionary<IAssemblySymbol, List<INamedTypeSymbol>> _types = new(SymbolEqualityComparer.Default);
 
     /// <summary>Returns all types of an assembly, including nested ones.</summary>
-    public IReadOnlyList<INamedTypeSymbol> In(IAssemblySymbol assembly) =>
+    public IReadOnlyList<INamedTypeSymbol> ListIn(IAssemblySymbol assembly) =>
         _types.TryGetValue(assembly, out var types) ? types : _types[assembly] = [.. TypesInside(assembly.GlobalNamespace)];
 
     /// <summary>Returns the types that directly extend or implement a type, searching only the assembly that declares it.</summary>
     public IEnumerable<INamedTypeSymbol> DerivedFrom(ITypeSymbol type) => type.IsSealed || type.ContainingAssembly is null
         ? []
-        : In(type.ContainingAssembly)
+        : ListIn(type.ContainingAssembly)
             .Where(other => SameDefinition(other.BaseType, type) || other.Interfaces.Any(one => SameDefinition(one, type)));
 
     // Ignores type arguments, so a class that extends Base<int> counts as derived from Base<T>.

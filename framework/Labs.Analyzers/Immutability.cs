@@ -15,7 +15,7 @@ internal sealed class Immutability(IAssemblySymbol program)
 
     private readonly DeclaredTypes _declaredTypes = new();
 
-    public bool Holds(ITypeSymbol type) => Holds(type, depth: 0);
+    public bool IsImmutable(ITypeSymbol type) => IsImmutable(type, depth: 0);
 
     /// <summary>Whether a type is a single value, such as a number, a string, an enum or a time.</summary>
     public static bool IsScalar(ITypeSymbol type) =>
@@ -27,7 +27,7 @@ internal sealed class Immutability(IAssemblySymbol program)
 
     private static bool IsInSystem(ITypeSymbol type) => type.ContainingNamespace?.ToDisplayString() == "System";
 
-    private bool Holds(ITypeSymbol type, int depth)
+    private bool IsImmutable(ITypeSymbol type, int depth)
     {
         if (depth > DepthMax)
             return false;
@@ -36,7 +36,7 @@ internal sealed class Immutability(IAssemblySymbol program)
         if (type is not INamedTypeSymbol named)
             return false;
         if (IsImmutableContainer(named) || (IsInSystem(named) && named.Name is "Type"))
-            return named.TypeArguments.All(argument => Holds(argument, depth + 1)) && HasOnlyImmutableSubclasses(named, depth);
+            return named.TypeArguments.All(argument => IsImmutable(argument, depth + 1)) && HasOnlyImmutableSubclasses(named, depth);
         return named.Locations.Any(location => location.IsInSource)
             ? IsImmutableSourceType(named, depth)
             : IsImmutableReferencedRecord(named, depth);
@@ -57,7 +57,8 @@ internal sealed class Immutability(IAssemblySymbol program)
     /// <remarks><c>Tuple</c> and <c>Type</c> are not sealed, so a field of such a type could hold an object of a subclass.</remarks>
     private bool HasOnlyImmutableSubclasses(INamedTypeSymbol type, int depth) =>
         type.IsSealed
-        || _declaredTypes.In(program).Where(other => MayDeriveFrom(other, type)).All(subclass => HasOnlyImmutableFields(subclass, depth));
+        || _declaredTypes.ListIn(program).Where(other => MayDeriveFrom(other, type))
+            .All(subclass => HasOnlyImmutableFields(subclass, depth));
 
     private static bool MayDeriveFrom(INamedTypeSymbol type, INamedTypeSymbol ancestor) =>
         type.BaseType is { } parent && (MayStandFor(parent, ancestor) || MayDeriveFrom(parent, ancestor));
@@ -78,7 +79,7 @@ internal sealed class Immutability(IAssemblySymbol program)
         && type.GetMembers().Where(member => !member.IsStatic).All(member => member switch
         {
             IMethodSymbol method => method.MethodKind == MethodKind.Constructor || IsGenerated(method),
-            IPropertySymbol property => property.SetMethod is { IsInitOnly: true } && Holds(property.Type, depth + 1),
+            IPropertySymbol property => property.SetMethod is { IsInitOnly: true } && IsImmutable(property.Type, depth + 1),
             _ => false,
         });
 
@@ -104,6 +105,6 @@ internal sealed class Immutability(IAssemblySymbol program)
             return false;
         // A struct's fields need not be readonly: the struct itself is stored in a read-only place, so they can't be assigned.
         return type.GetMembers().OfType<IFieldSymbol>().Where(field => !field.IsStatic).All(field =>
-            (field.IsReadOnly || type.IsValueType) && Holds(field.Type, depth + 1));
+            (field.IsReadOnly || type.IsValueType) && IsImmutable(field.Type, depth + 1));
     }
 }

@@ -20,7 +20,7 @@ internal sealed class InitializerOrderAnalyzer : DiagnosticAnalyzer
     {
         context.ConfigureGeneratedCodeAnalysis(Rules.AllCode);
         context.EnableConcurrentExecution();
-        ServerCode.Register(
+        OutsideMyTests.Register(
             context, start => start.RegisterOperationAction(Check, OperationKind.FieldInitializer, OperationKind.PropertyInitializer));
     }
 
@@ -29,7 +29,7 @@ internal sealed class InitializerOrderAnalyzer : DiagnosticAnalyzer
         var reader = context.ContainingSymbol;
         if (!StaticReads.IsStaticField(reader))
             return;
-        var reads = new StaticReads(context.Compilation, context.CancellationToken).In(context.Operation);
+        var reads = new StaticReads(context.Compilation, context.CancellationToken).FindIn(context.Operation);
         foreach (var dependency in reads.Where(
             dependency => SymbolEqualityComparer.Default.Equals(dependency.ContainingType, reader.ContainingType)))
         {

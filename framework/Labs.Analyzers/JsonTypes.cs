@@ -17,28 +17,28 @@ internal static class JsonTypes
     /// <summary>Names the first part of a type that is not plain data, such as "Note.Work (Task)"; null if there is none.</summary>
     /// <remarks>The text becomes the subject of the error message. A type parameter is accepted, because the actual type is checked at run
     /// time.</remarks>
-    public static string? Problem(ITypeSymbol type)
+    public static string? FindNonDataPart(ITypeSymbol type)
     {
         var seen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
-        return Problem(type, seen) ?? (seen.Count > TypesMax ? $"{Name(type)}, which contains more than {TypesMax} types," : null);
+        return FindNonDataPart(type, seen) ?? (seen.Count > TypesMax ? $"{Name(type)}, which contains more than {TypesMax} types," : null);
     }
 
-    private static string? Problem(ITypeSymbol type, HashSet<ITypeSymbol> seen)
+    private static string? FindNonDataPart(ITypeSymbol type, HashSet<ITypeSymbol> seen)
     {
         if (type is IArrayTypeSymbol array)
-            return Problem(array.ElementType, seen);
+            return FindNonDataPart(array.ElementType, seen);
         if (type is ITypeParameterSymbol || IsLeaf(type) || seen.Count > TypesMax || !seen.Add(type))
             return null;
         // A value that is declared as "object" could be anything at run time.
         if (type is not INamedTypeSymbol named || type.TypeKind is TypeKind.Delegate || type.SpecialType is SpecialType.System_Object)
             return Name(type);
         if (IsLibraryContainer(named))
-            return named.TypeArguments.Select(argument => Problem(argument, seen)).FirstOrDefault(found => found is not null);
+            return named.TypeArguments.Select(argument => FindNonDataPart(argument, seen)).FirstOrDefault(found => found is not null);
         if (IsFromBaseLibrary(named))
             return Name(named);
         // A custom collection is written as its elements, and its properties are ignored.
         if (Element(named) is { } element)
-            return Problem(element, seen);
+            return FindNonDataPart(element, seen);
         // A subclass of a library type, such as Exception, inherits properties that are not known to be plain data.
         return WithBaseTypes(named).Any(IsFromBaseLibrary) ? Name(named) : ProblemOfMember(named, seen);
     }
@@ -50,7 +50,7 @@ internal static class JsonTypes
             .Where(property => !IsIgnored(property));
         foreach (var property in serialized)
         {
-            if (Problem(property.Type, seen) is { } found)
+            if (FindNonDataPart(property.Type, seen) is { } found)
                 return $"{type.Name}.{property.Name} ({found})";
         }
 

@@ -28,7 +28,7 @@ internal sealed class StaticReads(Compilation compilation, CancellationToken can
     };
 
     /// <summary>Lists, without duplicates, the static fields and auto-properties that the code may read when it runs.</summary>
-    public IEnumerable<ISymbol> In(IOperation code)
+    public IEnumerable<ISymbol> FindIn(IOperation code)
     {
         var seen = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
         List<IOperation> worklist = [code];

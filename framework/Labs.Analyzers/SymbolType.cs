@@ -12,13 +12,13 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
 {
     public override object Source => type;
 
-    public override TypeSort Sort => type.TypeKind switch
+    public override TypeCategory Category => type.TypeKind switch
     {
-        TypeKind.Array => TypeSort.Array,
-        TypeKind.Enum => TypeSort.Enum,
-        TypeKind.Interface => TypeSort.Interface,
-        TypeKind.Struct => TypeSort.Struct,
-        _ => TypeSort.Class,
+        TypeKind.Array => TypeCategory.Array,
+        TypeKind.Enum => TypeCategory.Enum,
+        TypeKind.Interface => TypeCategory.Interface,
+        TypeKind.Struct => TypeCategory.Struct,
+        _ => TypeCategory.Class,
     };
 
     public override string Namespace => type.ContainingNamespace is { IsGlobalNamespace: false } space ? space.ToDisplayString() : "";
@@ -63,8 +63,8 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
         where !property.IsIndexer
         select new PropertyView(property, property.Name, View(property.Type), this, View(FirstDeclaringType(property)))
         {
-            IsReadable = IsPublic(property.GetMethod),
-            IsWritable = IsPublic(property.SetMethod),
+            HasPublicGetter = IsPublic(property.GetMethod),
+            HasPublicSetter = IsPublic(property.SetMethod),
             HasSetter = property.SetMethod is not null,
         };
 
@@ -86,11 +86,11 @@ internal sealed class SymbolType(ITypeSymbol type, DeclaredTypes declared) : Typ
         };
     }
 
-    public override bool HasSameDefinition(TypeView other) => Sort == TypeSort.Array
-        ? other.Sort == TypeSort.Array && other.Rank == Rank
+    public override bool HasSameDefinition(TypeView other) => Category == TypeCategory.Array
+        ? other.Category == TypeCategory.Array && other.Rank == Rank
         : SymbolEqualityComparer.Default.Equals(type.OriginalDefinition, ((ISymbol)other.Source).OriginalDefinition);
 
-    public override TypeView With(IReadOnlyList<TypeView> arguments) =>
+    public override TypeView MakeGeneric(IReadOnlyList<TypeView> arguments) =>
         View(TypeArguments.Construct((INamedTypeSymbol)type, [.. arguments.Select(argument => (ITypeSymbol)argument.Source)]));
 
     // Roslyn distinguishes (int A, int B) from (int X, int Y), but the runtime doesn't. So types are also equal if their definitions and

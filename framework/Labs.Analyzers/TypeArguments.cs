@@ -24,20 +24,21 @@ internal static class TypeArguments
     /// <summary>Replaces the type parameters in a type with the arguments from one use of a generic method or type.</summary>
     /// <remarks>For example, <c>List&lt;T&gt;</c> inside <c>Send&lt;T&gt;</c> becomes <c>List&lt;int&gt;</c> for the use
     /// <c>Send&lt;int&gt;</c>. A parameter for which the use has no argument stays in place.</remarks>
-    public static ITypeSymbol Fill(ITypeSymbol type, ISymbol use, Compilation compilation)
+    public static ITypeSymbol Substitute(ITypeSymbol type, ISymbol use, Compilation compilation)
     {
         switch (type)
         {
             case ITypeParameterSymbol parameter:
                 return ArgumentOf(parameter, use) ?? type;
             case IArrayTypeSymbol array:
-                return compilation.CreateArrayTypeSymbol(Fill(array.ElementType, use, compilation), array.Rank);
+                return compilation.CreateArrayTypeSymbol(Substitute(array.ElementType, use, compilation), array.Rank);
             case INamedTypeSymbol named when ParametersIn(named).Any():
                 // For a nested type, fill the enclosing type first, and look the nested type up again in the result.
                 var definition = named.ContainingType is { } outer
-                    ? Fill(outer, use, compilation).GetTypeMembers(named.Name, named.Arity).FirstOrDefault() ?? named.OriginalDefinition
+                    ? Substitute(outer, use, compilation).GetTypeMembers(named.Name, named.Arity).FirstOrDefault()
+                        ?? named.OriginalDefinition
                     : named.OriginalDefinition;
-                ITypeSymbol[] arguments = [.. named.TypeArguments.Select(argument => Fill(argument, use, compilation))];
+                ITypeSymbol[] arguments = [.. named.TypeArguments.Select(argument => Substitute(argument, use, compilation))];
                 return named.Arity == 0 ? definition : definition.Construct(arguments);
             default:
                 return type;

@@ -7,16 +7,16 @@ namespace Labs.Analyzers;
 /// <summary>Finds the types that a student's code will pass to the codec for serialization, so that they can be checked at compile
 /// time.</summary>
 /// <remarks>Most are the type arguments of the framework's generic methods, such as <c>State</c> in
-/// <c>persister.Save&lt;State&gt;(...)</c>. If such a call is inside the student's own generic code, <see cref="Uses"/> works out the
-/// concrete types. Types that the compiler can't resolve are left out. The framework's types and methods are named by strings here, so
-/// renaming one silently stops the search for it.</remarks>
+/// <c>persister.Save&lt;State&gt;(...)</c>. If such a call is inside the student's own generic code, <see cref="GenericUseFinder"/> works
+/// out the concrete types. Types that the compiler can't resolve are left out. The framework's types and methods are named by strings here,
+/// so renaming one silently stops the search for it.</remarks>
 internal sealed class WireTypeFinder(Compilation compilation, CancellationToken cancel)
 {
     // Bounds the recursion of IsUnknown. Type arguments that are nested more deeply are assumed to be known.
     private const int DepthMax = 8;
 
     private readonly DeclaredTypes _declared = new();
-    private readonly Uses _uses = new(compilation, cancel);
+    private readonly GenericUseFinder _uses = new(compilation, cancel);
 
     /// <summary>Finds the requests that are declared, sent or handled, in this order.</summary>
     public IEnumerable<TypeUse> Requests()
@@ -39,8 +39,8 @@ internal sealed class WireTypeFinder(Compilation compilation, CancellationToken 
         type.TypeKind == TypeKind.Error || (depth < DepthMax && TypeArguments.Of(type).Any(argument => IsUnknown(argument, depth + 1)));
 
     private IEnumerable<(ITypeSymbol Type, Location Place)> DeclaredRequests() =>
-        from type in _declared.In(compilation.Assembly)
-        where !type.IsGenericType && new SymbolType(type, _declared).As(TypeCheck.RequestId) is not null
+        from type in _declared.ListIn(compilation.Assembly)
+        where !type.IsGenericType && new SymbolType(type, _declared).FindSupertype(TypeCheck.RequestId) is not null
         select ((ITypeSymbol)type, type.Locations[0]);
 
     // The type argument of CallAsync is the reply's type, so the request's type must be taken from the argument expression.

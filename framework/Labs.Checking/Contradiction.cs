@@ -28,7 +28,7 @@ public sealed record Contradiction(string Key, IReadOnlyList<Operation> Prefix, 
             // value starts out empty.
             int lastPut = writes.FindLastIndex(write => write.Kind != OperationKind.Append);
             string valueBeforeAppends = writes.ElementAtOrDefault(lastPut)?.Value ?? "";
-            return new MissedAppend(valueBeforeAppends, writes[(lastPut + 1)..]).In(read) ?? writes.LastOrDefault();
+            return new MissedAppendFinder(valueBeforeAppends, writes[(lastPut + 1)..]).FindIn(read) ?? writes.LastOrDefault();
         }
     }
 

@@ -27,7 +27,7 @@ internal sealed class KvModel : SequentialModel
 
     internal override Automaton Compile(IReadOnlyList<Operation> operations) => new KvAutomaton(operations);
 
-    private protected override string? Misuse(Operation operation)
+    private protected override string? DescribeMisuse(Operation operation)
     {
         if (operation.Result != OperationResult.Ok)
             return $"a {OperationText.Name(operation.Kind)} of {Name} can't have the result '{OperationText.Name(operation.Result)}'";

@@ -4,7 +4,7 @@ namespace Labs.Checking;
 
 // A check has four stages. The model's ISearchModel splits the history into independent groups, usually one per key. It compiles each group
 // into an Automaton, a state machine over integers. A Problem adds the call and return times, and LinearizationSearch looks for a legal
-// order. KeyCheck runs the last three stages for one group, and explains a violation.
+// order. KeyGroupChecker runs the last three stages for one group, and explains a violation.
 //
 // A change must keep three rules:
 // - A shortcut in the search never changes a verdict. The tests compare verdicts on random histories with a brute-force checker.
@@ -23,7 +23,7 @@ namespace Labs.Checking;
 public sealed class LinearizabilityChecker(ServiceModel model)
 {
     private readonly ISearchModel _searchModel =
-        model.Orders ?? throw new ArgumentException($"The model {model.Name} doesn't demand linearizability.", nameof(model));
+        model.SearchModel ?? throw new ArgumentException($"The model {model.Name} doesn't demand linearizability.", nameof(model));
 
     /// <summary>Creates a checker for a built-in model.</summary>
     public LinearizabilityChecker(SequentialModel model)
@@ -51,12 +51,12 @@ public sealed class LinearizabilityChecker(ServiceModel model)
         int[] longestFirst = [.. Enumerable.Range(0, groups.Count).OrderByDescending(i => groups[i].Count)];
         if (limit.Jobs == 1 || groups.Count == 1)
         {
-            foreach (int i in longestFirst) findings[i] = new KeyCheck(_searchModel, groups[i], sharedLimit).Run();
+            foreach (int i in longestFirst) findings[i] = new KeyGroupChecker(_searchModel, groups[i], sharedLimit).Run();
         }
         else
         {
             var jobs = new ParallelOptions { MaxDegreeOfParallelism = limit.Jobs };
-            Parallel.ForEach(longestFirst, jobs, i => findings[i] = new KeyCheck(_searchModel, groups[i], sharedLimit).Run());
+            Parallel.ForEach(longestFirst, jobs, i => findings[i] = new KeyGroupChecker(_searchModel, groups[i], sharedLimit).Run());
         }
 
         return Combine(findings);
@@ -68,7 +68,7 @@ public sealed class LinearizabilityChecker(ServiceModel model)
         var outOf = new List<(string Key, string Limit)>();
         foreach (var finding in findings)
         {
-            if (finding.OutOf is { } exhaustedLimit) outOf.Add((finding.Key, exhaustedLimit));
+            if (finding.ExceededLimit is { } exhaustedLimit) outOf.Add((finding.Key, exhaustedLimit));
         }
 
         var verdict = contradictions.Length > 0 ? CheckVerdict.Illegal : outOf.Count > 0 ? CheckVerdict.Unknown : CheckVerdict.Ok;

@@ -33,7 +33,7 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
     /// <inheritdoc/>
     public override IReadOnlyList<OperationKind> Kinds { get; } = [OperationKind.Defined];
 
-    internal override ISearchModel Orders => _searchModel;
+    internal override ISearchModel SearchModel => _searchModel;
 
     internal ContentEquality Equality => _searchModel.Equality;
 
@@ -46,7 +46,7 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
     public void CompareBy<T, TContent>(Func<T, TContent> content)
     {
         ArgumentNullException.ThrowIfNull(content);
-        Equality.Stated[ContentShape.Of(typeof(T)).Type] = new ContentMember(typeof(TContent), value => content((T)value));
+        Equality.Overrides[ContentShape.Of(typeof(T)).Type] = new ContentMember(typeof(TContent), value => content((T)value));
     }
 
     /// <summary>Defines an operation that may change the state.</summary>
@@ -87,6 +87,6 @@ public sealed class Model<TState>(string name, TState initial) : ServiceModel
     }
 
     // Only an operation that this model has defined carries the function (its Meaning) that the search needs.
-    private protected override string? Misuse(Operation operation) =>
-        operation.Meaning?.Model == this ? null : $"{operation.Name} is not an operation of {Name}; create it with what Define returns";
+    private protected override string? DescribeMisuse(Operation operation) =>
+        operation.ModelCall?.Model == this ? null : $"{operation.Name} is not an operation of {Name}; create it with what Define returns";
 }

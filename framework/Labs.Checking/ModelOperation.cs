@@ -32,7 +32,7 @@ public sealed class ModelOperation<TInput, TResult>
         {
             Name = _name,
             Input = ContentText.OfArguments(input),
-            Meaning = call,
+            ModelCall = call,
         };
     }
 }

@@ -39,14 +39,14 @@ public sealed record Operation(long Client, OperationKind Kind, string Key, long
     public int Line { get; init; }
 
     /// <summary>Whether the operation changes nothing.</summary>
-    public bool IsRead => Kind.IsRead() || Meaning is { IsRead: true };
+    public bool IsRead => Kind.IsRead() || ModelCall is { IsRead: true };
 
     /// <summary>Whether the client can't know whether the operation took effect.</summary>
     public bool IsUncertain => Return is null || Result == OperationResult.Maybe;
 
     /// <summary>For an operation of a <see cref="Model{TState}"/>, the model's function with this input bound; null for all
     /// others.</summary>
-    internal ModelCall? Meaning { get; init; }
+    internal ModelCall? ModelCall { get; init; }
 
     /// <summary>Describes the operation and its result in one sentence, without a full stop.</summary>
     public string Tell() => OperationText.WithoutTimes(this);

@@ -23,15 +23,15 @@ internal static class OperationText
 
     /// <summary>Describes an operation with its times, which <paramref name="time"/> formats, and without a full stop.</summary>
     public static string Sentence(Operation operation, Func<long, string> time, string? beside = null) =>
-        $"{WithoutTimes(operation, beside)}, {Span(operation, time)}";
+        $"{WithoutTimes(operation, beside)}, {DescribeTimes(operation, time)}";
 
     /// <summary>Describes what a client asked for, and the result.</summary>
-    /// <param name="beside">The value to contrast with the operation's <see cref="Observed"/> value or its result, if any.</param>
+    /// <param name="beside">The value to contrast with the operation's <see cref="ObservedValue"/> value or its result, if any.</param>
     public static string WithoutTimes(Operation operation, string? beside = null) =>
         $"client {operation.Client} {DescribeAction(operation, beside)}";
 
     /// <summary>Returns the value that a built-in read returned or a compare-and-set expected; null for other writes.</summary>
-    public static string? Observed(Operation operation) => operation.IsRead ? operation.Value : operation.Expected;
+    public static string? ObservedValue(Operation operation) => operation.IsRead ? operation.Value : operation.Expected;
 
     /// <summary>Writes the call of an operation that a <see cref="Model{TState}"/> defines, as in <c>transfer("a", "b", 5)</c>.</summary>
     public static string Call(Operation operation) => $"{operation.Name}({Shortening.InMiddle(operation.Input ?? "")})";
@@ -53,7 +53,7 @@ internal static class OperationText
         string key = Quote(operation.Key);
         return operation.Kind switch
         {
-            OperationKind.Defined => $"called {Call(operation)}{(operation.Return is null ? "" : $" and got {Shortening.Beside(operation.Value!, beside)}")}",
+            OperationKind.Defined => $"called {Call(operation)}{(operation.Return is null ? "" : $" and got {Shortening.KeepingDifference(operation.Value!, beside)}")}",
             OperationKind.Get or OperationKind.Read => $"{DescribeRead(operation, beside)} from {key}",
             // A plain put, or a conditional put that creates its key. Every other put falls through to the last case.
             OperationKind.Put when operation is { Result: OperationResult.Ok, Version: 0 } => $"put {Quote(operation.Value)} in {key}",
@@ -90,7 +90,7 @@ internal static class OperationText
     };
 
     /// <summary>Describes when an operation was called, and when it returned.</summary>
-    public static string Span(Operation operation, Func<long, string> time) => operation.Return is { } end
+    public static string DescribeTimes(Operation operation, Func<long, string> time) => operation.Return is { } end
         ? $"{time(operation.Call)} to {time(end)}"
         : $"called at {time(operation.Call)} and never returned";
 

@@ -28,7 +28,7 @@ internal sealed class RegisterModel : SequentialModel
 
     internal override Automaton Compile(IReadOnlyList<Operation> operations) => new RegisterAutomaton(operations);
 
-    private protected override string? Misuse(Operation operation) => operation.Result switch
+    private protected override string? DescribeMisuse(Operation operation) => operation.Result switch
     {
         OperationResult.Ok => null,
         OperationResult.Refused when operation.Kind == OperationKind.Cas => null,

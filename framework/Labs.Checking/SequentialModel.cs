@@ -29,7 +29,7 @@ public abstract class SequentialModel : ServiceModel
     /// <summary>The state of a key before the first operation.</summary>
     public abstract KeyState Initial { get; }
 
-    internal override ISearchModel Orders => new BuiltInSearchModel(this);
+    internal override ISearchModel SearchModel => new BuiltInSearchModel(this);
 
     /// <summary>Applies an operation to the state of its key, and checks the operation's recorded result against that state.</summary>
     /// <remarks>An operation that is <see cref="Operation.IsUncertain"/> is assumed to have taken effect.</remarks>

@@ -24,15 +24,15 @@ public abstract class ServiceModel
 
     /// <summary>The adapter through which the linearizability search uses this model; null if the model doesn't demand
     /// linearizability.</summary>
-    internal virtual ISearchModel? Orders => null;
+    internal virtual ISearchModel? SearchModel => null;
 
     /// <summary>Says why an operation is malformed for this model, or returns null if it is well-formed.</summary>
     /// <remarks>This looks at the operation alone, and finds, for example, a put without a value. It doesn't judge whether the result was
     /// right.</remarks>
     public string? Objection(Operation operation) => Kinds.Contains(operation.Kind)
-        ? Misuse(operation)
+        ? DescribeMisuse(operation)
         : $"{Name} has no operation {OperationText.Name(operation.Kind)}, only {string.Join(", ", Kinds.Select(OperationText.Name))}";
 
     /// <summary>The model's own part of <see cref="Objection"/>, called only for an operation of an accepted kind.</summary>
-    private protected abstract string? Misuse(Operation operation);
+    private protected abstract string? DescribeMisuse(Operation operation);
 }

@@ -44,7 +44,7 @@ internal sealed class VersionedKvModel : SequentialModel
     internal override Automaton Compile(IReadOnlyList<Operation> operations) => new VersionedKvAutomaton(operations);
 
     // Says what makes an operation malformed regardless of the state, or returns null if it is well-formed.
-    private protected override string? Misuse(Operation operation)
+    private protected override string? DescribeMisuse(Operation operation)
     {
         if (operation.Version < 0) return $"{operation.Version} is not a version; versions start at 0, for a key that doesn't exist";
         if (operation.Return is null) return null;

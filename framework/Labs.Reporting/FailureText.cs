@@ -13,7 +13,7 @@ internal sealed class FailureText(ReportText report, FailureGroup bug)
     // How many of the bug's other scenarios are listed by name. The rest are only counted.
     private const int OthersMax = 5;
 
-    private readonly FailureWords _words = report.WordsOf(bug.Test, bug.Failure);
+    private readonly FailureWording _words = report.WordingOf(bug.Test, bug.Failure);
 
     /// <summary>Whether the student should begin with this bug.</summary>
     public bool IsFirst { get; init; }
@@ -26,15 +26,15 @@ internal sealed class FailureText(ReportText report, FailureGroup bug)
     public string[] Timeline => bug.Failure.Evidence is { Timeline: [_, ..] rows } ? PlainText.Lines(rows).Split('\n') : [];
 
     /// <summary>The command that repeats the trial; null if its seed is secret.</summary>
-    public string? Command => report.Replay(bug.Test.Name, bug.Failure.Seed);
+    public string? Command => report.ReplayCommandFor(bug.Test.Name, bug.Failure.Seed);
 
     /// <summary>The file beside the report that draws the failed run as a diagram; null if there is none.</summary>
     public string? Picture => report.PictureOf(bug.Test);
 
     public string Scenario => bug.Test.Name;
 
-    /// <inheritdoc cref="FailureWords.Model"/>
-    public (string Purpose, string Command)? Model => _words.Model;
+    /// <inheritdoc cref="FailureWording.Model"/>
+    public (string Purpose, string Command)? ModelSuggestion => _words.Model;
 
     private string Reason => ReportText.SafeLine(_words.Reason);
 
@@ -58,18 +58,18 @@ internal sealed class FailureText(ReportText report, FailureGroup bug)
     }
 
     /// <summary>Returns the lines that say what is wrong and where, without the timeline and the trial's number.</summary>
-    public IEnumerable<string> Brief() => [Reason, .. ScenarioContext, .. StackTrace(), .. RuleAndLinks, .. OtherScenarios()];
+    public IEnumerable<string> BriefLines() => [Reason, .. ScenarioContext, .. StackTrace(), .. RuleAndLinks, .. OtherScenarios()];
 
     /// <summary>Returns the full description, except for the heading and the commands.</summary>
-    public IEnumerable<string> Whole() =>
+    public IEnumerable<string> FullLines() =>
         [Reason, .. ScenarioContext, .. Timeline, .. StackTrace(), .. RuleAndLinks, Trial, .. OtherScenarios()];
 
-    /// <summary>Returns the lines with the replay command, unless the seed is secret, and with the <see cref="Model"/> suggestion, if
-    /// any.</summary>
+    /// <summary>Returns the lines with the replay command, unless the seed is secret, and with the <see cref="ModelSuggestion"/>
+    /// suggestion, if any.</summary>
     public IEnumerable<string> CommandLines()
     {
         if (Command is { } replay) yield return $"  {replay}";
-        if (Model is var (purpose, command)) yield return $"  {purpose}: {command}";
+        if (ModelSuggestion is var (purpose, command)) yield return $"  {purpose}: {command}";
     }
 
     private IEnumerable<string> StackTrace()

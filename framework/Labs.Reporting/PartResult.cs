@@ -13,7 +13,7 @@ internal sealed record PartResult(string Name, IReadOnlyList<TestResult> Tests)
 
     public int Score => Tests.Sum(StudentReport.ScoreOf);
 
-    public int MaxScore => Tests.Sum(StudentReport.PointsOf);
+    public int MaxScore => Tests.Sum(StudentReport.MaxScoreOf);
 
     /// <summary>The points in words, such as <c>3 of 5</c>, or <c>optional</c> if the part is worth no points.</summary>
     public string Points => MaxScore > 0 ? $"{Score} of {MaxScore}" : "optional";

@@ -47,10 +47,10 @@ internal sealed class ReportText(StudentReport unredacted)
 
     /// <summary>The points that count after the course's rules, such as a late penalty, as in <c>24 of 30 points (only part
     /// A)</c>.</summary>
-    public string FinalPoints => PlainText.Line(_report.FinalPoints ?? SumInWords) + Coverage.RemarkOn(Result);
+    public string FinalPoints => PlainText.Line(_report.FinalPoints ?? SumInWords) + GradedScope.SuffixFor(Result);
 
     /// <summary>The sum of the scenarios' points in words, before the course's rules. It also says if the submission was not run.</summary>
-    public string ScenarioPoints => $"{SumInWords}{Coverage.RemarkOn(Result)}{(IsRefused ? ": the submission was not run" : "")}";
+    public string ScenarioPoints => $"{SumInWords}{GradedScope.SuffixFor(Result)}{(IsRefused ? ": the submission was not run" : "")}";
 
     private string SumInWords => LabResult.DescribePoints(Score, MaxScore, Result.HiddenPoints);
 
@@ -61,9 +61,9 @@ internal sealed class ReportText(StudentReport unredacted)
         .Concat(Result.Notes).Select(note => PlainText.Line(note));
 
     /// <summary>Returns the sentences that follow the points: the course's rules, what was graded, and with which seeds.</summary>
-    public IEnumerable<string> Sentences()
+    public IEnumerable<string> GradingRemarks()
     {
-        foreach (string term in _report.Terms) yield return PlainText.Line(term);
+        foreach (string term in _report.PolicyNotes) yield return PlainText.Line(term);
         if (Result.Coverage is { } coverage) yield return $"This grade covers {coverage.Describe(MaxScore + Result.HiddenPoints)}.";
         if (!_report.HasSecretSeeds || IsRefused) yield break;
         string advice = ShowsSeeds ? "each failure's command repeats its trial" : "ask your instructor to repeat a failed trial for you";
@@ -71,7 +71,7 @@ internal sealed class ReportText(StudentReport unredacted)
     }
 
     /// <summary>Returns the seeds, hashes and versions that identify the grade and are needed to repeat it. A value can be empty.</summary>
-    public IEnumerable<(string Name, string Value)> Receipt()
+    public IEnumerable<(string Name, string Value)> GradeIdentifiers()
     {
         yield return ("seedSet", Hex.Format(Result.BaseSeed));
         yield return ("suiteHash", Result.SuiteHash);
@@ -90,7 +90,7 @@ internal sealed class ReportText(StudentReport unredacted)
 
     /// <summary>Describes the result of a scenario's trials in one line, such as <c>2 failed in 100 trials, 1 not checked</c>.</summary>
     /// <remarks>A trial is <i>not checked</i> if it ended without a verdict.</remarks>
-    public string Outcome(TestResult test)
+    public string DescribeTrials(TestResult test)
     {
         if (IsRefused) return "not run";
         if (_report.IsConcealed(test)) return IsPassed(test) ? "passed" : "not passed; the details are hidden";
@@ -112,15 +112,15 @@ internal sealed class ReportText(StudentReport unredacted)
     /// <summary>Describes a single scenario's failures in full, one for each kind of failure, without grouping them into bugs.</summary>
     public IEnumerable<string> FailureLines(TestResult test) => test.OneFailureOfEachKind()
         .Select(failure => new FailureText(this, new FailureGroup(test, failure, Others: [])))
-        .SelectMany(text => text.Whole().Concat(text.CommandLines()));
+        .SelectMany(text => text.FullLines().Concat(text.CommandLines()));
 
-    /// <summary>Returns the findings that cost no points, each with its <see cref="Replay"/> command.</summary>
+    /// <summary>Returns the findings that cost no points, each with its <see cref="ReplayCommandFor"/> command.</summary>
     public IEnumerable<(string[] Lines, string? Command)> AdviceTexts() =>
-        from advice in _report.Words?.AdviceIn([.. Tests.Where(test => !_report.IsConcealed(test))]) ?? []
-        select (advice.Lines.Select(SafeLine).ToArray(), Replay(advice.Scenario, advice.Seed));
+        from advice in _report.Wording?.AdviceIn([.. Tests.Where(test => !_report.IsConcealed(test))]) ?? []
+        select (advice.Lines.Select(SafeLine).ToArray(), ReplayCommandFor(advice.Scenario, advice.Seed));
 
     /// <summary>Returns the command that repeats a trial in the student's repository; null if its seed is secret.</summary>
-    public string? Replay(string scenario, ulong seed)
+    public string? ReplayCommandFor(string scenario, ulong seed)
     {
         if (!ShowsSeeds) return null;
         string models = string.Concat(Result.Models.Select(lab => $" --with-model {lab}"));
@@ -129,11 +129,11 @@ internal sealed class ReportText(StudentReport unredacted)
 
     /// <summary>Returns the grader's wording of a failure or, if the report has none, the stored kind and reason. The text is not yet safe
     /// to print.</summary>
-    public FailureWords WordsOf(TestResult test, TrialFailure failure) =>
-        _report.Words?.Of(test, failure) ?? new FailureWords($"{failure.Kind}: {failure.Reason}");
+    public FailureWording WordingOf(TestResult test, TrialFailure failure) =>
+        _report.Wording?.Of(test, failure) ?? new FailureWording($"{failure.Kind}: {failure.Reason}");
 
     /// <summary>Returns the kind and the reason of a failure in one line.</summary>
-    public string ReasonLine(TestResult test, TrialFailure failure) => SafeLine(WordsOf(test, failure).Reason);
+    public string ReasonLine(TestResult test, TrialFailure failure) => SafeLine(WordingOf(test, failure).Reason);
 
     /// <summary>Makes a line about a failure safe to print, with a higher length limit than other lines have.</summary>
     public static string SafeLine(string text) => PlainText.Line(text, FailureLineLengthMax);

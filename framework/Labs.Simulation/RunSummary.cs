@@ -28,12 +28,12 @@ internal static class RunSummary
             world.Margins.ToList(),
             events)
         {
-            Fields = kernel.Fields?.ToLog(events),
+            Fields = kernel.FieldRecorder?.ToLog(events),
             Announcements = kernel.Announcer?.ToList() ?? [],
             // The report of a stuck run compares the nodes' last states.
-            FinalValues = failure?.Kind == FailureKind.Liveness ? kernel.States.FinalValues : [],
-            Deviations = kernel.Deviations?.Used ?? [],
-            UnusedKeys = kernel.Deviations?.Unused ?? [],
+            FinalValues = failure?.Kind == FailureKind.Liveness ? kernel.StateRecorder.FinalValues : [],
+            Deviations = kernel.DeviationFilter?.Recorded ?? [],
+            UnusedKeys = kernel.DeviationFilter?.UnusedKeys ?? [],
             Traffic = world.Network.Recorder.Meter?.Explain(failure),
             Explanation = kernel.Checks.Explanation,
             Advice = kernel.Judge.Advice,

@@ -65,7 +65,7 @@ public sealed record WorldOptions
 
     /// <summary>The assemblies whose objects have their fields recorded in a traced run. The assembly of the lab under test comes
     /// first.</summary>
-    internal IReadOnlyList<Assembly> FieldsOf { get; init; } = [];
+    internal IReadOnlyList<Assembly> RecordedAssemblies { get; init; } = [];
 
     /// <summary>The ids of the lab's advisory rules. Breaking such a rule only gives a warning, though the run may still fail for another
     /// reason.</summary>

@@ -31,7 +31,7 @@ internal sealed class AbstractShape<T> : Shape<T>
     {
         if (value is null)
         {
-            writer.Add(1).WriteNil();
+            writer.AddSize(1).WriteNil();
             return;
         }
 
@@ -43,7 +43,7 @@ internal sealed class AbstractShape<T> : Shape<T>
         // The kind's name doesn't count toward the size that the labs limit. Count a record without content as one byte, or else a list of
         // such records could carry any amount of data for free, in its choice of kinds.
         if (writer.Size == sizeBefore)
-            writer.Add(1);
+            writer.AddSize(1);
     }
 
     internal override T Read(ref MessagePackReader reader)
@@ -59,7 +59,7 @@ internal sealed class AbstractShape<T> : Shape<T>
         return kind.Read(ref reader) ?? throw new ContentException($"the kind {name} has no record");
     }
 
-    internal override void Describe(T value, Description text)
+    internal override void Describe(T value, DescriptionBuilder text)
     {
         if (value is null)
             text.Append("null");
@@ -72,7 +72,7 @@ internal sealed class AbstractShape<T> : Shape<T>
     private static string Quote(string name)
     {
         var text = new StringBuilder();
-        new Description(text).AppendText(name);
+        new DescriptionBuilder(text).AppendText(name);
         return text.ToString();
     }
 
@@ -84,7 +84,7 @@ internal sealed class AbstractShape<T> : Shape<T>
 
         internal override void Write(ref ContentWriter writer, T value)
         {
-            ref var target = ref writer.Add(0);
+            ref var target = ref writer.AddSize(0);
             target.WriteArrayHeader(2);
             target.WriteString(_name);
             shape.Write(ref writer, (TKind)value!);
@@ -92,6 +92,6 @@ internal sealed class AbstractShape<T> : Shape<T>
 
         internal override T Read(ref MessagePackReader reader) => shape.Read(ref reader);
 
-        internal override void Describe(T value, Description text) => shape.DescribeAs(kind.ShownName, (TKind)value!, text);
+        internal override void Describe(T value, DescriptionBuilder text) => shape.DescribeAs(kind.ShownName, (TKind)value!, text);
     }
 }

@@ -24,7 +24,7 @@ internal ref struct ContentWriter(IBufferWriter<byte> buffer)
 
     /// <summary>Adds a part's nominal size to the total, and returns the writer with which to write that part.</summary>
     [UnscopedRef]
-    public ref MessagePackWriter Add(long size)
+    public ref MessagePackWriter AddSize(long size)
     {
         Size += size;
         return ref _pack;

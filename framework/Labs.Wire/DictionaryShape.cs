@@ -9,7 +9,8 @@ namespace Labs.Wire;
 /// <param name="check">Refuses a dictionary whose copy would behave differently; null if the declared type is exempt from that
 /// check.</param>
 /// <param name="item">Serializes the values.</param>
-internal sealed class DictionaryShape<TDictionary, TKey, TValue>(WireForm form, CopyCheck? check, Shape<TKey> key, Shape<TValue> item)
+internal sealed class DictionaryShape<TDictionary, TKey,
+    TValue>(WireForm form, CollectionCopyCheck? check, Shape<TKey> key, Shape<TValue> item)
     : Shape<TDictionary?>
     where TDictionary : class, IEnumerable<KeyValuePair<TKey, TValue>>
     where TKey : notnull
@@ -18,15 +19,15 @@ internal sealed class DictionaryShape<TDictionary, TKey, TValue>(WireForm form, 
     {
         if (value is null)
         {
-            writer.Add(1).WriteNil();
+            writer.AddSize(1).WriteNil();
             return;
         }
 
         // The check must come first. An IDictionary need not implement IReadOnlyCollection, but every class that passes the check does.
-        check?.Apply(value);
+        check?.ThrowIfCopyDiffers(value);
         int count = value is Dictionary<TKey, TValue> plain ? plain.Count : ((IReadOnlyCollection<KeyValuePair<TKey, TValue>>)value).Count;
         int written = 0;
-        writer.Add(4).WriteMapHeader(count);
+        writer.AddSize(4).WriteMapHeader(count);
         foreach (var (entryKey, entryValue) in value)
         {
             key.Write(ref writer, entryKey ?? throw new ContentException("has an entry without a key"));
@@ -59,7 +60,7 @@ internal sealed class DictionaryShape<TDictionary, TKey, TValue>(WireForm form, 
         return (TDictionary)(form == WireForm.ImmutableSortedDictionary ? dictionary.ToImmutableSortedDictionary() : dictionary);
     }
 
-    internal override void Describe(TDictionary? value, Description text)
+    internal override void Describe(TDictionary? value, DescriptionBuilder text)
     {
         if (value is null)
             text.Append("null");

@@ -9,8 +9,8 @@ namespace Labs.Wire;
 
 /// <summary>The serializers (<see cref="Shape{T}"/>) for the simple values in a message, such as numbers, strings and bytes.</summary>
 /// <remarks>
-/// <para>The argument of <see cref="ContentWriter.Add"/> is not the number of bytes written. It is the nominal size that counts toward the
-/// labs' limits, such as 8 for a number of any width, or 4 plus the length for a string.</para>
+/// <para>The argument of <see cref="ContentWriter.AddSize"/> is not the number of bytes written. It is the nominal size that counts toward
+/// the labs' limits, such as 8 for a number of any width, or 4 plus the length for a string.</para>
 /// <para>A change must keep the sizes, and also the bytes that FORMAT.md specifies. The hash of a message's bytes decides whether the
 /// simulator loses or delays it, so different bytes would change the trial that a seed produces.</para>
 /// </remarks>
@@ -24,15 +24,16 @@ internal static class LeafShapes
         internal override void Write(ref ContentWriter writer, T value)
         {
             if (IsSigned)
-                writer.Add(8).Write(long.CreateTruncating(value));
+                writer.AddSize(8).Write(long.CreateTruncating(value));
             else
-                writer.Add(8).Write(ulong.CreateTruncating(value));
+                writer.AddSize(8).Write(ulong.CreateTruncating(value));
         }
 
         internal override T Read(ref MessagePackReader reader) =>
             IsSigned ? T.CreateChecked(reader.ReadInt64()) : T.CreateChecked(reader.ReadUInt64());
 
-        internal override void Describe(T value, Description text) => text.Append(value.ToString(null, CultureInfo.InvariantCulture));
+        internal override void Describe(T value, DescriptionBuilder text) =>
+            text.Append(value.ToString(null, CultureInfo.InvariantCulture));
     }
 
     // MessagePack has no number that is as wide as Int128 or as exact as decimal, so such numbers are sent as strings of digits.
@@ -40,7 +41,7 @@ internal static class LeafShapes
         where T : struct, INumber<T>
     {
         internal override void Write(ref ContentWriter writer, T value) =>
-            writer.Add(8).Write(value.ToString(null, CultureInfo.InvariantCulture));
+            writer.AddSize(8).Write(value.ToString(null, CultureInfo.InvariantCulture));
 
         internal override T Read(ref MessagePackReader reader)
         {
@@ -50,7 +51,8 @@ internal static class LeafShapes
                 : throw new ContentException($"'{digits}' is not {TypeName.WithArticle(typeof(T))}");
         }
 
-        internal override void Describe(T value, Description text) => text.Append(value.ToString(null, CultureInfo.InvariantCulture));
+        internal override void Describe(T value, DescriptionBuilder text) =>
+            text.Append(value.ToString(null, CultureInfo.InvariantCulture));
     }
 
     internal sealed class Real<T> : Shape<T>
@@ -61,32 +63,33 @@ internal static class LeafShapes
             // NaN has many bit patterns. Write the same pattern for all of them, so that equal values have equal bytes.
             double number = double.CreateTruncating(T.IsNaN(value) ? T.NaN : value);
             if (typeof(T) == typeof(float))
-                writer.Add(8).Write((float)number);
+                writer.AddSize(8).Write((float)number);
             else
-                writer.Add(8).Write(number);
+                writer.AddSize(8).Write(number);
         }
 
         internal override T Read(ref MessagePackReader reader) => T.CreateTruncating(reader.ReadDouble());
 
-        internal override void Describe(T value, Description text) => text.Append(value.ToString(null, CultureInfo.InvariantCulture));
+        internal override void Describe(T value, DescriptionBuilder text) =>
+            text.Append(value.ToString(null, CultureInfo.InvariantCulture));
     }
 
     internal sealed class Boolean : Shape<bool>
     {
-        internal override void Write(ref ContentWriter writer, bool value) => writer.Add(8).Write(value);
+        internal override void Write(ref ContentWriter writer, bool value) => writer.AddSize(8).Write(value);
 
         internal override bool Read(ref MessagePackReader reader) => reader.ReadBoolean();
 
-        internal override void Describe(bool value, Description text) => text.Append(value ? "true" : "false");
+        internal override void Describe(bool value, DescriptionBuilder text) => text.Append(value ? "true" : "false");
     }
 
     internal sealed class Character : Shape<char>
     {
-        internal override void Write(ref ContentWriter writer, char value) => writer.Add(8).Write(value);
+        internal override void Write(ref ContentWriter writer, char value) => writer.AddSize(8).Write(value);
 
         internal override char Read(ref MessagePackReader reader) => reader.ReadChar();
 
-        internal override void Describe(char value, Description text) => text.AppendCharacter(value);
+        internal override void Describe(char value, DescriptionBuilder text) => text.AppendCharacter(value);
     }
 
     internal sealed class Text : Shape<string?>
@@ -97,12 +100,12 @@ internal static class LeafShapes
         {
             if (value is null)
             {
-                writer.Add(1).WriteNil();
+                writer.AddSize(1).WriteNil();
                 return;
             }
 
             int size = SizeInUtf8(value);
-            ref var target = ref writer.Add(4 + size);
+            ref var target = ref writer.AddSize(4 + size);
             target.WriteStringHeader(size);
             Encoding.UTF8.GetBytes(value, target.GetSpan(size));
             target.Advance(size);
@@ -110,7 +113,7 @@ internal static class LeafShapes
 
         internal override string? Read(ref MessagePackReader reader) => reader.ReadString();
 
-        internal override void Describe(string? value, Description text)
+        internal override void Describe(string? value, DescriptionBuilder text)
         {
             if (value is null)
                 text.Append("null");
@@ -143,23 +146,23 @@ internal static class LeafShapes
 
         internal override T Read(ref MessagePackReader reader) => Unsafe.BitCast<TNumber, T>(number.Read(ref reader));
 
-        internal override void Describe(T value, Description text) => text.Append(value.ToString());
+        internal override void Describe(T value, DescriptionBuilder text) => text.Append(value.ToString());
     }
 
     internal sealed class Time : Shape<TimeSpan>
     {
-        internal override void Write(ref ContentWriter writer, TimeSpan value) => writer.Add(8).Write(value.Ticks);
+        internal override void Write(ref ContentWriter writer, TimeSpan value) => writer.AddSize(8).Write(value.Ticks);
 
         internal override TimeSpan Read(ref MessagePackReader reader) => new(reader.ReadInt64());
 
-        internal override void Describe(TimeSpan value, Description text) => text.Append(Notation.Of(value));
+        internal override void Describe(TimeSpan value, DescriptionBuilder text) => text.Append(Notation.Of(value));
     }
 
     internal sealed class Identifier : Shape<Guid>
     {
         internal override void Write(ref ContentWriter writer, Guid value)
         {
-            ref var target = ref writer.Add(16);
+            ref var target = ref writer.AddSize(16);
             target.WriteBinHeader(16);
             value.TryWriteBytes(target.GetSpan(16), bigEndian: true, out int size);
             target.Advance(size);
@@ -171,26 +174,26 @@ internal static class LeafShapes
             return bytes.Length == 16 ? new Guid(bytes, bigEndian: true) : throw new ContentException($"a Guid has 16 bytes, not {bytes.Length}");
         }
 
-        internal override void Describe(Guid value, Description text) => text.Append(value.ToString());
+        internal override void Describe(Guid value, DescriptionBuilder text) => text.Append(value.ToString());
     }
 
     internal sealed class ReadOnlyBytes : Shape<ReadOnlyMemory<byte>>
     {
         internal override void Write(ref ContentWriter writer, ReadOnlyMemory<byte> value) =>
-            writer.Add(4 + value.Length).Write(value.Span);
+            writer.AddSize(4 + value.Length).Write(value.Span);
 
         internal override ReadOnlyMemory<byte> Read(ref MessagePackReader reader) => reader.ReadBytes()?.ToArray();
 
-        internal override void Describe(ReadOnlyMemory<byte> value, Description text) => text.AppendBytes(value.Span);
+        internal override void Describe(ReadOnlyMemory<byte> value, DescriptionBuilder text) => text.AppendBytes(value.Span);
     }
 
     internal sealed class Bytes : Shape<Memory<byte>>
     {
-        internal override void Write(ref ContentWriter writer, Memory<byte> value) => writer.Add(4 + value.Length).Write(value.Span);
+        internal override void Write(ref ContentWriter writer, Memory<byte> value) => writer.AddSize(4 + value.Length).Write(value.Span);
 
         internal override Memory<byte> Read(ref MessagePackReader reader) => reader.ReadBytes()?.ToArray();
 
-        internal override void Describe(Memory<byte> value, Description text) => text.AppendBytes(value.Span);
+        internal override void Describe(Memory<byte> value, DescriptionBuilder text) => text.AppendBytes(value.Span);
     }
 
     internal sealed class Nullable<T>(Shape<T> inner) : Shape<T?>
@@ -201,12 +204,12 @@ internal static class LeafShapes
             if (value is { } present)
                 inner.Write(ref writer, present);
             else
-                writer.Add(1).WriteNil();
+                writer.AddSize(1).WriteNil();
         }
 
         internal override T? Read(ref MessagePackReader reader) => reader.TryReadNil() ? null : inner.Read(ref reader);
 
-        internal override void Describe(T? value, Description text)
+        internal override void Describe(T? value, DescriptionBuilder text)
         {
             if (value is { } present)
                 inner.Describe(present, text);

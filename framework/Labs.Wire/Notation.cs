@@ -9,7 +9,8 @@ namespace Labs.Wire;
 /// call or in a node's field.</summary>
 /// <remarks>
 /// <para>Strings are quoted and escaped, unless they look like JSON. Bytes are shown as a string if they are readable UTF-8, and otherwise
-/// in hexadecimal. The static methods show a whole value. An instance holds limits, with which its <c>Short</c> methods abbreviate.</para>
+/// in hexadecimal. The static methods show a whole value. An instance holds limits, with which its <c>Abbreviate</c> methods
+/// abbreviate.</para>
 /// <para><c>ShortText</c> in <c>Labs.Testing</c> parses the suffixes of abbreviated values, such as <c>... 300 characters</c>.</para>
 /// </remarks>
 /// <param name="TextMax">How many characters of a long string to show.</param>
@@ -51,24 +52,24 @@ internal sealed record Notation(int TextMax, int BytesMax, int StructureMax)
         _ => Convert.ToString(value, CultureInfo.InvariantCulture) ?? "",
     };
 
-    /// <summary>Whether bytes should be shown as the UTF-8 string that they encode, rather than by <see cref="Binary"/>.</summary>
+    /// <summary>Whether bytes should be shown as the UTF-8 string that they encode, rather than by <see cref="FormatHex"/>.</summary>
     public static bool IsText(ReadOnlySpan<byte> bytes) => !bytes.IsEmpty && !bytes.ContainsAny(Controls) && Utf8.IsValid(bytes);
 
     /// <summary>Formats bytes in hexadecimal, without abbreviating them.</summary>
-    public static string Binary(ReadOnlySpan<byte> bytes) => bytes.IsEmpty ? "0 bytes" : $"0x{Digits(bytes)}";
+    public static string FormatHex(ReadOnlySpan<byte> bytes) => bytes.IsEmpty ? "0 bytes" : $"0x{HexDigits(bytes)}";
 
-    public static string Digits(ReadOnlySpan<byte> bytes) => Convert.ToHexString(bytes);
+    public static string HexDigits(ReadOnlySpan<byte> bytes) => Convert.ToHexString(bytes);
 
     /// <summary>Formats a string, or only its beginning and its length if it is long.</summary>
-    public string Short(string text) => Short(text, TextMax, $"{text.Length} characters");
+    public string Abbreviate(string text) => Abbreviate(text, TextMax, $"{text.Length} characters");
 
     /// <summary>Formats bytes, or only their beginning and their count if there are many.</summary>
-    public string Short(ReadOnlySpan<byte> bytes)
+    public string Abbreviate(ReadOnlySpan<byte> bytes)
     {
         string sizeSuffix = $"{bytes.Length} bytes";
         if (IsText(bytes))
-            return Short(Encoding.UTF8.GetString(bytes), BytesMax, sizeSuffix);
-        return bytes.Length <= BinaryMax + SavingMin ? Binary(bytes) : $"{Binary(bytes[..BinaryMax])}... {sizeSuffix}";
+            return Abbreviate(Encoding.UTF8.GetString(bytes), BytesMax, sizeSuffix);
+        return bytes.Length <= BinaryMax + SavingMin ? FormatHex(bytes) : $"{FormatHex(bytes[..BinaryMax])}... {sizeSuffix}";
     }
 
     // A heuristic that doesn't parse: the text must begin and end like a JSON object or array. JSON is shown without escapes, so it must
@@ -121,7 +122,7 @@ internal sealed record Notation(int TextMax, int BytesMax, int StructureMax)
         char.IsSurrogate(text[at]) && !char.IsSurrogatePair(text, at) && (at == 0 || !char.IsSurrogatePair(text, at - 1));
 
     // "lengthMax" applies only to text that isn't JSON. "sizeSuffix" gives the size of the whole value, as in "300 bytes".
-    private string Short(string text, int lengthMax, string sizeSuffix)
+    private string Abbreviate(string text, int lengthMax, string sizeSuffix)
     {
         if (LooksLikeJson(text))
             return text.Length <= StructureMax + SavingMin ? text : $"{Ellipsis.AtEnd(text[..(StructureMax + SavingMin)], StructureMax)} of {sizeSuffix}";

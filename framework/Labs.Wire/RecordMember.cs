@@ -28,7 +28,7 @@ internal abstract class RecordMember<TRecord>(string name)
         return (RecordMember<TRecord>)Activator.CreateInstance(type, name, get.Compile(), shape)!;
     }
 
-    public abstract void Describe(ref TRecord record, Description text);
+    public abstract void Describe(ref TRecord record, DescriptionBuilder text);
 
     public abstract void Write(ref ContentWriter writer, ref TRecord record);
 
@@ -36,14 +36,14 @@ internal abstract class RecordMember<TRecord>(string name)
     {
         private readonly Func<TRecord, TValue> _get = property.GetMethod!.CreateDelegate<Func<TRecord, TValue>>();
 
-        public override void Describe(ref TRecord record, Description text) => shape.Describe(_get(record), text);
+        public override void Describe(ref TRecord record, DescriptionBuilder text) => shape.Describe(_get(record), text);
 
         public override void Write(ref ContentWriter writer, ref TRecord record) => shape.Write(ref writer, _get(record));
     }
 
     private sealed class OfTuple<TValue>(string name, Func<TRecord, TValue> get, Shape<TValue> shape) : RecordMember<TRecord>(name)
     {
-        public override void Describe(ref TRecord record, Description text) => shape.Describe(get(record), text);
+        public override void Describe(ref TRecord record, DescriptionBuilder text) => shape.Describe(get(record), text);
 
         public override void Write(ref ContentWriter writer, ref TRecord record) => shape.Write(ref writer, get(record));
     }
@@ -55,7 +55,7 @@ internal abstract class RecordMember<TRecord>(string name)
 
         private delegate TValue Getter(ref TRecord record);
 
-        public override void Describe(ref TRecord record, Description text) => shape.Describe(_get(ref record), text);
+        public override void Describe(ref TRecord record, DescriptionBuilder text) => shape.Describe(_get(ref record), text);
 
         public override void Write(ref ContentWriter writer, ref TRecord record) => shape.Write(ref writer, _get(ref record));
     }

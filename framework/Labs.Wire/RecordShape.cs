@@ -25,7 +25,7 @@ internal sealed class RecordShape<T> : Shape<T>
     {
         if (value is null)
         {
-            writer.Add(1).WriteNil();
+            writer.AddSize(1).WriteNil();
             return;
         }
 
@@ -35,7 +35,7 @@ internal sealed class RecordShape<T> : Shape<T>
                 $"nests more than {ContentWriter.DepthMax} records inside each other, so it can't be serialized; check whether it contains itself.");
         var members = _members;
         // Only the members count toward the size that the labs limit, not the record itself.
-        writer.Add(0).WriteArrayHeader(members.Length);
+        writer.AddSize(0).WriteArrayHeader(members.Length);
         int i = 0;
         try
         {
@@ -67,11 +67,11 @@ internal sealed class RecordShape<T> : Shape<T>
 
     // If the type arguments include a tuple, as in Reply<(int, int)>, they are left out, because the tuple would look like the record's
     // members.
-    internal override void Describe(T value, Description text) =>
+    internal override void Describe(T value, DescriptionBuilder text) =>
         DescribeAs(_name.Contains('(', StringComparison.Ordinal) ? _name.Split('<')[0] : _name, value, text);
 
     /// <summary>Describes the record under the given name, as in <c>Command.Put { Key = "x" }</c>.</summary>
-    internal void DescribeAs(string name, T value, Description text)
+    internal void DescribeAs(string name, T value, DescriptionBuilder text)
     {
         if (value is null)
         {

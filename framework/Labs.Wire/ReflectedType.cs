@@ -15,12 +15,12 @@ internal sealed class ReflectedType(Type type) : TypeView
 
     public override object Source => type;
 
-    public override TypeSort Sort =>
-        type.IsArray ? TypeSort.Array
-        : type.IsEnum ? TypeSort.Enum
-        : type.IsInterface ? TypeSort.Interface
-        : type.IsValueType ? TypeSort.Struct
-        : TypeSort.Class;
+    public override TypeCategory Category =>
+        type.IsArray ? TypeCategory.Array
+        : type.IsEnum ? TypeCategory.Enum
+        : type.IsInterface ? TypeCategory.Interface
+        : type.IsValueType ? TypeCategory.Struct
+        : TypeCategory.Class;
 
     public override string Namespace => type.IsArray ? "" : type.Namespace ?? "";
 
@@ -70,9 +70,9 @@ internal sealed class ReflectedType(Type type) : TypeView
     public static Type Definition(Type type) => type.IsGenericType ? type.GetGenericTypeDefinition() : type;
 
     public override bool HasSameDefinition(TypeView other) =>
-        type.IsArray ? other.Sort == TypeSort.Array && other.Rank == Rank : Definition(type) == Definition((Type)other.Source);
+        type.IsArray ? other.Category == TypeCategory.Array && other.Rank == Rank : Definition(type) == Definition((Type)other.Source);
 
-    public override TypeView With(IReadOnlyList<TypeView> arguments) =>
+    public override TypeView MakeGeneric(IReadOnlyList<TypeView> arguments) =>
         Of(type.MakeGenericType([.. arguments.Select(argument => (Type)argument.Source)]));
 
     public override ConstraintView Constraints() => new(Array.ConvertAll(type.GetGenericParameterConstraints(), Of))
@@ -93,8 +93,8 @@ internal sealed class ReflectedType(Type type) : TypeView
     private PropertyView View(PropertyInfo property) =>
         new(property, property.Name, Of(property.PropertyType), this, Of(property.GetMethod?.GetBaseDefinition().DeclaringType ?? type))
         {
-            IsReadable = property.GetMethod?.IsPublic == true,
-            IsWritable = property.SetMethod?.IsPublic == true,
+            HasPublicGetter = property.GetMethod?.IsPublic == true,
+            HasPublicSetter = property.SetMethod?.IsPublic == true,
             HasSetter = property.SetMethod is not null,
         };
 

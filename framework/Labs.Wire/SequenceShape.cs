@@ -16,25 +16,25 @@ namespace Labs.Wire;
 /// </remarks>
 /// <param name="form">The class that reading creates. It must be assignable to <typeparamref name="TSequence"/>.</param>
 /// <param name="check">Refuses a collection whose copy would behave differently; null if the declared type is exempt.</param>
-internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? check, Shape<T> item) : Shape<TSequence>
+internal sealed class SequenceShape<TSequence, T>(WireForm form, CollectionCopyCheck? check, Shape<T> item) : Shape<TSequence>
     where TSequence : IEnumerable<T>
 {
     internal override void Write(ref ContentWriter writer, TSequence value)
     {
         if (IsNull(value))
         {
-            writer.Add(1).WriteNil();
+            writer.AddSize(1).WriteNil();
             return;
         }
 
         var items = Items(value, isSending: true);
         if (typeof(T) == typeof(byte))
         {
-            writer.Add(4 + items.Length).Write(AsBytes(items));
+            writer.AddSize(4 + items.Length).Write(AsBytes(items));
             return;
         }
 
-        writer.Add(4).WriteArrayHeader(items.Length);
+        writer.AddSize(4).WriteArrayHeader(items.Length);
         foreach (var element in items)
             item.Write(ref writer, element);
     }
@@ -58,7 +58,7 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? chec
         return FromStorage(storage);
     }
 
-    internal override void Describe(TSequence value, Description text)
+    internal override void Describe(TSequence value, DescriptionBuilder text)
     {
         if (IsNull(value))
             text.Append("null");
@@ -104,7 +104,7 @@ internal sealed class SequenceShape<TSequence, T>(WireForm form, CopyCheck? chec
     private T[] Enumerate(IEnumerable<T> value, bool isSending)
     {
         if (isSending)
-            check?.Apply(value);
+            check?.ThrowIfCopyDiffers(value);
         // A collection can be enumerated any number of times. But a plain IEnumerable may be a lazy query with side effects.
         if (typeof(TSequence) != typeof(IEnumerable<T>) || value is ICollection<T>)
             return value.ToArray();

@@ -84,7 +84,7 @@ internal sealed class ShapeBuilder(IReadOnlyDictionary<Type, object> known, Type
     private object BuildCollection(Type shape, WireForm form, DeclaredType declared)
     {
         var parts = declared.Arguments;
-        var copyCheck = WireForms.TakesAnyValue(ReflectedType.Of(declared.Type)) ? null : new CopyCheck(declared.Type, form);
+        var copyCheck = WireForms.SkipsCopyCheck(ReflectedType.Of(declared.Type)) ? null : new CollectionCopyCheck(declared.Type, form);
         return Instantiate(shape, [declared.Type, .. parts.Select(part => part.Type)], [form, copyCheck, .. parts.Select(Find)]);
     }
 

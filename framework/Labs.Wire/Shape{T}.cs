@@ -21,13 +21,13 @@ public abstract class Shape<T>
     public void Describe(T value, StringBuilder text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        var description = new Description(text);
+        var description = new DescriptionBuilder(text);
         Describe(value, description);
         description.Finish();
     }
 
     /// <summary>Appends the value to a description that is being built, possibly as a part of a larger value.</summary>
-    internal abstract void Describe(T value, Description text);
+    internal abstract void Describe(T value, DescriptionBuilder text);
 
     /// <summary>Appends the value as MessagePack, and adds its nominal size, which the labs limit, to the writer's total.</summary>
     /// <exception cref="ContentException">The value can't be sent. The record around it adds the member's name.</exception>

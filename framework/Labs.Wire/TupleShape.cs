@@ -7,7 +7,7 @@ namespace Labs.Wire;
 /// reports.</summary>
 /// <remarks>
 /// <para>The bytes, and the size that counts toward a lab's limits, are the same as for a record with the same members. That size is the
-/// sum of what is passed to <see cref="ContentWriter.Add"/>: the array's header is free, and null costs one byte.</para>
+/// sum of what is passed to <see cref="ContentWriter.AddSize"/>: the array's header is free, and null costs one byte.</para>
 /// <para>.NET keeps only seven items directly in a tuple, and nests the others in an eighth member, <c>Rest</c>. This class flattens the
 /// nesting, so a tuple of nine items is one array of nine.</para>
 /// </remarks>
@@ -34,11 +34,11 @@ internal sealed class TupleShape<T> : Shape<T>
     {
         if (value is null)
         {
-            writer.Add(1).WriteNil();
+            writer.AddSize(1).WriteNil();
             return;
         }
 
-        writer.Add(0).WriteArrayHeader(_items.Length);
+        writer.AddSize(0).WriteArrayHeader(_items.Length);
         foreach (var item in _items)
             item.Write(ref writer, ref value);
     }
@@ -53,7 +53,7 @@ internal sealed class TupleShape<T> : Shape<T>
         return _read(ref reader);
     }
 
-    internal override void Describe(T value, Description text)
+    internal override void Describe(T value, DescriptionBuilder text)
     {
         if (value is null)
         {

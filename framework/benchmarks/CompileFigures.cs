@@ -18,7 +18,7 @@ internal static partial class CompileFigures
         try
         {
             var (files, lines) = Write(Path.Combine(catalog.SolutionsFolder, lab, "src"), Path.Combine(folder.FullName, lab, "src"));
-            var suite = catalog.Open(lab);
+            var suite = catalog.LoadSuite(lab);
             var choice = new SubmissionChoice(catalog, folder.FullName, suite.Suite.Lab.BuildsOn);
             var times = Enumerable.Range(0, Rounds + 1)
                 .Select(_ => Time(new CompileJobBuilder(choice, lab, suite.Files.Contracts)))

@@ -49,11 +49,11 @@ internal static class ImportFigures
         using (var zip = ZipFile.OpenRead(download)) bytes = zip.Entries.Sum(entry => entry.Length);
         var before = Environment.CpuUsage.TotalTime;
         var catalog = new LabCatalog(Installation.Folder);
-        var settings = new ImportSettings { Roster = RosterFile.Read(roster) }.For(
+        var settings = new ImportSettings { Roster = RosterFile.Read(roster) }.WithLab(
             catalog, catalog.Labs().Select(catalog.LabOf).First(lab => lab.BuildsOn.Count == 0), withReference: []);
         var import = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.FullName, "out")), settings);
         var rules = new CourseRules(import.Authorship, deadline: null) { MaxScore = 100 };
-        int matched = new MatchingTable(import, [.. import.Submissions.Select(one => rules.Apply(one, countedResult: null))]).Rows
+        int matched = new MatchingTable(import, [.. import.Submissions.Select(one => rules.ComputeGrades(one, countedResult: null))]).Rows
             .Count(row => row is { Source: MatchingTable.OfRoster, Outcome: MatchingOutcome.Graded });
         double seconds = (Environment.CpuUsage.TotalTime - before).TotalSeconds;
         Console.WriteLine(string.Create(

@@ -58,8 +58,8 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
     // ran in the restart itself, in the turn that last set one of the row's values, or in the last turn that saved after that.
     private static List<TimeSpan> TimesBehindRestart(FailureScene scene, Evidence restart)
     {
-        var atCrash = scene.Fields.At(restart.Node, scene.Index.Find(restart.Input!.Id - 1) ?? restart.Input);
-        var setters = restart.Paths.Select(atCrash.LastChangeOf).Where(stepIndex => stepIndex >= 0);
+        var atCrash = scene.Fields.StateAt(restart.Node, scene.Index.Find(restart.Input!.Id - 1) ?? restart.Input);
+        var setters = restart.FieldPaths.Select(atCrash.LastChangeOf).Where(stepIndex => stepIndex >= 0);
         List<TimeSpan> times = [.. setters.Select(stepIndex => scene.Fields.Steps[stepIndex].At)];
         var earlier = scene.Index.Events.Where(happened => happened.Node == restart.Node && happened.Id < restart.Input.Id);
         var save = earlier.LastOrDefault(happened => happened.Event == EventKind.Save);
@@ -70,13 +70,14 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
 
     private IEnumerable<Finding> Measure(string lab, int count, string key, int skipped)
     {
-        var suite = catalog.Open(lab);
+        var suite = catalog.LoadSuite(lab);
         var bank = MutantBank.Open(catalog, suite.Suite.Lab);
         // The trials of a search are costly, and so are those on a real Raft.
         List<Mutant> staged =
-            [.. bank.All().Where(mutant => mutant.ShownIn is { } name && !Scenario.NamesSearch(name) && mutant.Expect.All(Kinds.Contains))];
+            [.. bank.ReadMutants()
+                .Where(mutant => mutant.ShownIn is { } name && !Scenario.IsSearchName(name) && mutant.Expect.All(Kinds.Contains))];
         var compiler = new MutantCompiler(suite, catalog, checksBans: false, suite.Suite.Lab.Models);
-        foreach (var mutant in MutantSample.Of(staged, skipped + count, key).Except(MutantSample.Of(staged, skipped, key)))
+        foreach (var mutant in MutantSample.Pick(staged, skipped + count, key).Except(MutantSample.Pick(staged, skipped, key)))
         {
             Console.Write($"{lab} {mutant.Name}: ");
             if (Measure(suite.Suite, compiler, bank, mutant) is { } finding)
@@ -102,7 +103,7 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
         var (traced, turns) = EditedCode.Watch(() => TrialRunner.Run(scenario, subject, failed.Seed, options));
         var report = InTerminal(suite.Lab.Name, files).Adapt(scenario, FailureReport.Of(scenario, traced));
         var lines = new ReportLayout(report with { Count = "1 of 1 trials failed", Picture = $".labs/{scenario.Name}.html" }).Lines();
-        var finding = Judge(report, edited, turns) with { Rows = ReportLine.RowsOf(lines) };
+        var finding = Judge(report, edited, turns) with { Rows = ReportLine.CountRows(lines) };
         string kind = (finding.Kind?.ToString() ?? "none") + (finding.IsRestart ? " at a restart" : "");
         Console.WriteLine($"{kind}, turn {finding.IsTurnRight}, line {finding.IsLineRight}, {finding.Rows} rows");
         if (printsReports)
@@ -110,10 +111,10 @@ internal sealed class MarkFigures(LabCatalog catalog, bool printsReports)
         return finding;
     }
 
-    private static ReportPlace InTerminal(string lab, List<SourceFile> files) => new(lab)
+    private static ReportDestination InTerminal(string lab, List<SourceFile> files) => new(lab)
     {
         PathFor = SourcePaths.InRepository,
-        TextOf = place => files.Find(file => Path.GetFileName(file.Path) == Path.GetFileName(place.File))
+        SourceTextOf = place => files.Find(file => Path.GetFileName(file.Path) == Path.GetFileName(place.File))
             ?.Text().Split('\n').ElementAtOrDefault(place.Line - 1),
         CommandsFor = (scenario, report) => [$"./lab replay {lab} --scenario {scenario.Name} --seed {Seeds.Format(report.Seed)}"],
     };

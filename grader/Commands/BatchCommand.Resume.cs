@@ -8,14 +8,14 @@ namespace Labs.Grader.Commands;
 /// times as late work arrives, and leaving out an option such as <c>--deadline</c> in one of those runs would change scores.</para>
 /// <para>The <i>short form</i>, <c>batch RESULTS</c>, stands for <c>batch LAB DIR --out RESULTS --resume</c> with the remembered options. A
 /// <i>full</i> command line names LAB and DIR, and gets the remembered options only if it refers to the last run, as with <c>--resume</c>.
-/// <see cref="KeptOptions"/> does the storing and merging.</para>
+/// <see cref="RememberedOptions"/> does the storing and merging.</para>
 /// </content>
 internal sealed partial class BatchCommand
 {
-    private readonly Option<string[]> _forget = KeptOptions.Forget();
+    private readonly Option<string[]> _forget = RememberedOptions.CreateForgetOption();
 
     // The folder's options are read only once, because another shard may change them while this one starts.
-    private KeptOptions? _optionsAtStart;
+    private RememberedOptions? _optionsAtStart;
 
     // What a results folder remembers. The options that are not listed either reveal seeds, or are meant for one run or one machine.
     private Symbol[] Remembered =>
@@ -32,7 +32,7 @@ internal sealed partial class BatchCommand
         IsShortForm(parsed) ? Context.PathOf(parsed.GetResult(LabArgument)!.Tokens[0].Value) : PathOf(parsed, _out);
 
     // Only the first call's arguments have any effect, because the result is cached.
-    private KeptOptions OptionsOf(UserPath folder, bool isQuiet = false) => _optionsAtStart ??=
+    private RememberedOptions OptionsOf(UserPath folder, bool isQuiet = false) => _optionsAtStart ??=
         new(Context, folder, Remembered, paths: [_class, _classOptions.RosterOption, _gradeFile, _feedback, _seedSecret])
         {
             TextOrFile = _deadline,
@@ -69,7 +69,7 @@ internal sealed partial class BatchCommand
             // Say which remembered options don't apply. Skip that if the run will be refused anyway: without --resume, ResultsFolder.Open
             // refuses to grade into a folder that has results.
             bool willBeRefused = hasBatch && !parsed.GetValue(_dryRun);
-            if (!willBeRefused) remembered.TellDropped(parsed);
+            if (!willBeRefused) remembered.PrintDropped(parsed);
             return parsed;
         }
 
@@ -77,7 +77,7 @@ internal sealed partial class BatchCommand
         if (isShortForm) arguments.Add($"{_out.Name}={folder.Shown}");
         // The short form implies --resume, unless the user has typed that option. "Implicit" marks a default that the parser filled in.
         if (isShortForm && parsed.GetResult(_resume) is not { Implicit: false }) arguments.Add(_resume.Name);
-        return remembered.Complete(parsed, arguments, parsed.GetValue(_forget) ?? []);
+        return remembered.AddRemembered(parsed, arguments, parsed.GetValue(_forget) ?? []);
     }
 
     private void TellThatOptionsAreLost(UserPath folder) => Context.Print(

@@ -17,12 +17,12 @@ internal sealed class CheckCommand(CommandContext context)
     {
         var suite = OpenLab(parsed);
         var (submission, violations) = LoadedSubmission.Check(suite, ChoiceOf(parsed), Context.Cancel);
-        foreach (string line in WarningLines.WithCode(submission)) Context.Print(line);
+        foreach (string line in WarningLines.FormatWithCode(submission)) Context.Print(line);
         if (submission.Warnings.Count > 0) Context.Print("");
-        foreach (string line in BrokenRules.Lines(violations)) Context.Print(submission.FromHere(line));
-        foreach (string note in submission.Notes) Context.Print($"Note: {submission.FromHere(PlainText.Line(note))}");
+        foreach (string line in BrokenRules.Lines(violations)) Context.Print(submission.ToTerminalPaths(line));
+        foreach (string note in submission.Notes) Context.Print($"Note: {submission.ToTerminalPaths(PlainText.Line(note))}");
         if (violations.Count > 0) return ExitStatus.WrongInput;
-        string files = submission.Files == 1 ? "1 file compiles and breaks" : $"{submission.Files:N0} files compile and break";
+        string files = submission.FileCount == 1 ? "1 file compiles and breaks" : $"{submission.FileCount:N0} files compile and break";
         Context.Print($"{suite.Suite.Lab.Name}, {submission.Name}: {files} no rule.");
         return ExitStatus.Passed;
     }

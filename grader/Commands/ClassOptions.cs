@@ -90,5 +90,6 @@ internal sealed class ClassOptions
 
     private static Platform PlatformNamed(string name) =>
         Platform.All.FirstOrDefault(platform => platform.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-        ?? throw new InputException($"there is no platform '{name}'; {Nearest.Hint(name, Platform.All.Select(platform => platform.Name))}");
+        ?? throw new InputException(
+            $"there is no platform '{name}'; {DidYouMean.Hint(name, Platform.All.Select(platform => platform.Name))}");
 }

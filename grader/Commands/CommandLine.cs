@@ -32,7 +32,7 @@ internal static class CommandLine
             var parsed = root.Parse(WithHelpOption(root, arguments), Parser);
             RefuseMissingValues(parsed.CommandResult.Command, arguments);
             if (parsed.Errors.Count > 0)
-                throw new InputException(ExplainParseError(parsed, arguments, new MeantCommand(root, Parser, context)));
+                throw new InputException(ExplainParseError(parsed, arguments, new CommandGuesser(root, Parser, context)));
             RefuseEmptyValues(parsed);
             RefuseUnknownOptions(parsed, context);
             return parsed.Invoke(new InvocationConfiguration
@@ -142,12 +142,12 @@ internal static class CommandLine
             throw new InputException(ExplainUnknown(parsed.CommandResult.Command, unknown));
     }
 
-    private static string ExplainParseError(ParseResult parsed, string[] arguments, MeantCommand meant)
+    private static string ExplainParseError(ParseResult parsed, string[] arguments, CommandGuesser meant)
     {
         var command = parsed.CommandResult.Command;
         if (parsed.UnmatchedTokens is [var unknown, ..])
         {
-            return meant.For(arguments) is { } guess
+            return meant.GuessCommandLine(arguments) is { } guess
                 ? $"{DescribeUnknown(command, unknown)}; did you mean this?\n  {guess}"
                 : ExplainUnknown(command, unknown);
         }
@@ -165,13 +165,13 @@ internal static class CommandLine
         return command is RootCommand ? $"unknown command '{word}'" : $"unexpected argument '{word}'";
     }
 
-    // Suggests a similar option or command, or else points to the help. NameFor maps other tools' words for a command to ours.
+    // Suggests a similar option or command, or else points to the help. FindSynonym maps other tools' words for a command to ours.
     private static string Hint(Command command, string word)
     {
         string help = SeeHelp(command);
-        if (word.StartsWith('-')) return Nearest.Hint(word, command.Options.Select(option => option.Name), help);
+        if (word.StartsWith('-')) return DidYouMean.Hint(word, command.Options.Select(option => option.Name), help);
         if (command is not RootCommand) return help;
-        return Nearest.Hint(MeantCommand.NameFor(word) ?? word, command.Subcommands.Select(verb => verb.Name), help);
+        return DidYouMean.Hint(CommandGuesser.FindSynonym(word) ?? word, command.Subcommands.Select(verb => verb.Name), help);
     }
 
     private static string SeeHelp(Command command) => command is RootCommand ? "see labs --help" : $"see labs {command.Name} --help";

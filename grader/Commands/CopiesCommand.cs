@@ -40,21 +40,21 @@ internal sealed class CopiesCommand(CommandContext context)
         if (results.HasBatch)
             throw new InputException($"{results.Folder} contains the results of 'labs batch'; choose another folder with --out");
         var skeleton = SubmissionLocator.ReadSkeleton(Catalog, lab);
-        var skeletonHashes = Fingerprints.AllOf(skeleton);
+        var skeletonHashes = Fingerprints.HashAllPieces(skeleton);
         // Only this lab's files are compared. Naming all earlier labs in withReference means that a submission needn't contain them.
         var settings = _classOptions.Read(parsed, Context, gradeFile: null, new LabNames(name, Catalog.Labs()))
-            .For(Catalog, lab, withReference: lab.BuildsOn);
+            .WithLab(Catalog, lab, withReference: lab.BuildsOn);
         ComparedSubmission[] submissions =
         [
             .. Read(lab, Context.PathOf(parsed.GetRequiredValue(_class)), results, settings, skeletonHashes),
-            // IsKnown marks outside work as a possible source of copies that is not itself under suspicion.
+            // IsFromOutsideClass marks outside work as a possible source of copies that is not itself under suspicion.
             .. from folder in (parsed.GetValue(_against) ?? []).Select(given => Context.PathOf(given))
                let prefix = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder)))
                from old in Read(lab, folder, results, settings with { Roster = Roster.None, Platform = null }, skeletonHashes)
-               select old with { Name = $"{prefix}/{old.Name}", Folder = $"{prefix}-{old.Folder}", IsKnown = true },
+               select old with { Name = $"{prefix}/{old.Name}", Folder = $"{prefix}-{old.Folder}", IsFromOutsideClass = true },
         ];
         var solutions = ReadSolutions(lab, skeletonHashes);
-        var pairs = SimilarPair.Among(submissions, solutions);
+        var pairs = SimilarPair.RankPairs(submissions, solutions);
         int pageCount = Math.Min(PagesMax, pairs.Count(pair => pair.Percent >= PercentMin));
         OutputFile.CreateFolder(results.Folder);
         for (int i = 0; i < pageCount; i++) results.Write(CopyPages.NameOf(i), CopyPages.Pair(pairs[i]));
@@ -75,12 +75,12 @@ internal sealed class CopiesCommand(CommandContext context)
         Lab lab, UserPath folder, ResultsFolder results, ImportSettings settings, IReadOnlySet<ulong> skeletonHashes)
     {
         var (_, listing, authorship) = ClassImport.Read(folder, results.Layout, settings);
-        listing.Unpacker.Write();
+        listing.Unpacker.WriteCopies();
         foreach (var submission in listing.Submissions)
         {
             // A submission may have several versions, such as uploads. Take the first that is readable and differs from the skeleton, or
             // else the default version.
-            var work = submission.Candidates.FirstOrDefault(one => one is { Refusal: null, IsUnchanged: false }, submission.First);
+            var work = submission.Candidates.FirstOrDefault(one => one is { Refusal: null, IsUnchanged: false }, submission.DefaultVersion);
             IReadOnlyList<SourceFile> files;
             try
             {

@@ -47,7 +47,7 @@ internal sealed class CourseCommand(CommandContext context)
         "--grade-column", "NAME", "The name or number of the assignment in the grade file (default: the one named Labs)");
 
     private readonly Option<string?> _encoding = Inputs.Encoding();
-    private readonly Option<string[]> _forget = KeptOptions.Forget();
+    private readonly Option<string[]> _forget = RememberedOptions.CreateForgetOption();
 
     protected override Symbol[] Symbols => [_course, _out, _lateDays, _gradeFile, _gradeColumn, _encoding, _forget];
 
@@ -57,8 +57,8 @@ internal sealed class CourseCommand(CommandContext context)
         var folder = Context.PathOf(parsed.GetRequiredValue(_out));
         if (new ResultsFolder(folder).HasBatch) throw new InputException($"{folder} contains the results of 'labs batch'; choose another folder with --out");
 
-        var options = new KeptOptions(Context, folder, [_lateDays, _gradeFile, _gradeColumn, _encoding], paths: [_gradeFile]);
-        var completed = UseEncodingOf(options.Complete(parsed, [course.Shown], parsed.GetValue(_forget) ?? []));
+        var options = new RememberedOptions(Context, folder, [_lateDays, _gradeFile, _gradeColumn, _encoding], paths: [_gradeFile]);
+        var completed = UseEncodingOf(options.AddRemembered(parsed, [course.Shown], parsed.GetValue(_forget) ?? []));
         // A path carries the text encoding of its files. Resolve both paths again, because --encoding may be among the remembered options.
         (course, folder) = (Context.PathOf(course.Shown), Context.PathOf(folder.Shown));
         var totals = AddUp(course, completed);
@@ -83,7 +83,7 @@ internal sealed class CourseCommand(CommandContext context)
         OutputFile.CreateFolder(folder);
         var path = folder.Combine(TotalsName);
         string? previousTable = File.Exists(path) ? InputFile.ReadText(path) : null;
-        string table = totals.Gradebook.Write();
+        string table = totals.Gradebook.ToCsv();
         OutputFile.Write(path, Encoding.UTF8.GetBytes(table));
         if (totals.GradeFile is { } filled) OutputFile.Write(folder.Combine(filled.Name), filled.Content);
         return ClassChanges.Between(previousTable, table, scores: "total");
@@ -106,7 +106,7 @@ internal sealed class CourseCommand(CommandContext context)
 
         // Find each lab's own column in the grade file, where staff may have changed a score or excused a student. If gradeFile is null
         // because the column for the totals is unclear, read the sheet anyway, so that the same message can report these columns too.
-        if (gradePath is not null && problems.Try(() => gradeFile?.Sheet ?? GradeSheet.Of(Table.Read(gradePath))) is { } sheet)
+        if (gradePath is not null && problems.Try(() => gradeFile?.Sheet ?? GradeSheet.Recognize(Table.Read(gradePath))) is { } sheet)
             labs = problems.Try(() => LabColumns.Assign(labs, sheet, gradePath, problems)) ?? labs;
 
         problems.ThrowIfAny();
@@ -136,11 +136,11 @@ internal sealed class CourseCommand(CommandContext context)
     // an edited comment, or with a new release after the lab's deadline.
     private void WarnOfChangedSuite(ResultsFolder results)
     {
-        string lab = results.Batches[0].Lab;
+        string lab = results.SettingsHistory[0].Lab;
         string folder = Path.Combine(Catalog.LabsFolder, lab);
         if (!Directory.Exists(Path.Combine(folder, "tests"))) return;
         string hash = SourceHash.Of(BuiltSuite.ReadSources(folder));
-        if (!results.Batches.Any(batch => batch.Suite == hash))
+        if (!results.SettingsHistory.Any(batch => batch.Suite == hash))
             Context.Print($"The suite or lab.json of {lab} has changed since {results.Folder} was graded. If the change should count, run its 'labs batch' with --regrade.");
     }
 
@@ -150,7 +150,7 @@ internal sealed class CourseCommand(CommandContext context)
         try
         {
             using var folderLock = new ResultsLock(results.Folder, isShared: true);
-            new BatchOutputs(results).AddTotals(totals);
+            new OutputLog(results).RecordTotalsFile(totals);
         }
         catch (Exception error) when (error is GraderException or InputException)
         {

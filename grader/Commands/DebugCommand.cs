@@ -6,9 +6,9 @@ using Labs.Testing;
 namespace Labs.Grader.Commands;
 
 /// <summary>Implements <c>labs debug</c>, which prepares a student's last failed trial for a debugger.</summary>
-/// <remarks>The command starts no debugger. Failure reports save their trials in <see cref="ShownTrials"/>, and the debugged program later
-/// reads its trial from there. This command prints which trial that is. With <c>--event</c>, it saves an event to stop at, by its number in
-/// the run's <i>picture</i> (its HTML diagram). With <c>--build</c>, it builds the program to debug.</remarks>
+/// <remarks>The command starts no debugger. Failure reports save their trials in <see cref="ShownTrialStore"/>, and the debugged program
+/// later reads its trial from there. This command prints which trial that is. With <c>--event</c>, it saves an event to stop at, by its
+/// number in the run's <i>picture</i> (its HTML diagram). With <c>--build</c>, it builds the program to debug.</remarks>
 internal sealed class DebugCommand(CommandContext context)
     : LabsCommand(context, "debug", "Shows how to run your last failed trial in a debugger.")
 {
@@ -22,7 +22,7 @@ internal sealed class DebugCommand(CommandContext context)
 
     protected override int Run(ParseResult parsed)
     {
-        var shown = new ShownTrials(Catalog.Root);
+        var shown = new ShownTrialStore(Catalog.Root);
         var last = shown.Last() ?? throw new InputException(
             $"no failure was shown yet, so there is no trial to debug; first run {ShellWord.Launcher} watch LAB");
         // A debugger runs this repository's code, so it can't reproduce a failure that was found in other code, as with --submission.
@@ -36,9 +36,9 @@ internal sealed class DebugCommand(CommandContext context)
             Context.Print($"Note: {mismatch}.");
         }
 
-        if (parsed.GetValue(_event) is { } chosen) shown.StartWith(last, Check(last, chosen));
+        if (parsed.GetValue(_event) is { } chosen) shown.MarkAsLatest(last, Check(last, chosen));
         // The trial may be a shrunk run of the last failure. A stop of 0 means that no event is chosen.
-        var (trial, stop) = shown.ToDebug(last.Lab, last.Scenario) ?? (last, 0);
+        var (trial, stop) = shown.FindTrialToDebug(last.Lab, last.Scenario) ?? (last, 0);
         Context.Print($"The debugger runs {trial.Describe()}.");
         if (trial.Picture is { } picture) Context.Print($"  picture  {SourcePaths.FromHere(Catalog, picture)}");
         if (trial.StopBefore(stop) is { } point)

@@ -41,7 +41,7 @@ internal sealed class DroppedOptions
         _dropped =
         [
             .. earlier.Where(option => ScoringOptions.Contains(option.Name)
-                    && !settled.Overlaps([option.Name, KeptOptions.PrerequisiteOf(option.Name)]))
+                    && !settled.Overlaps([option.Name, RememberedOptions.PrerequisiteOf(option.Name)]))
                 .DistinctBy(option => (option.Name, option.Value)),
         ];
     }
@@ -49,9 +49,9 @@ internal sealed class DroppedOptions
     /// <summary>Stores the dropped options in the results folder, or deletes their file if there are none.</summary>
     public void Save()
     {
-        var file = ResultsLayout.Find(_folder, ResultsLayout.Dropped);
+        var file = ResultsLayout.PathOf(_folder, ResultsLayout.Dropped);
         if (_dropped.Length > 0) StoredOption.WriteAll(_folder, _dropped, ResultsLayout.Dropped);
-        else ResultsLayout.Change($"{file} can't be deleted", () => File.Delete(file));
+        else ResultsLayout.RunFileChange($"{file} can't be deleted", () => File.Delete(file));
     }
 
     /// <summary>Returns the lines of the warning, with commands that fix or silence it; empty if no option was dropped.</summary>
@@ -61,14 +61,14 @@ internal sealed class DroppedOptions
     public IReadOnlyList<string> Warning(string lab, string download, bool hasResults)
     {
         if (_dropped.Length == 0) return [];
-        string[] names = [.. _dropped.Select(option => KeptOptions.PrerequisiteOf(option.Name)).Distinct()];
+        string[] names = [.. _dropped.Select(option => RememberedOptions.PrerequisiteOf(option.Name)).Distinct()];
         string resume = $"labs batch {Quote(_folder.Shown)}";
-        string repair = $"To apply what is missing: {resume} {KeptOptions.Show(_dropped)}";
+        string repair = $"To apply what is missing: {resume} {RememberedOptions.Format(_dropped)}";
         if (hasResults && names.Contains(Secret))
         {
             string newFolder = Quote(Path.TrimEndingDirectorySeparator(_folder.Shown) + "-secret");
             repair = $"Secret seeds need a new folder. {ResultsLayout.CopyAdvice}. Then run: "
-                + $"labs batch {lab} {Quote(download)} --out {newFolder} {KeptOptions.Show(_given.Concat(_dropped))}";
+                + $"labs batch {lab} {Quote(download)} --out {newFolder} {RememberedOptions.Format(_given.Concat(_dropped))}";
         }
 
         return

@@ -47,7 +47,8 @@ internal sealed class HistoryCommand(CommandContext context)
     // deployment (its description of how to run the service for real), and requires a service whose clients call operations.
     private HistoryModel FindModel(string name) =>
         HistoryModel.All.FirstOrDefault(model => model.Name == name)
-        ?? (name.Split('/') is ["labs", var lab] && BuiltSuite.LoadDeployment(Catalog.Open(lab).Files) is { HasOperations: true } deployment
+        ?? (name.Split('/') is ["labs",
+            var lab] && BuiltSuite.LoadDeployment(Catalog.LoadSuite(lab).Files) is { HasOperations: true } deployment
             ? HistoryModel.Of(deployment) : null)
-        ?? throw new InputException($"there is no model '{name}'; {Nearest.Hint(name, HistoryModel.All.Select(model => model.Name))}");
+        ?? throw new InputException($"there is no model '{name}'; {DidYouMean.Hint(name, HistoryModel.All.Select(model => model.Name))}");
 }

@@ -57,18 +57,18 @@ internal sealed class HuntCommand(CommandContext context)
         if (parsed.GetValue(_html) is null) OutputFile.CreateFolder(Path.GetDirectoryName(picture)!);
         OutputFile.Check(picture);
         ulong seed = parsed.GetValue(_seed) ?? Seeds.Parse("random");
-        var dialogue = Dialogue.On(Context);
+        var dialogue = Dialogue.FromContext(Context);
         dialogue.Say($"Planting a bug in a copy of your code; your files stay as they are. To repeat this hunt, add --seed {Seeds.Format(seed)}.");
 
         // A new hunt avoids the lines that recent hunts changed. A hunt that is repeated with --seed avoids the same lines as the first
         // time, so that it finds the same bug in the same code.
         var recentHunts = new LastHunts(Catalog, suite.Suite.Lab.Name);
         var avoidedLines = recentHunts.Avoided(parsed.GetValue(_seed));
-        var hunt = Runner.Use(suite, choice, runner => Hunt.Plant(runner, scenarios, seed, avoidedLines), Context);
+        var hunt = QuizTrialRunner.CompileAndUse(suite, choice, runner => Hunt.Plant(runner, scenarios, seed, avoidedLines), Context);
         // A fruitless search is recorded, too, if it avoided any lines. That record lets the next hunt use those lines again.
         if (hunt is not null || avoidedLines.Count > 0) recentHunts.Add(seed, hunt?.Change, avoidedLines);
         if (hunt is null) throw new InputException(NoBugMessage(parsed.GetValue(_part), hasAvoidedLines: avoidedLines.Count > 0));
-        OutputFile.Write(picture, hunt.Draw);
+        OutputFile.Write(picture, hunt.WriteDiagram);
         dialogue.Say($"\nOne line was changed, and this run of '{hunt.Failing.Scenario.Title}' now fails:\n");
         foreach (string line in Story.Of(hunt.Failing.Result.WithoutCode().Run)) dialogue.Say(line);
         dialogue.Say($"\nThe picture of the run: {picture}\n");

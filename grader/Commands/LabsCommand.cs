@@ -63,7 +63,7 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
     /// <summary>Stores the value of <c>--encoding</c> in <see cref="Context"/>, and returns <paramref name="parsed"/> unchanged.</summary>
     /// <remarks>Each <see cref="UserPath"/> that is resolved afterwards carries the encoding to the code that reads the file. This method
     /// is called automatically before <see cref="Run"/>. A command must call it again only after adding remembered options to its command
-    /// line (see <see cref="KeptOptions"/>), since <c>--encoding</c> may be among them.</remarks>
+    /// line (see <see cref="RememberedOptions"/>), since <c>--encoding</c> may be among them.</remarks>
     protected ParseResult UseEncodingOf(ParseResult parsed)
     {
         if (Symbols.OfType<Option<string?>>().FirstOrDefault(option => option.Name == Inputs.EncodingName) is { } encoding)
@@ -72,7 +72,7 @@ internal abstract class LabsCommand(CommandContext context, string name, string 
     }
 
     /// <summary>Loads the test suite of the lab that <see cref="LabArgument"/> names, and builds it first if necessary.</summary>
-    protected BuiltSuite OpenLab(ParseResult parsed) => Catalog.Open(parsed.GetRequiredValue(LabArgument));
+    protected BuiltSuite OpenLab(ParseResult parsed) => Catalog.LoadSuite(parsed.GetRequiredValue(LabArgument));
 
     /// <summary>Returns which code the user wants to run: the submission, and the earlier labs whose solutions are to be replaced by the
     /// reference solution or by a fake (a <i>model</i>).</summary>

@@ -6,19 +6,19 @@ namespace Labs.Grader.Commands;
 
 /// <summary>Lets <c>replay</c>, <c>shrink</c> and <c>debug</c> work on the failure that the user saw last, so that nobody has to retype its
 /// scenario and seed.</summary>
-/// <remarks>Reports save the trials that they show (see <see cref="ShownTrials"/>). A seed reproduces a failure only on the same code, so a
-/// saved trial also says which code it ran: the submission, and the earlier labs whose solutions were replaced by the reference solution or
-/// by a fake (a <i>model</i>).</remarks>
+/// <remarks>Reports save the trials that they show (see <see cref="ShownTrialStore"/>). A seed reproduces a failure only on the same code,
+/// so a saved trial also says which code it ran: the submission, and the earlier labs whose solutions were replaced by the reference
+/// solution or by a fake (a <i>model</i>).</remarks>
 internal static class LastFailure
 {
     /// <summary>Returns the trial that a report showed last.</summary>
     /// <param name="lab">The lab on the command line, to which the trial must belong; null to accept any lab.</param>
     /// <exception cref="InputException">No trial has been shown, or the last trial belongs to another lab.</exception>
-    public static ShownTrial In(LabCatalog catalog, string? lab)
+    public static ShownTrial Read(LabCatalog catalog, string? lab)
     {
         lab = lab is null ? null : catalog.Require(lab);
         string fix = $"run {ShellWord.Launcher} grade {lab ?? "LAB"} first, or name a trial with --scenario and --seed";
-        var last = new ShownTrials(catalog.Root).Last() ?? throw new InputException($"no failure was shown yet; {fix}");
+        var last = new ShownTrialStore(catalog.Root).Last() ?? throw new InputException($"no failure was shown yet; {fix}");
         if (lab is not null && lab != last.Lab) throw new InputException($"the last failure is in {last.Lab}, not in {lab}; {fix}");
         return last;
     }
@@ -28,7 +28,7 @@ internal static class LastFailure
     /// <param name="last">The last failure; null if the command line names a trial itself, in which case nothing is filled in.</param>
     /// <param name="print">Receives a notice if a submission or a reference solution is taken over.</param>
     /// <exception cref="InputException">The submission that would be taken over no longer exists.</exception>
-    public static SubmissionChoice OnCodeOf(this SubmissionChoice given, ShownTrial? last, Action<string> print)
+    public static SubmissionChoice WithDefaultsFrom(this SubmissionChoice given, ShownTrial? last, Action<string> print)
     {
         if (last is null) return given;
         var submission = given.Given is null ? SubmissionOf(last, given.Catalog) : null;
@@ -65,9 +65,9 @@ internal static class LastFailure
     // repository, the reference solution.
     private static string[] PathsOfDebuggedCode(string lab, LabCatalog catalog)
     {
-        string labs = catalog.IsInstructors ? catalog.SolutionsFolder : catalog.LabsFolder;
+        string labs = catalog.HasSolutions ? catalog.SolutionsFolder : catalog.LabsFolder;
         string[] paths = [labs, Path.Combine(labs, lab), Path.Combine(labs, lab, "src")];
-        return catalog.IsInstructors ? paths : [catalog.Root, .. paths];
+        return catalog.HasSolutions ? paths : [catalog.Root, .. paths];
     }
 
     // Returns null if the trial ran the default submission. A saved path may be relative to the repository's root, but is shown relative to

@@ -18,13 +18,13 @@ internal sealed class ListCommand(CommandContext context) : LabsCommand(context,
         var report = new ListReport(Screen.Open(Context));
         if (parsed.GetValue(_lab) is { } name)
         {
-            var suite = Catalog.Open(name).Suite;
+            var suite = Catalog.LoadSuite(name).Suite;
             report.Print(suite);
             foreach (string line in DroppedParts.Describe(Catalog, suite)) Context.Print(line);
         }
         else
         {
-            report.Print([.. Catalog.Labs().Select(lab => DroppedParts.LabWithout(Catalog, lab))]);
+            report.Print([.. Catalog.Labs().Select(lab => DroppedParts.ReadLab(Catalog, lab))]);
         }
 
         return ExitStatus.Passed;

@@ -52,13 +52,13 @@ internal sealed class LoadTest(CommandContext context, LoadPlan plan)
         var report = new LoadReport(Screen.Open(context), request, plan);
         var result = RecordLoad(request, disks, report, history);
         // The history could not be written, for example because the disk is full. That is not the submission's fault.
-        if (result.Record.Problem is { } problem) throw new InputException(problem);
+        if (result.Record.WriteError is { } problem) throw new InputException(problem);
 
         // The load starts only after the service has answered a first operation. If it never did, Time is zero and Failure says why.
         bool hasStarted = result.Time != TimeSpan.Zero;
         if (hasStarted) report.Print(result);
         int verdict = hasStarted ? CheckHistory(request, history) : ExitStatus.Undecided;
-        if (json is not null) OutputFile.Write(json, stream => LoadFile.Write(stream, request, plan, result, verdict));
+        if (json is not null) OutputFile.Write(json, stream => LoadResultFile.Write(stream, request, plan, result, verdict));
         if (!hasStarted) return (Fail(result), result);
 
         int status = result.Failure is null ? verdict : Fail(result);
@@ -109,7 +109,7 @@ internal sealed class LoadTest(CommandContext context, LoadPlan plan)
     private LoadResult RecordLoad(RunRequest request, DiskFolder disks, LoadReport report, UserPath path)
     {
         using var record = new LoadRecord(File.Create(path), request.Deployment.Model, report.PrintLine) { Changed = report.PrintLine };
-        return report.Watch(
+        return report.RunWithProgress(
             record, () => new LoadRun(request, plan, disks, record, report.PrintLine, report.Update).Run(context.Cancel));
     }
 }

@@ -28,17 +28,17 @@ internal sealed class MergeCommand(CommandContext context)
         var path = Context.PathOf(parsed.GetRequiredValue(_json));
         OutputFile.Check(path);
         LabResult[] shards = [.. parsed.GetRequiredValue(_files).Select(file => Read(Context.PathOf(file)))];
-        var merged = InputException.OnFormatError("the results can't be merged: ", () => ResultShards.Merge(shards));
+        var merged = InputException.WrapFormatErrors("the results can't be merged: ", () => ResultShards.Merge(shards));
         // A result stores evidence, such as a timeline, only for its first few bugs. A shard can't know which those are, and stores
         // evidence for later bugs too, so the surplus is removed here.
         var result = FailureEvidence.AfterMerge(merged);
         OutputFile.Write(path, stream => ResultFile.Write(stream, result));
         string points = LabResult.DescribePoints(result.Score, result.MaxScore, result.HiddenPoints);
-        Context.Print($"{result.Lab}, {PlainText.Line(result.Submission)}: {points}{Coverage.RemarkOn(result)}.");
+        Context.Print($"{result.Lab}, {PlainText.Line(result.Submission)}: {points}{GradedScope.SuffixFor(result)}.");
         return result.Score == result.MaxScore ? ExitStatus.Passed : ExitStatus.PointsLost;
     }
 
     // The reader's error messages are worded to follow the prefix "FILE is ".
     private static LabResult Read(UserPath path) =>
-        InputException.OnFormatError($"{path} is ", () => ResultReader.Read(InputFile.Read(path)));
+        InputException.WrapFormatErrors($"{path} is ", () => ResultReader.Read(InputFile.Read(path)));
 }

@@ -10,8 +10,8 @@ namespace Labs.Grader.Commands;
 /// batch refuses to run instead. To spare the instructor several failed attempts, all problems are collected first. A doubt about a single
 /// student doesn't stop the batch, and becomes an <see cref="OpenQuestion"/>.</para>
 /// <para>Each <c>About...</c> method describes one problem and the options that would solve it. Those that return a nullable result also
-/// detect the problem, and return null if it is absent. <see cref="AnsweredCommand"/> prints all problems in one message, which ends with a
-/// corrected command line to paste. "The command" in the texts below means that line.</para>
+/// detect the problem, and return null if it is absent. <see cref="MissingOptionsError"/> prints all problems in one message, which ends
+/// with a corrected command line to paste. "The command" in the texts below means that line.</para>
 /// <para>The <i>roster</i> is the table of students, and the <i>grade file</i> is a table of grades from a platform such as Canvas.
 /// Students are read from both.</para>
 /// </remarks>
@@ -41,7 +41,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
         // If an unknown column seems to hold the missing times, AboutTimes proposes it, so AboutColumns must not propose to ignore it.
         // Until those times are read, any student may be late, so any other unknown column could hold an extension that matters.
         var timesColumn = LacksTimes ? _unread.FindColumnOfTimes() : null;
-        var cells = _unread.Columns(mayAnyoneBeLate: timesColumn is not null).Where(cell => cell.Column != timesColumn).ToList();
+        var cells = _unread.ColumnsThatMatter(mayAnyoneBeLate: timesColumn is not null).Where(cell => cell.Column != timesColumn).ToList();
         MissingOption?[] all =
         [
             AboutGradeColumn(),
@@ -118,7 +118,7 @@ internal sealed class MissingOptions(ImportSettings settings, CourseRules rules,
         if (columns is not { Assignment: null, Options.GradeColumn: null, Sheet: { Assignments: [_, ..] } sheet }) return null;
 
         var lastFilled = BatchInputs.FilledColumnIn(Results) is { } heading
-            ? GradeColumn.Formerly(sheet.Assignments, heading)
+            ? GradeColumn.FindByOldHeading(sheet.Assignments, heading)
             : null;
         var labs = columns.Options.Labs;
         string history = lastFilled is null ? "" : $" The last run filled '{PlainText.Line(lastFilled.Heading)}'.";

@@ -61,7 +61,8 @@ internal sealed class MutantsCommand(CommandContext context)
     private readonly Option<int?> _jobs = Inputs.Jobs();
     private readonly Option<TimeSpan?> _timeLimit = Inputs.TimeLimit("The processor time that a trial may use", TimeLimits.Trial);
     private readonly Option<string?> _json = Inputs.Value(
-        "--json", "FILE", $"Write to this file which scenarios detect each mutant (the kill matrix), in the schema {KillFile.Schema}");
+        "--json", "FILE",
+        $"Write to this file which scenarios detect each mutant (the kill matrix), in the schema {KillMatrixFile.Schema}");
     private readonly Option<string?> _write = Inputs.Value(
         "--write", "DIR", "Write each mutant to this folder as a submission for grade and replay, and run nothing");
 
@@ -98,7 +99,7 @@ internal sealed class MutantsCommand(CommandContext context)
             throw new InputException($"{singleLabOption.Name} works with only one lab; run the command for each");
         // This only checks that the file can be written, before any trial runs.
         OutputOf(parsed, _json);
-        List<BuiltSuite> suites = [.. labs.Select(Catalog.Open)];
+        List<BuiltSuite> suites = [.. labs.Select(Catalog.LoadSuite)];
         // A failure in one lab doesn't stop the others.
         var results = suites.ConvertAll(suite => RunLab(parsed, suite));
         return results.TrueForAll(passes => passes) ? ExitStatus.Passed : ExitStatus.PointsLost;
@@ -130,7 +131,7 @@ internal sealed class MutantsCommand(CommandContext context)
         var tested = WithoutUntestedStubs(selected, suite.Suite, plan, report);
         var run = new MutantsRun(Catalog, suite, plan, report, Context.Cancel)
         {
-            Models = ModelChoice.Of(suite.Suite.Lab, Inputs.ModelsIn(parsed, ModelOption), withReference: []),
+            Models = ModelChoice.Choose(suite.Suite.Lab, Inputs.ModelsIn(parsed, ModelOption), withReference: []),
             Jobs = Inputs.JobsIn(parsed, _jobs),
             Limits = new WorkerLimits(parsed.GetValue(_timeLimit) ?? WorkerLimits.DefaultTime, WorkerLimits.DefaultMemory),
             MatrixFile = PathOf(parsed, _json),
@@ -162,7 +163,7 @@ internal sealed class MutantsCommand(CommandContext context)
         IReadOnlyList<Mutant> ofKeptParts = [.. all.Where(mutant => !IsStubOfDroppedPart(mutant, suite))];
         var worthRunning = parsed.GetValue(_generated) && !isWriteOnly ? WithoutKnownSurvivors(bank, ofKeptParts, report) : ofKeptParts;
         var matching = parsed.GetValue(_expect) is { } kind ? Expecting(worthRunning, kind) : worthRunning;
-        return parsed.GetValue(_sample) is { } count ? MutantSample.Of(matching, count, parsed.GetValue(_sampleKey) ?? "") : matching;
+        return parsed.GetValue(_sample) is { } count ? MutantSample.Pick(matching, count, parsed.GetValue(_sampleKey) ?? "") : matching;
     }
 
     // With stopsAtDeath, each mutant runs only until it has lost points.
@@ -175,9 +176,9 @@ internal sealed class MutantsCommand(CommandContext context)
 
     private IReadOnlyList<Mutant> Load(ParseResult parsed, MutantBank bank, bool isWriteOnly)
     {
-        if (parsed.GetValue(_generated)) return GeneratedMutants.Of(bank.Reference);
+        if (parsed.GetValue(_generated)) return GeneratedMutants.Generate(bank.Reference);
         if (parsed.GetValue(_variants)) return bank.VariantsOfAllKinds();
-        if (PathOf(parsed, _mutant) is not { } nameOrFile) return bank.All();
+        if (PathOf(parsed, _mutant) is not { } nameOrFile) return bank.ReadMutants();
         // With --write, --mutant also accepts the file of a variant or of an attack (a solution that tries to cheat the grader), so that
         // these can be written out and graded like a student's submission.
         return [isWriteOnly && MutantBank.IsSubmission(nameOrFile) ? bank.LoadAttackOrVariant(nameOrFile) : bank.Find(nameOrFile)];
@@ -204,7 +205,7 @@ internal sealed class MutantsCommand(CommandContext context)
     private static List<Mutant> Expecting(IReadOnlyList<Mutant> mutants, string kind) =>
         mutants.Where(mutant => mutant.Expect.Contains(kind)).ToList() is { Count: > 0 } chosen
             ? chosen
-            : throw new InputException($"no mutant expects '{kind}'; {Nearest.Hint(kind, mutants.SelectMany(mutant => mutant.Expect).Distinct())}");
+            : throw new InputException($"no mutant expects '{kind}'; {DidYouMean.Hint(kind, mutants.SelectMany(mutant => mutant.Expect).Distinct())}");
 
     // Skips the generated mutants that the lab's author has listed as undetected, because they are either still correct programs or known
     // gaps of the suite.

@@ -38,7 +38,7 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
     public bool TestMutants(IReadOnlyList<Mutant> mutants, MutantBank bank)
     {
         var compiler = new MutantCompiler(suite, catalog, checksBans: false, Models);
-        var matrix = RunTrials(compiler.All(mutants, "mutant", cancel), compiler.Reference(bank), "mutant");
+        var matrix = RunTrials(compiler.CompileAll(mutants, "mutant", cancel), compiler.CompileReference(bank), "mutant");
         // With --until-dead, a mutant stops at its first loss of points, so it is unknown what the other scenarios would detect.
         if (!plan.StopsAtDeath)
         {
@@ -54,9 +54,9 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
     public bool TestGenerated(IReadOnlyList<Mutant> mutants, MutantBank bank, bool listsIdleScenarios)
     {
         var compiler = new MutantCompiler(suite, catalog, checksBans: false, Models);
-        var compiled = compiler.Some(mutants, cancel);
+        var compiled = compiler.CompileValid(mutants, cancel);
         report.PrintDetail($"{mutants.Count - compiled.Length:N0} of {mutants.Count:N0} generated mutants do not compile.");
-        var matrix = RunTrials(compiled, compiler.Reference(bank), "mutant");
+        var matrix = RunTrials(compiled, compiler.CompileReference(bank), "mutant");
         if (listsIdleScenarios) report.PrintIdle(matrix);
         return ConcludeMutants(matrix);
     }
@@ -68,7 +68,7 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
     public bool TestVariants(IReadOnlyList<Mutant> variants, IReadOnlyList<Mutant>? allVariants)
     {
         var compiler = new MutantCompiler(suite, catalog, checksBans: true, Models);
-        var matrix = RunTrials(compiler.All(variants, "solution", cancel), reference: null, "solution");
+        var matrix = RunTrials(compiler.CompileAll(variants, "solution", cancel), reference: null, "solution");
         if (allVariants is not null) report.PrintPartsWithoutStub(plan.Scenarios, allVariants);
         report.PrintVariants(matrix, Title, _stopwatch.Elapsed);
         Save(matrix);
@@ -84,10 +84,10 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
         report.PrintDetail(
             $"{Count(compiled.Length, noun)}, {Count(plan.Scenarios.Count, "scenario")}, "
             + $"{Count(plan.TrialsOfAll, "trial")} for each, base seed {Seeds.Format(plan.BaseSeed)}.");
-        report.Watch(plan.TrialsOfAll * compiled.Length, RunAll);
+        report.RunWithProgress(plan.TrialsOfAll * compiled.Length, RunAll);
         return new KillMatrix(plan.Scenarios, results);
 
-        void RunAll() => results = runner.Run(compiled, reference, report.Tried, report.Finished, cancel);
+        void RunAll() => results = runner.Run(compiled, reference, report.AdvanceProgress, report.ReportFinished, cancel);
     }
 
     private bool ConcludeMutants(KillMatrix matrix)
@@ -102,6 +102,6 @@ internal sealed class MutantsRun(LabCatalog catalog, BuiltSuite suite, MutantPla
     private void Save(KillMatrix matrix)
     {
         if (MatrixFile is not null)
-            OutputFile.Write(MatrixFile, stream => KillFile.Write(stream, _lab.Name, plan.BaseSeed, matrix, !plan.StopsAtDeath));
+            OutputFile.Write(MatrixFile, stream => KillMatrixFile.Write(stream, _lab.Name, plan.BaseSeed, matrix, !plan.StopsAtDeath));
     }
 }

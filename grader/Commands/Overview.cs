@@ -60,7 +60,7 @@ internal sealed class Overview(IReadOnlyList<Audience> audiences, Func<bool> isI
             "Tests your code in labs/LAB/src, and explains its failures.", "", .. Example(), "",
             $"Usage: {launcher} COMMAND [options]", "",
             .. Table(audiences[0]), "",
-            .. ReportLine.Prose($"Course staff also use: {string.Join(", ", staffCommands)}."), "",
+            .. ReportLine.WrapProse($"Course staff also use: {string.Join(", ", staffCommands)}."), "",
             "To begin, read labs/README.md. Then:",
             $"  {launcher} watch LAB         runs your code each time you save",
             $"  {launcher} grade LAB         shows your points, and the failure to fix first",

@@ -16,12 +16,12 @@ internal sealed record PlanInput(UserPath Path, PlanFile Plan, Scenario Scenario
     /// <exception cref="InputException">A conflicting option is given, or the file can't be read, is not a plan, or doesn't fit a search of
     /// this lab.</exception>
     public static PlanInput? Read(
-        ParseResult parsed, CommandContext context, Option<string?> option, ScenarioSource scenarios, params Option[] replaced)
+        ParseResult parsed, CommandContext context, Option<string?> option, ScenarioLoader scenarios, params Option[] replaced)
     {
         if (context.PathOf(parsed.GetValue(option)) is not { } path) return null;
         if (Inputs.FirstGiven(parsed, replaced) is { } other)
             throw new InputException($"a plan names its own scenario and seed; remove {other.Name}, or change the plan");
-        var plan = InputException.OnFormatError($"{path}, ", () => PlanFile.Read(InputFile.ReadText(path)));
+        var plan = InputException.WrapFormatErrors($"{path}, ", () => PlanFile.Read(InputFile.ReadText(path)));
         if (plan.Lab != scenarios.Lab) throw new InputException($"{path} is a plan of {plan.Lab}, not {scenarios.Lab}; name that lab");
         var scenario = scenarios.Find(plan.Scenario);
         if (!scenario.IsSearch) throw new InputException($"{path}: {scenario.Name} is not a search; name a scenario that begins with Search_");

@@ -74,9 +74,9 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
 
     private int Practise(BuiltSuite suite, SubmissionChoice choice, Scenario[] searches, ulong seed)
     {
-        var dialogue = Dialogue.On(Context);
+        var dialogue = Dialogue.FromContext(Context);
         dialogue.Say($"Making questions from runs of your code. To repeat this quiz, add --seed {Seeds.Format(seed)}.");
-        var questions = Runner.Use(suite, choice, runner => Quiz.Make(runner, searches, seed), Context);
+        var questions = QuizTrialRunner.CompileAndUse(suite, choice, runner => Quiz.Make(runner, searches, seed), Context);
         int right = Practice.Run(dialogue, questions);
         dialogue.Say($"\nRight answers: {right} of {questions.Count}.");
         return right == questions.Count ? ExitStatus.Passed : ExitStatus.PointsLost;
@@ -106,7 +106,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
         foreach (string line in import.Facts().Concat(import.Warnings())) Context.Print(PlainText.Lines(line));
         ReportUnresolvedCases(import, results);
         // Reading the class has only planned the copies of the students' files. Make them before anything is compiled.
-        import.Listing.Unpacker.Write();
+        import.Listing.Unpacker.WriteCopies();
 
         if (ProcessSandbox.WarningFor(ProcessSandbox.Probe()) is { } warning) Context.Print(warning);
         // "done" counts all finished students, "made" the new sheets, and "empty" the new sheets that have no questions.
@@ -142,7 +142,7 @@ internal sealed class QuizCommand(CommandContext context) : LabsCommand(
     {
         var settings = _classOptions.Read(parsed, Context, PathOf(parsed, _gradeFile), new LabNames(lab.Name, choice.Catalog.Labs()));
         string[] replaced = [.. choice.WithReference, .. choice.ModelsOf(lab)];
-        settings = settings.For(choice.Catalog, lab, replaced) with { Decisions = Decisions.Read(results.Folder) };
+        settings = settings.WithLab(choice.Catalog, lab, replaced) with { Decisions = Decisions.Read(results.Folder) };
         return ClassImport.Read(download, results.Layout, settings);
     }
 

@@ -65,25 +65,25 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         ("id", happened.Id), ("cause", happened.Cause), ("call", happened.Call), ("incarnation", happened.Incarnation),
         ("peer", happened.Peer), ("type", happened.Type), ("size", happened.Size),
         ("state", happened.State is { } state ? TraceText.State(state) : null),
-        ("source", happened.Source is { } line ? submission.FromHere(line.ToString()) : null),
+        ("source", happened.Source is { } line ? submission.ToTerminalPaths(line.ToString()) : null),
     ];
 
     protected override int Run(ParseResult parsed)
     {
         var trace = OutputOf(parsed, _trace);
         var html = OutputOf(parsed, _html);
-        var last = Inputs.FirstGiven(parsed, _scenario, _schedule, _plan) is null ? LastFailure.In(Catalog, parsed.GetValue(_lab)) : null;
-        var suite = Catalog.Open(last?.Lab ?? parsed.GetRequiredValue(_lab));
-        var scenarios = new ScenarioSource(Catalog, suite, Context.Cancel);
+        var last = Inputs.FirstGiven(parsed, _scenario, _schedule, _plan) is null ? LastFailure.Read(Catalog, parsed.GetValue(_lab)) : null;
+        var suite = Catalog.LoadSuite(last?.Lab ?? parsed.GetRequiredValue(_lab));
+        var scenarios = new ScenarioLoader(Catalog, suite, Context.Cancel);
         var trial = ChooseTrial(parsed, scenarios, last);
         var scenario = scenarios.Find(trial.Name);
-        var submission = scenarios.Load(ChoiceOf(parsed).OnCodeOf(last, Context.Print));
+        var submission = scenarios.LoadSubmission(ChoiceOf(parsed).WithDefaultsFrom(last, Context.Print));
 
         var (graded, traced) = RunTwice(trial, scenario, submission);
 
         var events = new EventLines(parsed.GetValue(_server), parsed.GetValue(_last));
         // Tells the report how to show source paths, and which command to suggest for repeating this run.
-        var place = submission.InTerminal(Catalog).Offering(ReplayCommandFor(parsed, trial, scenario, submission.Replay));
+        var place = submission.InTerminal(Catalog).WithCommand(ReplayCommandFor(parsed, trial, scenario, submission.Commands));
         var report = new ReplayReport(Screen.Open(Context), events, place)
         {
             IsVerbose = parsed.GetValue(_verbose),
@@ -100,12 +100,12 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
         // Print the result again if the events have pushed it off the screen.
         report.PrintReminder();
         // Save the trial, so that a debugger or a later command can repeat it without being told its seed.
-        shown.Keep(html?.Full);
+        shown.SaveForDebugger(html?.Full);
         return StatusOf(scenario, graded, traced, caveat);
     }
 
     // "last" is the failure that was shown last; null if the command line names a trial.
-    private ChosenTrial ChooseTrial(ParseResult parsed, ScenarioSource scenarios, ShownTrial? last)
+    private ChosenTrial ChooseTrial(ParseResult parsed, ScenarioLoader scenarios, ShownTrial? last)
     {
         if (last is not null)
         {
@@ -139,17 +139,17 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 
     private string ReplayCommandFor(ParseResult parsed, ChosenTrial trial, Scenario scenario, SuggestedCommands commands)
     {
-        if (trial.IsLastShrunk) return commands.ForLast("replay");
+        if (trial.IsLastShrunk) return commands.ForLastTrial("replay");
         return trial.Plan is { } plan
-            ? commands.Plan(plan.Path.Shown)
-            : commands.For(scenario.Name, trial.Seed, parsed.GetValue(_schedule));
+            ? commands.ReplayPlan(plan.Path.Shown)
+            : commands.ReplayTrial(scenario.Name, trial.Seed, parsed.GetValue(_schedule));
     }
 
     // Returns a warning if the trial may run differently today than in the release that recorded it; otherwise null.
     private string? CaveatAbout(ParseResult parsed, ChosenTrial trial, Scenario scenario, TrialResult graded)
     {
         string? release = trial.Plan?.Plan.Release ?? parsed.GetValue(_release);
-        var recorded = new RecordedTrial(scenario, trial.Name, release, trial.Schedule) { IsPlan = trial.Plan is not null };
+        var recorded = new ReplayCaveats(scenario, trial.Name, release, trial.Schedule) { IsPlan = trial.Plan is not null };
         return recorded.CaveatAfterRun(graded, CourseRelease.Of(Catalog.Root));
     }
 
@@ -162,12 +162,13 @@ internal sealed class ReplayCommand(CommandContext context) : LabsCommand(contex
 
     private static void WriteTrace(UserPath path, TrialResult traced, LoadedSubmission submission) =>
         OutputFile.Write(path, stream => TraceFile.Write(stream, traced.Run.Trace.Select(happened =>
-            (happened.At, happened.Node, happened.Kind, submission.FromHere(happened.Text), TraceFileFields(happened, submission)))));
+            (happened.At, happened.Node, happened.Kind, submission.ToTerminalPaths(happened.Text),
+                TraceFileFields(happened, submission)))));
 
     // The picture is an HTML page with a diagram of the run.
     private static void WritePicture(UserPath path, ShownFailure shown, ReplayReport report)
     {
-        OutputFile.Write(path, shown.Page() ?? throw new GraderException($"the picture {path.Shown} could not be made"));
+        OutputFile.Write(path, shown.RenderPage() ?? throw new GraderException($"the picture {path.Shown} could not be made"));
         report.PrintPicture(path.Shown);
     }
 

@@ -66,7 +66,7 @@ internal sealed class RulesCommand(CommandContext context)
             throw new InputException($"the suite of {lab} has no class Rules; the guide for lab authors says how to add it");
         if (chosenIds.Except(rules.Select(rule => rule.Id)).FirstOrDefault() is { } unknown)
             throw new InputException(
-                $"{lab} has no rule '{unknown}'; {Nearest.Hint(unknown, rules.Select(rule => rule.Id), "the README lists them")}");
+                $"{lab} has no rule '{unknown}'; {DidYouMean.Hint(unknown, rules.Select(rule => rule.Id), "the README lists them")}");
     }
 
     private List<string> FindProblems(BuiltSuite built, RuleTables readme, RuleEvidence evidence) =>
@@ -74,10 +74,10 @@ internal sealed class RulesCommand(CommandContext context)
         .. readme.Problems(),
         .. evidence.Problems(),
         // Students can't read hidden scenarios, so every check and time limit in them must come from a rule that the README states.
-        .. LooseChecks.InHidden(built),
-        .. UnstatedTimeLimits.InHidden(built),
+        .. LooseChecks.FindInHidden(built),
+        .. UnstatedTimeLimits.FindInHidden(built),
         // Properties of a protocol that apply in no trial of a grade, and so test nothing. This may run the reference solution.
-        .. UnusedProperties.In(built.Suite, () => TrustedSolution.Load(Catalog, built, null, []), Context.Cancel),
+        .. UnusedProperties.FindIn(built.Suite, () => TrustedSolution.Load(Catalog, built, null, []), Context.Cancel),
     ];
 
     private void PrintFindings(Suite suite, List<string> problems)

@@ -143,7 +143,7 @@ internal sealed partial class RunCommand(CommandContext context)
         var result = new RealRun(deployment, service).Run(scenario, seed, Context.Cancel);
         Context.Cancel.ThrowIfCancellationRequested();
         // Throws if the machine has killed one of the processes, because the verdict then says nothing about the submission.
-        service.CheckMachine();
+        service.ThrowIfMachineFault();
         var (word, status) = result.Verdict switch
         {
             Verdict.Passed => ("OK", ExitStatus.Passed),
@@ -181,7 +181,7 @@ internal sealed partial class RunCommand(CommandContext context)
         foreach (string name in given?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [])
         {
             int at = Array.FindIndex(all, kind => SimulatedFaults.Name(kind) == name);
-            if (at < 0) throw new InputException($"unknown fault '{name}'; {Nearest.Hint(name, all.Select(SimulatedFaults.Name))}");
+            if (at < 0) throw new InputException($"unknown fault '{name}'; {DidYouMean.Hint(name, all.Select(SimulatedFaults.Name))}");
             SimulatedFaults.Check(lab, deployment, all[at]);
             faults.Add(all[at]);
         }

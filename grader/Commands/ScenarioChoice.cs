@@ -20,7 +20,7 @@ internal static class ScenarioChoice
         foreach (string letter in letters)
         {
             if (!suite.Lab.Parts.Any(part => EqualsIgnoringCase(part.Name, letter)))
-                throw new InputException($"{suite.Lab.Name} has no part '{letter}'; {Nearest.Hint(letter, suite.Lab.Parts.Select(part => part.Name))}");
+                throw new InputException($"{suite.Lab.Name} has no part '{letter}'; {DidYouMean.Hint(letter, suite.Lab.Parts.Select(part => part.Name))}");
         }
 
         if (parts is not null && letters.Length == 0) throw new InputException("--part is empty; name a part, such as A");
@@ -48,7 +48,7 @@ internal static class ScenarioChoice
     /// <summary>Finds a scenario by its current or a former name, without wildcards.</summary>
     /// <exception cref="InputException">There is no such scenario.</exception>
     public static Scenario Find(Suite suite, string name) => TryFind(suite, name)
-        ?? throw new InputException($"{suite.Lab.Name} has no scenario '{name}'; {Nearest.Hint(name, suite.Scenarios.Select(scenario => scenario.Name))}");
+        ?? throw new InputException($"{suite.Lab.Name} has no scenario '{name}'; {DidYouMean.Hint(name, suite.Scenarios.Select(scenario => scenario.Name))}");
 
     /// <summary>Finds a scenario like <see cref="Find"/>; returns null if there is none.</summary>
     public static Scenario? TryFind(Suite suite, string name) =>
@@ -61,7 +61,7 @@ internal static class ScenarioChoice
         // Former names are only a fallback. Otherwise a pattern could also select scenarios whose names in reports don't match it.
         if (chosen.Length == 0) chosen = [.. scenarios.Where(scenario => scenario.Names.Any(name => Matches(name, pattern)))];
         if (chosen.Length > 0) return chosen;
-        throw new InputException($"no scenario matches '{pattern}'; {Nearest.Hint(pattern.Replace("*", "", StringComparison.Ordinal), scenarios.Select(scenario => scenario.Name))}");
+        throw new InputException($"no scenario matches '{pattern}'; {DidYouMean.Hint(pattern.Replace("*", "", StringComparison.Ordinal), scenarios.Select(scenario => scenario.Name))}");
     }
 
     private static bool Matches(string name, string pattern) =>

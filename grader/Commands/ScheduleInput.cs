@@ -11,9 +11,9 @@ internal static class ScheduleInput
     /// <param name="scenario">The expected scenario; null for any.</param>
     /// <param name="seed">The expected seed; null for any.</param>
     /// <exception cref="InputException">The file can't be read, is not a schedule, or belongs to another trial.</exception>
-    public static ScheduleFile Read(UserPath path, ScenarioSource scenarios, string? scenario, ulong? seed)
+    public static ScheduleFile Read(UserPath path, ScenarioLoader scenarios, string? scenario, ulong? seed)
     {
-        var file = InputException.OnFormatError($"{path}, ", () => ScheduleFile.Read(InputFile.ReadText(path)));
+        var file = InputException.WrapFormatErrors($"{path}, ", () => ScheduleFile.Read(InputFile.ReadText(path)));
         Check("lab", file.Lab, scenarios.Lab);
         // Compare the current names, because the file or the user may use a former name of the scenario.
         Check("scenario", scenarios.Find(file.Scenario).Name, scenarios.Find(scenario ?? file.Scenario).Name);

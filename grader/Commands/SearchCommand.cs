@@ -51,7 +51,7 @@ internal sealed class SearchCommand(CommandContext context)
             ? Shrink(submission, found, jobs)
             : ShownFailure.Of(found.Scenario, graded, replay: null, submission.InTerminal(Catalog), new RunOrigin(found.Attempt));
         // Write the HTML diagram of the run, and save the trial as the "last failure", which replay and shrink use by default.
-        shown.Keep(shown.Draw());
+        shown.SaveForDebugger(shown.SavePicture());
         Screen.Open(Context).Print(shown.Lines(FailureOverview.StartHere));
         return ExitStatus.PointsLost;
     }
@@ -73,7 +73,7 @@ internal sealed class SearchCommand(CommandContext context)
         ParseResult parsed, LoadedSubmission submission, List<Scenario> scenarios, int jobs)
     {
         // maxFaults is null for a random search.
-        var (lab, maxFaults) = (submission.Replay.Lab, parsed.GetValue(_exhaustive));
+        var (lab, maxFaults) = (submission.Commands.Lab, parsed.GetValue(_exhaustive));
         ulong seed = parsed.GetValue(_seed) ?? (maxFaults is null ? Seeds.Parse("random") : Seeds.OfLab(lab));
         var time = parsed.GetValue(_time) ?? (maxFaults is null ? DefaultTime : Timeout.InfiniteTimeSpan);
         var report = new SearchReport(Screen.Open(Context));
@@ -87,13 +87,14 @@ internal sealed class SearchCommand(CommandContext context)
         if (maxFaults is null)
         {
             var random = new RandomSearch(scenarios, seed);
-            var failure = report.Watch(() => $"no failure in {random.Passed:N0} trials", progressed => random.Run(workers, progressed));
+            var failure =
+                report.RunWithProgress(() => $"no failure in {random.Passed:N0} trials", progressed => random.Run(workers, progressed));
             report.Print(random, failure);
             return (failure, random.Passed > 0);
         }
 
         var exhaustive = new ExhaustiveSearch(scenarios, maxFaults.Value, seed);
-        var found = report.Watch(
+        var found = report.RunWithProgress(
             () => $"{exhaustive.Passed:N0} of {exhaustive.Runs:N0} runs with {Count(exhaustive.Faults, "fault")}",
             progressed => exhaustive.Run(workers, progressed));
         // Starts are the fixed runs to which the faults are added. HasEnded means that the time ran out or the user pressed Ctrl-C.

@@ -41,8 +41,8 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
 
     protected override int Run(ParseResult parsed)
     {
-        var last = Inputs.FirstGiven(parsed, _scenario, _plan) is null ? LastFailure.In(Catalog, parsed.GetValue(_lab)) : null;
-        var scenarios = new ScenarioSource(Catalog, Catalog.Open(last?.Lab ?? parsed.GetRequiredValue(_lab)), Context.Cancel);
+        var last = Inputs.FirstGiven(parsed, _scenario, _plan) is null ? LastFailure.Read(Catalog, parsed.GetValue(_lab)) : null;
+        var scenarios = new ScenarioLoader(Catalog, Catalog.LoadSuite(last?.Lab ?? parsed.GetRequiredValue(_lab)), Context.Cancel);
         var plan = PlanInput.Read(parsed, Context, _plan, scenarios, _scenario, _seed);
         string name = plan?.Plan.Scenario ?? last?.Scenario ?? parsed.GetRequiredValue(_scenario)!;
         var scenario = scenarios.Find(name);
@@ -53,7 +53,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         // The run to start from. For a plain seed, that is the ordinary trial with all of its faults.
         var failing = plan?.Plan.Attempt ?? last?.Attempt ?? new Attempt(seed, scenario.ServersOf(seed), Schedule.Everything);
         var (html, outPath) = (OutputOf(parsed, _html), OutputOf(parsed, _out));
-        var submission = scenarios.Load(ChoiceOf(parsed).OnCodeOf(last, Context.Print));
+        var submission = scenarios.LoadSubmission(ChoiceOf(parsed).WithDefaultsFrom(last, Context.Print));
         var report = new ShrinkReport(Screen.Open(Context));
         var session = new ShrinkSession(Catalog, submission, scenario, report);
         var path = outPath ?? session.Files.DefaultPath(seed);
@@ -61,7 +61,7 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
 
         // If another release recorded the trial, its seed may give a different run today. Warn about that, and exit as undecided.
         string? release = plan?.Plan.Release ?? parsed.GetValue(_release);
-        string? caveat = new RecordedTrial(scenario, name, release) { IsPlan = plan is not null }.CaveatBeforeRun();
+        string? caveat = new ReplayCaveats(scenario, name, release) { IsPlan = plan is not null }.CaveatBeforeRun();
         if (caveat is not null) Context.Print($"{caveat}\n");
 
         var timeLimit = parsed.GetValue(_timeLimit) ?? TimeLimits.Shrink;
@@ -71,11 +71,11 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
         var picture = Draw(shown, html);
         report.PrintPicture(picture?.Shown);
         // Make the shrunk run the "last failure", which a debugger and later commands use by default.
-        shown.Keep(picture?.Kept);
+        shown.SaveForDebugger(picture?.Kept);
         report.PrintSaved(path.Shown, session.Files.CommandFor(shrunk.Shrinker.Best, path));
 
         // A run that failed in a different way during shrinking may show a second bug, so save it too.
-        if (shrunk.Shrinker.Other is { } other)
+        if (shrunk.Shrinker.OtherFailure is { } other)
         {
             var otherPath = session.Files.Beside(path);
             session.Files.Save(other, otherPath);
@@ -93,11 +93,11 @@ internal sealed class ShrinkCommand(CommandContext context) : LabsCommand(
     {
         if (html is null)
         {
-            string? drawn = shown.Draw();
+            string? drawn = shown.SavePicture();
             return drawn is null ? null : (shown.Report.Picture!, drawn);
         }
 
-        if (shown.Page() is not { } page) return null;
+        if (shown.RenderPage() is not { } page) return null;
         OutputFile.Write(html, page);
         return (html.Shown, html.Full);
     }

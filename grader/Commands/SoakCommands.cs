@@ -70,7 +70,7 @@ internal sealed class SoakCommands(CommandContext context)
                 bool hasPassed = soak.Run(scenarios, Threads(parsed));
                 if (!hasPassed) return false;
                 // Warn about properties of a protocol that apply in no trial of a grade, and so test nothing.
-                var unused = UnusedProperties.In(suite, () => soak.Subject, context.Cancel);
+                var unused = UnusedProperties.FindIn(suite, () => soak.Subject, context.Cancel);
                 unused.ForEach(line => context.Print($"WARNING: {line}"));
                 return true;
             });
@@ -90,7 +90,7 @@ internal sealed class SoakCommands(CommandContext context)
         command.SetAction(parsed =>
         {
             var catalog = LabCatalog.Find(context);
-            var search = new PhantomSearch(catalog, catalog.Open(parsed.GetRequiredValue(_lab)), parsed.GetValue(attempts) ?? 300);
+            var search = new PhantomSearch(catalog, catalog.LoadSuite(parsed.GetRequiredValue(_lab)), parsed.GetValue(attempts) ?? 300);
             return Status(() => search.Run(parsed.GetValue(every) ?? 1, Threads(parsed)));
         });
         return command;
@@ -147,8 +147,8 @@ internal sealed class SoakCommands(CommandContext context)
     private (Suite Suite, Func<Subject> Load) Open(ParseResult parsed)
     {
         var catalog = LabCatalog.Find(context);
-        var suite = catalog.Open(parsed.GetRequiredValue(_lab));
-        var models = ModelChoice.Of(suite.Suite.Lab, Inputs.ModelsIn(parsed, _models), withReference: []);
+        var suite = catalog.LoadSuite(parsed.GetRequiredValue(_lab));
+        var models = ModelChoice.Choose(suite.Suite.Lab, Inputs.ModelsIn(parsed, _models), withReference: []);
         return (suite.Suite, () => TrustedSolution.Load(catalog, suite, context.PathOf(parsed.GetValue(_submission)), models));
     }
 

@@ -20,10 +20,10 @@ internal sealed class StatusCommand(CommandContext context)
     protected override int Run(ParseResult parsed)
     {
         string? chosen = parsed.GetValue(_lab);
-        // A lab is shown in detail if the student has begun it or asked for it; the others are only named. LabWithout loads a lab without
+        // A lab is shown in detail if the student has begun it or asked for it; the others are only named. ReadLab loads a lab without
         // the parts that the course has dropped.
         var labsByIsShown = (chosen is null ? CourseOrder.Of(Catalog) : [Catalog.Require(chosen)])
-            .Select(name => new LabStatus(Catalog, DroppedParts.LabWithout(Catalog, name)))
+            .Select(name => new LabStatus(Catalog, DroppedParts.ReadLab(Catalog, name)))
             .ToLookup(lab => lab.IsBegun || chosen is not null);
         var edits = new CourseEdits(Catalog);
         // An interrupted 'labs update' may have left files of two releases.
@@ -35,7 +35,7 @@ internal sealed class StatusCommand(CommandContext context)
         }
 
         // Name the course's files, such as tests, that the student has edited, added or removed.
-        foreach (string line in edits.FileLines(labsByIsShown.SelectMany(group => group).Select(lab => lab.Name)))
+        foreach (string line in edits.EditWarnings(labsByIsShown.SelectMany(group => group).Select(lab => lab.Name)))
             Context.Print(line);
         if (labsByIsShown[false].Any())
             Context.Print($"Not begun: {string.Join(", ", labsByIsShown[false].Select(lab => lab.Name))}");

@@ -62,7 +62,7 @@ internal sealed class UpdateCommand(CommandContext context)
         using var repositoryLock = isDryRun ? null : UpdateWriter.Lock(root);
         var plan = UpdatePlanner.Plan(RepositoryState.Read(root, isForced), handout, isForced);
         UpdateChecks.Check(plan, isForced);
-        string report = UpdateReport.Of(plan);
+        string report = UpdateReport.Format(plan);
         Context.Print(report.TrimEnd('\n'));
         if (plan.IsUpToDate) return;
         if (isDryRun)

@@ -25,7 +25,7 @@ internal sealed class WatchCommand(CommandContext context)
         var scenarios = onlyOwnTests ? [] : ScenarioChoice.ChooseOfLab(Catalog, suite.Suite, parts, patterns);
         var report = new WatchReport(Screen.Open(Context), Catalog, suite.Suite.Lab.Name)
         {
-            Filter = new WatchFilter(parts, patterns ?? [], onlyOwnTests).Describe(scenarios.Count, suite.Suite.Scenarios.Count),
+            FilterLine = new WatchFilter(parts, patterns ?? [], onlyOwnTests).Describe(scenarios.Count, suite.Suite.Scenarios.Count),
         };
         using var session = new WatchSession(suite, choice, scenarios, report, Inputs.JobsIn(parsed, _jobs))
         {

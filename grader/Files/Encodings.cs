@@ -12,12 +12,12 @@ internal static class Encodings
     public const int Gb18030 = 54936;
 
     /// <summary>Unicode's replacement character, which decoding puts in place of invalid bytes.</summary>
-    public const char Invalid = '\uFFFD';
+    public const char ReplacementChar = '\uFFFD';
 
-    /// <summary>Returns the encoding of a code page, set up to decode invalid bytes as <see cref="Invalid"/>.</summary>
+    /// <summary>Returns the encoding of a code page, set up to decode invalid bytes as <see cref="ReplacementChar"/>.</summary>
     public static Encoding Of(int codePage)
     {
-        var decoderFallback = new DecoderReplacementFallback(Invalid.ToString());
+        var decoderFallback = new DecoderReplacementFallback(ReplacementChar.ToString());
         // The provider has the legacy code pages, and returns null for those that are built into .NET, such as UTF-8.
         return CodePagesEncodingProvider.Instance.GetEncoding(codePage, EncoderFallback.ReplacementFallback, decoderFallback)
             ?? Encoding.GetEncoding(codePage, EncoderFallback.ReplacementFallback, decoderFallback);

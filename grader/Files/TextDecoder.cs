@@ -8,8 +8,8 @@ namespace Labs.Grader.Files;
 /// <para>A byte order mark decides first. Without a mark, the file is read as UTF-8, unless it is not UTF-8 and the user has named an
 /// encoding. A file in a legacy code page, such as Windows-1252, doesn't say which code page it uses, and a wrong guess would silently
 /// garble it.</para>
-/// <para>Decoding never throws. Invalid bytes become <see cref="Encodings.Invalid"/>, which is good enough to search or display the text.
-/// Code that takes values from the text, or writes it back, must call <see cref="DecodedText.RequireIntact"/>.</para>
+/// <para>Decoding never throws. Invalid bytes become <see cref="Encodings.ReplacementChar"/>, which is good enough to search or display the
+/// text. Code that takes values from the text, or writes it back, must call <see cref="DecodedText.RequireIntact"/>.</para>
 /// </remarks>
 internal static class TextDecoder
 {
@@ -26,7 +26,7 @@ internal static class TextDecoder
         var decoded = new DecodedText(text, encoding, hasMark);
 
         // A valid file may contain the replacement character itself. In that case, encoding the text again gives the original bytes.
-        int firstInvalid = text.IndexOf(Encodings.Invalid);
+        int firstInvalid = text.IndexOf(Encodings.ReplacementChar);
         bool isIntact = firstInvalid < 0 || decoded.BytesOf(text).AsSpan().SequenceEqual(content);
         return isIntact ? decoded : decoded with { InvalidLine = decoded.LineAt(firstInvalid) };
     }

@@ -37,7 +37,7 @@ internal sealed class ChangedTrials(string release, Suite suite)
     /// <summary>Whether a stored trial had an endless loop, which its release let run for longer than this release does.</summary>
     internal static bool HasLongerLoop(TestResult stored, string release) =>
         Release.IsBefore(release, Release.SameLoopLimitsSince)
-        && stored.Failures.Any(failure => failure.Kind == FailureReport.Word(FailureKind.BusyLoop));
+        && stored.Failures.Any(failure => failure.Kind == FailureReport.KindName(FailureKind.BusyLoop));
 
     // DrawnSince is the oldest release in which the scenario's seeds give today's trials. It is null if the scenario has never changed.
     private bool HasScenarioChanged(TestResult stored) => Release.IsBefore(release, suite.Find(stored.Name)?.DrawnSince);

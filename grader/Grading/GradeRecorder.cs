@@ -33,7 +33,7 @@ internal sealed class GradeRecorder(
     /// <summary>Saves and reports the final result of a trial.</summary>
     public void TrialFinished(int index, TrialResult result)
     {
-        journal?.Keep(table.Trials[index], isRepeat: false, result);
+        journal?.Store(table.Trials[index], isRepeat: false, result);
         ReportTrial(index, result);
     }
 
@@ -48,7 +48,7 @@ internal sealed class GradeRecorder(
     /// <summary>Saves and reports the result of a trial's repeat.</summary>
     public void RepeatFinished(int index, TrialResult result)
     {
-        journal?.Keep(table.Trials[index], isRepeat: true, result);
+        journal?.Store(table.Trials[index], isRepeat: true, result);
         ReportRepeat(index);
     }
 

@@ -17,7 +17,7 @@ internal static class GradeResult
     /// <summary>Creates the result from the trials that have finished.</summary>
     /// <param name="table">The trials and their results. No trial may be running.</param>
     /// <param name="workerSandbox">The protections that all processes had that ran trials.</param>
-    public static LabResult Of(GradeRequest request, TrialTable table, TimeSpan wallTime, SandboxFeatures workerSandbox)
+    public static LabResult Create(GradeRequest request, TrialTable table, TimeSpan wallTime, SandboxFeatures workerSandbox)
     {
         // A suite is a lab's set of scenarios. The built suite also knows the files from which they were loaded.
         var builtSuite = request.Suite;
@@ -57,7 +57,7 @@ internal static class GradeResult
                 finished.Add((table.Trials[index].Number, result));
         }
 
-        var scored = Scoring.Combine(scenario, finished, submission.Replay);
+        var scored = Scoring.Combine(scenario, finished, submission.Commands);
         return scored with { Failures = [.. scored.Failures.Select(submission.Sources.Describe)] };
     }
 }

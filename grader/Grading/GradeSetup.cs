@@ -36,7 +36,7 @@ internal sealed class GradeSetup(GradeRequest request)
         // To save a student's time, a scenario that has lost its points may also skip its remaining trials. MayEndEarly says whether this
         // grade allows that, and EndsAfter whether the failures so far have cost the points and are enough for a report.
         foreach (var scenario in request.Scenarios.Where(request.MayEndEarly))
-            table.EndAfterFailures(scenario.Name, new ScenarioEnd(failures => request.EndsAfter(scenario, failures)));
+            table.EndAfterFailures(scenario.Name, new FailureCutoff(failures => request.EndsAfter(scenario, failures)));
         return table;
     }
 
@@ -47,8 +47,8 @@ internal sealed class GradeSetup(GradeRequest request)
         var lab = request.Suite.Suite.Lab;
         var limits = HasUserSetTotalTime
             ? request.Limits
-            : request.Limits with { TotalTime = TimeBudget.For(lab, runs, request.Limits.Time) };
-        return new WorkerPool(size: request.Jobs, limits, hasManyTrials: ExpectedWork.IsLong(lab, runs));
+            : request.Limits with { TotalTime = TimeBudget.TotalFor(lab, runs, request.Limits.Time) };
+        return new WorkerPool(size: request.Jobs, limits, hasManyTrials: WorkerWarmUp.PaysOff(lab, runs));
     }
 
     /// <summary>Creates the report that shows one failure while the other trials still run. This may reorder the queue.</summary>

@@ -12,16 +12,16 @@ namespace Labs.Grader.Grading;
 /// <c>labs/raft/src/Raft.cs</c>, which is the same on every machine. The terminal gets a path from the working directory.</para>
 /// </remarks>
 /// <param name="Name">The name of its folder.</param>
-/// <param name="Files">The number of its files.</param>
+/// <param name="FileCount">The number of its files.</param>
 /// <param name="Job">The compiled code and the lab's suite, which a worker process loads to run trials.</param>
-/// <param name="Replay">Writes the command lines that reports suggest, such as the one that replays a failed trial.</param>
-internal sealed record LoadedSubmission(string Name, int Files, string SourceHash, WorkerJob Job, SuggestedCommands Replay)
+/// <param name="Commands">Writes the command lines that reports suggest, such as the one that replays a failed trial.</param>
+internal sealed record LoadedSubmission(string Name, int FileCount, string SourceHash, WorkerJob Job, SuggestedCommands Commands)
 {
     /// <summary>The folder to which its files' paths are relative; null if the files are in an archive.</summary>
     public string? Root { get; init; }
 
     /// <summary>Rewrites the paths of its files in a text, so that they can be opened from the terminal.</summary>
-    public Func<string, string> FromHere { get; init; } = SourcePaths.InRepository;
+    public Func<string, string> ToTerminalPaths { get; init; } = SourcePaths.InRepository;
 
     /// <summary>The lines of its files, for reports.</summary>
     public SourceLines Sources { get; init; } = new([]);
@@ -47,7 +47,7 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
     public static LoadedSubmission Load(BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel, bool isSimulated = true)
     {
         using var compiler = CompilerClient.For(choice);
-        return ForTerminal(suite, choice, () => Load(compiler, suite, choice, cancel, isSimulated));
+        return WithTerminalPaths(suite, choice, () => Load(compiler, suite, choice, cancel, isSimulated));
     }
 
     /// <summary>Reads and compiles a submission with a shared compiler, and refuses it if it breaks a rule.</summary>
@@ -75,11 +75,11 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
         BuiltSuite suite, SubmissionChoice choice, CancellationToken cancel)
     {
         using var compiler = CompilerClient.For(choice);
-        return ForTerminal(suite, choice, () => Check(compiler, suite, choice, cancel));
+        return WithTerminalPaths(suite, choice, () => Check(compiler, suite, choice, cancel));
     }
 
     /// <summary>Calls <paramref name="load"/>, and rewrites the paths in its error, if any, to begin at the working directory.</summary>
-    public static T ForTerminal<T>(BuiltSuite suite, SubmissionChoice choice, Func<T> load)
+    public static T WithTerminalPaths<T>(BuiltSuite suite, SubmissionChoice choice, Func<T> load)
     {
         try
         {
@@ -136,10 +136,10 @@ internal sealed record LoadedSubmission(string Name, int Files, string SourceHas
             compiled.Files,
             compiled.SourceHash,
             new WorkerJob(suite.Files, compiled.Images) { Models = models },
-            SuggestedCommands.Of(suite.Suite.Lab, choice) with { Plans = suite.Plans })
+            SuggestedCommands.Create(suite.Suite.Lab, choice) with { Plans = suite.Plans })
         {
             Root = root,
-            FromHere = new SourcePaths(choice, root).InTerminal,
+            ToTerminalPaths = new SourcePaths(choice, root).InTerminal,
             Sources = new SourceLines([.. compiled.Sources.SelectMany(files => files)]),
             Warnings = compiled.Warnings,
             FormerHashes = compiled.FormerHashes,

@@ -61,7 +61,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     public Suite Require()
     {
         if (Suite.Scenarios.Count > 0) return Suite;
-        string guide = SectionLinks.WithLines("labs/REFERENCE.md#your-own-tests", Course);
+        string guide = SectionLinks.AddLineNumbers("labs/REFERENCE.md#your-own-tests", Course);
         string help = HasUnitTests ? UnitTestNote : $"{guide} says how to write one";
         throw new InputException($"labs/{Suite.Lab.Name}/{MyTests.Folder} has no scenario and no plan; {help}");
     }
@@ -70,7 +70,7 @@ internal sealed record MyTestsBuild(MyTests Content, Suite Suite, IReadOnlyList<
     public LoadedSubmission AddTo(LoadedSubmission submission) => submission with
     {
         Job = submission.Job with { MyTests = Content },
-        Replay = submission.Replay with { Plans = [.. submission.Replay.Plans, .. Content.Plans] },
+        Commands = submission.Commands with { Plans = [.. submission.Commands.Plans, .. Content.Plans] },
         Warnings = [.. submission.Warnings, .. Warnings],
         Notes = HasUnitTests ? [.. submission.Notes, UnitTestNote] : submission.Notes,
     };

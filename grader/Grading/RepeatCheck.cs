@@ -60,9 +60,11 @@ internal sealed class RepeatCheck(WorkerPool pool, CancellationToken cancel)
         {
             // A large trial stops itself when it nears its limit of time or memory. Where it stops depends on the machine, so such a repeat
             // can't be compared.
-            if (repeats.Results[i] is not { } second || HostMeter.HasEnded(second)) continue;
+            if (repeats.Results[i] is not { } second || HostMeter.HasEndedEarly(second)) continue;
             if (graded.Results[due[i]] is { } first && !IsSame(first, second))
-                graded.Results[due[i]] = KilledOrDied.Is(second) ? second : AsMismatch(repeats.Job, repeats.Trials[i], first, second);
+                graded.Results[due[i]] = AbortedTrials.IsAborted(second)
+                    ? second
+                    : AsMismatch(repeats.Job, repeats.Trials[i], first, second);
         }
     }
 

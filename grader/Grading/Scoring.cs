@@ -25,7 +25,7 @@ internal static class Scoring
         var verdict = VerdictRule.OfGrade(scenario).Judge(tally);
         TrialResult[] repeatable = [.. trials.Select(trial => trial.Result).Where(IsRepeatable)];
         // A wrong state that a server's probe has shown in a passed trial is only advice.
-        var wrongState = trials.Select(trial => Advice.StateIn(trial.Result)).OfType<Violation>().FirstOrDefault();
+        var wrongState = trials.Select(trial => Advice.FindWrongState(trial.Result)).OfType<Violation>().FirstOrDefault();
         return new TestResult
         {
             Name = scenario.Name,
@@ -61,10 +61,10 @@ internal static class Scoring
     /// <remarks>It would not if the trial's process was killed or died, if the trial stopped itself near a limit of processor time or
     /// memory, or if the submission is nondeterministic.</remarks>
     public static bool IsRepeatable(TrialResult result) =>
-        !KilledOrDied.Is(result) && !HostMeter.HasEnded(result) && result.Run.Failure?.Kind != FailureKind.Nondeterministic;
+        !AbortedTrials.IsAborted(result) && !HostMeter.HasEndedEarly(result) && result.Run.Failure?.Kind != FailureKind.Nondeterministic;
 
     private static CheckFinding? AdvisedRuleIn((int Trial, TrialResult Result) trial) =>
-        Advice.RuleIn(trial.Result) is { } broken ? FindingOf(broken) with { Trial = trial.Trial } : null;
+        Advice.FindBrokenRule(trial.Result) is { } broken ? FindingOf(broken) with { Trial = trial.Trial } : null;
 
     private static CheckFinding FindingOf(Violation found) => new() { Text = Sanitize(found.Text), See = found.See, Rule = found.Rule };
 
@@ -78,12 +78,12 @@ internal static class Scoring
     private static TrialFailure Describe(string scenario, int trial, TrialResult result, SuggestedCommands replay)
     {
         var failure = result.Run.Failure;
-        var reason = ReasonWords.Of(result);
+        var reason = ReasonPhrasing.Reword(result);
         return new TrialFailure
         {
             Trial = trial,
             Seed = result.Seed,
-            Kind = failure is null ? "inconclusive" : FailureReport.Word(failure.Kind),
+            Kind = failure is null ? "inconclusive" : FailureReport.KindName(failure.Kind),
             Reason = Sanitize(reason.ToString()),
             Text = Sanitize(reason.Text),
             See = reason.See,
@@ -93,11 +93,11 @@ internal static class Scoring
                 ? new FailurePlace { File = Sanitize(place.File), Line = place.Line, Method = Sanitize(place.Method) }
                 : null,
             Topic = $"{reason.Topic}",
-            At = KilledOrDied.Is(result) ? null : failure?.At ?? result.Run.VirtualTime,
+            At = AbortedTrials.IsAborted(result) ? null : failure?.At ?? result.Run.VirtualTime,
             Details = SourcePaths.InRepository(PlainText.Lines(failure?.Details ?? "")),
             IsUnwritten = reason.IsUnwritten(),
             TraceHash = IsRepeatable(result) ? result.Run.TraceHash : null,
-            Replay = replay.For(scenario, result.Seed),
+            Replay = replay.ReplayTrial(scenario, result.Seed),
         };
     }
 

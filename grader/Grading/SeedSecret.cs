@@ -60,7 +60,7 @@ internal sealed class SeedSecret
     /// <remarks>Releases before 1.2.0 didn't normalize the file, so a byte order mark and the kind of line ends were part of the
     /// key.</remarks>
     /// <param name="setId">The <see cref="SetId"/> that the result has stored as its base seed.</param>
-    public SeedSecret? For(ulong setId) =>
+    public SeedSecret? FindMatching(ulong setId) =>
         new[] { this, new SeedSecret(Trim(_rawFile), _rawFile, _lab) }.FirstOrDefault(secret => secret.SetId == setId);
 
     public ulong SeedOf(string scenario, int trial) => Draw($"labs-seed/1\n{_lab}\n{scenario}\n{trial}");

@@ -40,7 +40,7 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
     private string Launcher { get; init; } = ShellWord.Launcher;
 
     /// <summary>Creates the commands for a run with the given submission, models and references.</summary>
-    public static SuggestedCommands Of(Lab lab, SubmissionChoice choice) =>
+    public static SuggestedCommands Create(Lab lab, SubmissionChoice choice) =>
         new SuggestedCommands(lab.Name, choice.Given?.Shown, choice.WithReference).WithModels(lab, choice.ModelsOf(lab));
 
     /// <summary>Creates the commands for report files, whose text must depend neither on the operating system nor on the submission's
@@ -60,7 +60,7 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
     /// directory.</summary>
     public SuggestedCommands InTerminal(LabCatalog catalog)
     {
-        bool needsPathToLauncher = catalog.Here != catalog.Root && File.Exists(Path.Combine(catalog.Root, "lab"));
+        bool needsPathToLauncher = catalog.WorkingFolder != catalog.Root && File.Exists(Path.Combine(catalog.Root, "lab"));
         if (!needsPathToLauncher) return this with { NamedRelease = null };
         string script = SourcePaths.FromHere(catalog, "lab");
         return this with
@@ -84,15 +84,15 @@ internal sealed record SuggestedCommands(string Lab, string? Submission, IReadOn
 
     /// <summary>Returns the command that replays a trial.</summary>
     /// <param name="schedule">A file that lists the only faults and delays to inject; null to inject all that the seed gives.</param>
-    public string For(string scenario, ulong seed, string? schedule = null) =>
+    public string ReplayTrial(string scenario, ulong seed, string? schedule = null) =>
         WithOptions(ReplayArguments(scenario, seed)) + (schedule is null ? "" : $" --schedule {ShellWord.Quote(schedule)}");
 
     /// <summary>Returns the command that runs the plan in a file.</summary>
-    public string Plan(string path) => WithOptions($"replay {Lab} --plan {ShellWord.Quote(path)}");
+    public string ReplayPlan(string path) => WithOptions($"replay {Lab} --plan {ShellWord.Quote(path)}");
 
     /// <summary>Returns the command that replays or shrinks the trial that was shown last.</summary>
     /// <param name="verb"><c>replay</c> or <c>shrink</c>.</param>
-    public string ForLast(string verb) => WithOptions($"{verb} {Lab}");
+    public string ForLastTrial(string verb) => WithOptions($"{verb} {Lab}");
 
     public string Grade(string scenario) => WithOptions(ReplayCommand.Arguments("grade", Lab, scenario, seed: null));
 

@@ -12,7 +12,7 @@ namespace Labs.Grader.Grading;
 /// keeps a grading from using the results of another. Each further line is one <see cref="JournalEntry"/> in JSON.</para>
 /// <para>A line counts only if it ends with a line break, because the grader may be killed in the middle of a write. Journals of earlier
 /// releases of Labs must stay readable, so the names in the JSON can't change.</para>
-/// <para>Any thread may call <see cref="Find"/> and <see cref="Keep"/>.</para>
+/// <para>Any thread may call <see cref="Find"/> and <see cref="Store"/>.</para>
 /// </remarks>
 internal sealed class TrialJournal : IDisposable
 {
@@ -36,7 +36,7 @@ internal sealed class TrialJournal : IDisposable
         _path = path;
         // Two gradings would overwrite each other's lines, and only FileShare.None keeps a second one out. Without a buffer, each line
         // reaches the operating system at once, and so survives if this process is killed.
-        _file = InputException.OnFileError(
+        _file = InputException.WrapFileErrors(
             $"the journal {path} can't be opened",
             () => new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0));
 
@@ -75,9 +75,9 @@ internal sealed class TrialJournal : IDisposable
 
     /// <summary>Stores a finished trial.</summary>
     /// <exception cref="GraderException">The file can't be written.</exception>
-    public void Keep(TrialRequest trial, bool isRepeat, TrialResult result)
+    public void Store(TrialRequest trial, bool isRepeat, TrialResult result)
     {
-        if (IsForPreview && (KilledOrDied.Is(result) || HostMeter.HasEnded(result))) return;
+        if (IsForPreview && (AbortedTrials.IsAborted(result) || HostMeter.HasEndedEarly(result))) return;
         // A submission's output may be long, and is not part of the grade.
         var entry = new JournalEntry(trial.Scenario, trial.Number, isRepeat, result with { Console = "" });
         string line = JsonSerializer.Serialize(entry, JournalJson.Default.JournalEntry);
@@ -141,7 +141,7 @@ internal sealed class TrialJournal : IDisposable
         string? release = stored.Release;
         if (release is null || release == current.Release)
             throw new InputException($"{_path} is the journal of another grading; remove --resume to start again");
-        if (Release.IsLater(release))
+        if (Release.IsNewerThanCurrent(release))
             throw new InputException($"{_path} is a journal of the later release {release}; resume with that release, or remove --resume to start again");
         if (!stored.HasSameSubject(current))
             throw new InputException($"{_path} is the journal of another grading, by release {release}; remove --resume to start again");
@@ -191,7 +191,9 @@ internal sealed record JournalEntry(string Scenario, int Trial, bool IsAgain, Tr
 [JsonSerializable(typeof(JournalEntry))]
 internal sealed partial class JournalJson : JsonSerializerContext;
 
-/// <summary>Parses the first line of a journal, which <see cref="GradeRequest.Identity"/> of this or another release has written.</summary>
+/// <summary>
+/// Parses the first line of a journal, which <see cref="GradeRequest.JournalHeader"/> of this or another release has written.
+/// </summary>
 /// <param name="Line">Names and values, separated by spaces, as in <c>labs-journal/1 LAB suite HASH framework RELEASE seed SEED of HASH
 /// ...</c>. The hash after <c>of</c> is the submission's. With secret seeds, <c>secret seed set</c> replaces <c>seed</c>.</param>
 internal sealed record JournalIdentity(string Line)

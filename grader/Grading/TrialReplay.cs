@@ -20,7 +20,7 @@ internal static class TrialReplay
 
         // A run that was killed may be retried. A retry may use twice the memory, so the retries don't run in parallel.
         var graded = pool.Retries.RetryIfKilled(firstRuns[0], job, asGraded, cancel);
-        var traced = KilledOrDied.Is(graded) ? graded : pool.Retries.RecordLessIfOverLimit(firstRuns[1], job, asTraced, cancel);
+        var traced = AbortedTrials.IsAborted(graded) ? graded : pool.Retries.RecordLessIfOverLimit(firstRuns[1], job, asTraced, cancel);
         return (graded, traced);
     }
 }

@@ -18,7 +18,7 @@ internal sealed record ChildDeath(int Status, string Output)
     public bool HasStarted { get; init; } = true;
 
     /// <summary>Whether the death is the submission's fault.</summary>
-    public bool IsOfSubmission => HasStarted && Status switch
+    public bool IsSubmissionFault => HasStarted && Status switch
     {
         ChildExit.Memory or ChildExit.Done => true,
         ChildExit.Failed or ChildExit.Killed or ChildExit.Terminated => false,

@@ -82,7 +82,7 @@ internal sealed class ChildProcess<TReport> : IDisposable
     /// <summary>Whether any thread of the process is runnable, in the scheduler's sense.</summary>
     /// <remarks>On a busy machine, this distinguishes a process that is waiting for a free processor from a process that is
     /// blocked.</remarks>
-    public bool IsReady
+    public bool IsRunnable
     {
         get
         {
@@ -131,7 +131,7 @@ internal sealed class ChildProcess<TReport> : IDisposable
 
     /// <summary>Collects the exit status and the output once <see cref="HasClosed"/> is true. Kills the process if it is still
     /// alive.</summary>
-    public ChildDeath Death()
+    public ChildDeath Reap()
     {
         int status = Kill();
         _output.WaitForEnd();

@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace Labs.Grader.Processes;
 
 /// <summary>Starts child processes from one dedicated thread, which lives as long as the grader.</summary>
-/// <remarks>Use it for children that call <see cref="ParentDeath.EndsThisProcess"/>. Linux kills such a child when the <i>thread</i> that
+/// <remarks>Use it for children that call <see cref="ParentDeath.KillOnParentExit"/>. Linux kills such a child when the <i>thread</i> that
 /// started it ends, so a child started from a short-lived thread would die too early.</remarks>
 internal static class ProcessStarter
 {
@@ -34,7 +34,7 @@ internal static class ParentDeath
     /// <summary>Asks Linux to kill this process when its parent dies. Does nothing on other systems.</summary>
     /// <remarks>A child normally exits when its pipe to the grader closes, but a paused child can't notice that. The parent must have
     /// started this process through <see cref="ProcessStarter"/>.</remarks>
-    public static void EndsThisProcess()
+    public static void KillOnParentExit()
     {
         if (OperatingSystem.IsLinux()) _ = Libc.Prctl(SetParentDeathSignal, SigKill, 0, 0, 0);
     }

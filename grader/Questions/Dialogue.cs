@@ -10,7 +10,7 @@ internal sealed class Dialogue(TextReader input, TextWriter output, Cancellation
     public bool Echoes { get; init; }
 
     /// <summary>Uses a command's input and output. The command's <c>ReadKey</c> is null unless the input is a terminal.</summary>
-    public static Dialogue On(CommandContext context) =>
+    public static Dialogue FromContext(CommandContext context) =>
         new(context.Input, context.Output, context.Cancel) { Echoes = context.ReadKey is null };
 
     public void Say(string text = "") => output.WriteLine(text);

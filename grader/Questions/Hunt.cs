@@ -13,7 +13,7 @@ namespace Labs.Grader.Questions;
 /// <param name="Failing">A shrunk, traced run in which the changed code breaks a rule of the lab.</param>
 /// <param name="Original">The same run with the unchanged code, which passes.</param>
 /// <param name="Files">The paths of the student's files for this lab, any of which may be named in a guess.</param>
-internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadOnlyList<string> Files)
+internal sealed record Hunt(CodeChange Change, QuizRun Failing, QuizRun Original, IReadOnlyList<string> Files)
 {
     private const int ChangesMax = 80;
 
@@ -28,7 +28,7 @@ internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadO
     /// it.</param>
     /// <returns>Null if no such bug was found.</returns>
     /// <exception cref="InputException">The code passes no scenario.</exception>
-    public static Hunt? Plant(Runner runner, IReadOnlyList<Scenario> scenarios, ulong seed, IReadOnlyList<string> avoided)
+    public static Hunt? Plant(QuizTrialRunner runner, IReadOnlyList<Scenario> scenarios, ulong seed, IReadOnlyList<string> avoided)
     {
         var random = new DeterministicRandom(seed);
         var passed = PassedScenarios(runner, scenarios, random);
@@ -51,7 +51,8 @@ internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadO
     }
 
     /// <summary>Writes an HTML page with the diagram of the failing run, leaving out all source lines.</summary>
-    public void Draw(Stream stream) => new RunPage($"Bug hunt: {Failing.Scenario.Title}", Failing.Result.WithoutCode()).Write(stream);
+    public void WriteDiagram(Stream stream) =>
+        new RunPage($"Bug hunt: {Failing.Scenario.Title}", Failing.Result.WithoutCode()).Write(stream);
 
     /// <summary>Asks for the changed line until the student names it, gives up, or the input ends. A wrong guess earns a hint.</summary>
     /// <returns>Whether the student found the line; null if the input ended first.</returns>
@@ -70,8 +71,8 @@ internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadO
                 bool knowsFile = hintsGiven > differenceHints.Length;
                 var guess = LineGuess.Read(answer, Files, knowsFile ? Change.Path : null);
                 if (guess.Path == Change.Path && guess.Line == Change.Line) return Reveal(dialogue, isFound: true);
-                dialogue.Say(guess.Problem ?? "That line is unchanged.");
-                if (guess.Problem is not null) continue;
+                dialogue.Say(guess.ErrorMessage ?? "That line is unchanged.");
+                if (guess.ErrorMessage is not null) continue;
             }
 
             dialogue.Say($"Hint: {hints[Math.Min(hintsGiven++, hints.Length - 1)]}");
@@ -81,7 +82,7 @@ internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadO
     }
 
     // Returns the searches that the code passes in one trial. The other scenarios run only if it passes no search.
-    private static List<Scenario> PassedScenarios(Runner runner, IReadOnlyList<Scenario> scenarios, DeterministicRandom random)
+    private static List<Scenario> PassedScenarios(QuizTrialRunner runner, IReadOnlyList<Scenario> scenarios, DeterministicRandom random)
     {
         var searches = scenarios.Where(scenario => scenario.IsSearch && Passes(scenario)).ToList();
         if (searches.Count > 0) return searches;
@@ -89,26 +90,26 @@ internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadO
         if (others.Count > 0) return others;
         throw new InputException($"a hunt needs working code, but yours passes no scenario yet; see '{ShellWord.Launcher} grade {runner.Code.Suite.Suite.Lab.Name}'");
 
-        bool Passes(Scenario scenario) => runner.Draw(runner.Code.Job, scenario, (ulong)random.NextInt64()).Passes;
+        bool Passes(Scenario scenario) => runner.RunNewTrial(runner.Code.Job, scenario, (ulong)random.NextInt64()).Passes;
     }
 
     // Runs the costly checks and shrinks the failing run. Returns null if the bug doesn't suit a hunt after all.
-    private static Hunt? Prepare(Runner runner, BugFilter filter, Bug bug)
+    private static Hunt? Prepare(QuizTrialRunner runner, BugFilter filter, Bug bug)
     {
         // Reset the runner's time limits, which earlier changes may have used up by hanging.
-        runner.Renew();
+        runner.ResetLimits();
         if (!filter.PassesWithoutFaults(bug) || !filter.PassesEarlierParts(bug)) return null;
         var failing = runner.Shrink(bug.Job, bug.Failing);
-        var original = runner.Repeat(runner.Code.Job, failing, keepTrace: true);
+        var original = runner.Replay(runner.Code.Job, failing, keepTrace: true);
         // Shrinking produced a different run, so check again that it fails and needs a fault.
         return failing.BreaksRule && original.Passes && filter.NeedsFault(bug with { Failing = failing })
-            ? new Hunt(bug.Change!, failing, original, [.. runner.Code.Own.Trees.Select(tree => tree.FilePath)])
+            ? new Hunt(bug.Change!, failing, original, [.. runner.Code.LabIndex.Trees.Select(tree => tree.FilePath)])
             : null;
     }
 
     // At most one hint: the first event at which the changed code visibly behaves differently from the student's.
     private IEnumerable<string> DifferenceHints() => Divergence.Between(Original, Failing) is { } first
-        ? [$"This is the first difference from your own code. {first.Tell(new Wording(Failing))}"]
+        ? [$"This is the first difference from your own code. {first.Describe(new RunDescriber(Failing))}"]
         : [];
 
     // Narrows the location down: first the file, then the member, then a few lines.
@@ -132,7 +133,7 @@ internal sealed record Hunt(CodeChange Change, Run Failing, Run Original, IReadO
     {
         dialogue.Say($"{(isFound ? "Right. " : "")}The change was in {Change.Place}:\n  - {Change.Before}");
         dialogue.Say(Change.After.Length == 0 ? "  The line was removed." : $"  + {Change.After}");
-        if (Divergence.Between(Original, Failing) is { } first) dialogue.Say(first.Tell(new Wording(Failing)));
+        if (Divergence.Between(Original, Failing) is { } first) dialogue.Say(first.Describe(new RunDescriber(Failing)));
         var broken = Failing.Result.Run.Failure!.Violation;
         dialogue.Say($"The rule that it broke: {PlainText.Line(broken.Demand ?? broken.Text, most: 1000)}");
         return isFound;

@@ -5,9 +5,9 @@ using Labs.Reporting;
 namespace Labs.Grader.Questions;
 
 /// <summary>A student's guess at the changed line in a <see cref="Hunt"/>, parsed leniently from what was typed.</summary>
-/// <param name="Path">The guessed file's path, as the submission lists it; null if there is a <paramref name="Problem"/>.</param>
-/// <param name="Problem">Null for a valid guess. Otherwise a message that tells the student why the text was not understood.</param>
-internal sealed partial record LineGuess(string? Path, int Line, string? Problem)
+/// <param name="Path">The guessed file's path, as the submission lists it; null if there is a <paramref name="ErrorMessage"/>.</param>
+/// <param name="ErrorMessage">Null for a valid guess. Otherwise a message that tells the student why the text was not understood.</param>
+internal sealed partial record LineGuess(string? Path, int Line, string? ErrorMessage)
 {
     /// <summary>Parses an answer such as <c>Server.cs:12</c>, <c>server line 12</c>, <c>src/Server.cs(12,5)</c> or <c>12</c>.</summary>
     /// <param name="files">The paths of the files that may be meant.</param>
@@ -22,14 +22,14 @@ internal sealed partial record LineGuess(string? Path, int Line, string? Problem
         if (name.Length == 0)
         {
             string? implied = knownFile ?? (files is [var only] ? only : null);
-            return implied is null ? Unclear("Write the file, too, as in File.cs:12.") : new LineGuess(implied, line, Problem: null);
+            return implied is null ? Unclear("Write the file, too, as in File.cs:12.") : new LineGuess(implied, line, ErrorMessage: null);
         }
 
         string[] paths = [.. files.Where(path => IsSameFile(path, name) || IsSameFile(path, $"{name}.cs"))];
         return paths switch
         {
-            [var path] => new LineGuess(path, line, Problem: null),
-            [] => Unclear(PlainText.Line($"This lab has no file '{name}'; {Nearest.Hint(name, files.Select(NameOf))}")),
+            [var path] => new LineGuess(path, line, ErrorMessage: null),
+            [] => Unclear(PlainText.Line($"This lab has no file '{name}'; {DidYouMean.Hint(name, files.Select(NameOf))}")),
             _ => Unclear($"Several files have this name; write one of {PlainText.Line(string.Join(", ", paths))}."),
         };
     }

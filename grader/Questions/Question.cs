@@ -37,7 +37,7 @@ internal sealed partial record Question
     public required IReadOnlyList<CodeLines> Lines { get; init; }
 
     /// <summary>The run that the question is about.</summary>
-    public required Run Run { get; init; }
+    public required QuizRun Run { get; init; }
 
     /// <summary>The bug that was planted for the run; null if the run used the student's code unchanged.</summary>
     public CodeChange? Change { get; init; }

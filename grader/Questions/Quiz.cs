@@ -11,7 +11,8 @@ namespace Labs.Grader.Questions;
 /// <para>This class collects the runs and bugs, and divides up the room on the pages. The classes in the folder <c>Kinds</c> write the
 /// questions. Each drafts candidates, rejects the unfair ones, and confirms the rest by replay.</para>
 /// <para>The same code and seed must give the same questions on any machine. All choices come from one random generator, so the order of
-/// its uses matters. Work is limited by counts, not by time; only <see cref="Runner"/> has time limits, to stop code that hangs.</para>
+/// its uses matters. Work is limited by counts, not by time; only <see cref="QuizTrialRunner"/> has time limits, to stop code that
+/// hangs.</para>
 /// </remarks>
 internal sealed class Quiz
 {
@@ -37,29 +38,29 @@ internal sealed class Quiz
     private const int ChangesMin = 12;
     private const int ChangesMax = 20;
 
-    private readonly Runner _runner;
+    private readonly QuizTrialRunner _runner;
     private readonly DeterministicRandom _random;
 
     // The survey's runs of the unchanged code that have a complete trace. They are the raw material for questions.
-    private readonly List<Run> _runs = [];
+    private readonly List<QuizRun> _runs = [];
 
-    private Quiz(Runner runner, ulong seed) => (_runner, _random) = (runner, new DeterministicRandom(seed));
+    private Quiz(QuizTrialRunner runner, ulong seed) => (_runner, _random) = (runner, new DeterministicRandom(seed));
 
     /// <summary>Makes the questions, in their order on the sheet. There may be too few to fill both pages.</summary>
     /// <param name="scenarios">The searches (randomized scenarios) from which the runs come.</param>
     /// <exception cref="InputException">No question can be made; the message says why.</exception>
-    public static IReadOnlyList<Question> Make(Runner runner, IReadOnlyList<Scenario> scenarios, ulong seed)
+    public static IReadOnlyList<Question> Make(QuizTrialRunner runner, IReadOnlyList<Scenario> scenarios, ulong seed)
     {
         var quiz = new Quiz(runner, seed);
         var failed = quiz.Survey(scenarios);
         // Each stage gets fresh time limits, so that code which hangs in one stage doesn't starve the next.
-        runner.Renew();
+        runner.ResetLimits();
         var aboutBugs = quiz.AskAboutBugs(scenarios, [.. scenarios.Except(failed.Select(run => run.Scenario))], failed);
-        runner.Renew();
+        runner.ResetLimits();
         List<Question> questions = [.. InOrder(quiz.AskAboutRuns(aboutBugs)), .. aboutBugs];
         if (questions.Count > 0) return questions;
         throw new InputException(failed.Count == scenarios.Count && failed[0].Result.Run.Failure is { } failure
-            ? $"the code fails before there is anything to ask: {Wording.Reason(failure)}"
+            ? $"the code fails before there is anything to ask: {RunDescriber.FailureText(failure)}"
             : "no run of this code has a moment that a question can show in 20 events or fewer");
     }
 
@@ -69,15 +70,15 @@ internal sealed class Quiz
 
     // Runs the unchanged code through the scenarios round-robin, each at least once, and fills _runs. Returns the first failed run of each
     // scenario that failed.
-    private List<Run> Survey(IReadOnlyList<Scenario> scenarios)
+    private List<QuizRun> Survey(IReadOnlyList<Scenario> scenarios)
     {
-        List<Run> failed = [];
+        List<QuizRun> failed = [];
         for (int trial = 0; trial < scenarios.Count || (trial < RunsMax && _runs.Sum(run => run.Trace.Count) < SurveyEventsMax); trial++)
         {
             var scenario = scenarios[trial % scenarios.Count];
             // A scenario that broke a rule of the lab is worth more runs, but an exception or an endless loop would only recur.
             if (failed.Exists(run => run.Scenario == scenario && !run.BreaksRule)) continue;
-            var run = _runner.Draw(_runner.Code.Job, scenario, (ulong)_random.NextInt64(), keepTrace: true);
+            var run = _runner.RunNewTrial(_runner.Code.Job, scenario, (ulong)_random.NextInt64(), keepTrace: true);
             if (run.HasWholeTrace) _runs.Add(run);
             if (run.Result.Verdict == Verdict.Failed && !failed.Exists(known => known.Scenario == scenario)) failed.Add(run);
         }
@@ -88,7 +89,7 @@ internal sealed class Quiz
     // Makes at most one question of each of two kinds: "which change was made?" (change) and "which fault must be removed for the run to
     // pass?" (fault). The fault question states its change, which would answer the change question, so they need different bugs. Planted
     // bugs are sought only in the "passed" scenarios, which the student's code did not fail in the survey.
-    private List<Question> AskAboutBugs(IReadOnlyList<Scenario> chosen, IReadOnlyList<Scenario> passed, List<Run> failed)
+    private List<Question> AskAboutBugs(IReadOnlyList<Scenario> chosen, IReadOnlyList<Scenario> passed, List<QuizRun> failed)
     {
         var search = new BugSearch(_runner, passed, _random);
         var filter = new BugFilter(_runner, chosen, _random);

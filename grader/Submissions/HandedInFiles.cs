@@ -99,7 +99,7 @@ internal sealed class HandedInFiles : IDisposable
     /// <summary>Lists the files in one of the <see cref="Archives"/>. The result is cached and belongs to this object, so the caller must
     /// not dispose it.</summary>
     /// <inheritdoc cref="Open(string, CancellationToken)"/>
-    public HandedInFiles Inside(SourceEntry archive)
+    public HandedInFiles OpenNested(SourceEntry archive)
     {
         _openedInnerArchives.TryAdd(archive.Path, new Lazy<HandedInFiles>(() => Open(archive, _sandbox)));
         return _openedInnerArchives[archive.Path].Value;
@@ -164,7 +164,7 @@ internal sealed class HandedInFiles : IDisposable
     // Linux allows names that are not UTF-8. .NET replaces their invalid bytes with U+FFFD, and then can't find the file under that name.
     // Without this check, such a file or folder would seem to be empty, and the student would get a misleading compile error.
     private static bool HasUndecodableName(ref FileSystemEntry entry) =>
-        entry.FileName.Contains(Encodings.Invalid) && !Path.Exists(entry.ToFullPath());
+        entry.FileName.Contains(Encodings.ReplacementChar) && !Path.Exists(entry.ToFullPath());
 
     private static InputException NameError(string path) => new($"{path} can't be read, because its name is not UTF-8; rename it");
 }

@@ -15,13 +15,13 @@ internal static class ModelChoice
     /// <param name="withReference">The labs that the user has named with <c>--with-reference</c>. A reference solution takes precedence
     /// over a default model, but conflicts with a model in <paramref name="given"/>.</param>
     /// <exception cref="InputException">The lab has no such model, or both options name the same lab.</exception>
-    public static IReadOnlyList<string> Of(Lab lab, IReadOnlyList<string>? given, IReadOnlyList<string> withReference)
+    public static IReadOnlyList<string> Choose(Lab lab, IReadOnlyList<string>? given, IReadOnlyList<string> withReference)
     {
         foreach (string name in given?.Except(lab.Models) ?? [])
         {
             throw new InputException(lab.Models.Count == 0
                 ? $"{lab.Name} has no model of another lab; remove --with-model {name}"
-                : $"{lab.Name} has no model of '{name}'; {Nearest.Hint(name, lab.Models)}");
+                : $"{lab.Name} has no model of '{name}'; {DidYouMean.Hint(name, lab.Models)}");
         }
 
         return given?.Intersect(withReference).FirstOrDefault() is { } twice

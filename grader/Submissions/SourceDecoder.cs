@@ -22,7 +22,8 @@ internal static class SourceDecoder
         // The file is not valid in its encoding. Its bytes may then decode by chance to one of the other characters that C# treats as a
         // line break, which would end a comment early.
         if (decoded.InvalidLine is not null)
-            text = text.Replace('\u0085', Encodings.Invalid).Replace('\u2028', Encodings.Invalid).Replace('\u2029', Encodings.Invalid);
+            text = text.Replace('\u0085', Encodings.ReplacementChar).Replace('\u2028', Encodings.ReplacementChar)
+                .Replace('\u2029', Encodings.ReplacementChar);
         return SourceText.From(text, decoded.HasMark ? decoded.Encoding : new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
     }
 
@@ -47,5 +48,5 @@ internal static class SourceDecoder
         tree.GetRoot().DescendantTokens().Any(token => HasLostCharacter(token.Text));
 
     // NUL counts, too, because UTF-16 without a byte order mark is decoded as UTF-8, which yields many NUL characters.
-    private static bool HasLostCharacter(string text) => text.AsSpan().ContainsAny(Encodings.Invalid, '\0');
+    private static bool HasLostCharacter(string text) => text.AsSpan().ContainsAny(Encodings.ReplacementChar, '\0');
 }

@@ -43,11 +43,11 @@ internal sealed partial class SourcePaths(SubmissionChoice choice, string? root)
         string fullPath = Path.GetFullPath(path, catalog.Root);
         string relative = Relative(fullPath);
         // A path through a symbolic link can appear to leave the working directory although its target doesn't. Try resolving the links.
-        string withoutLinks = StepsUp(relative) > 0 ? Relative(RealPath.Like(catalog.Here, fullPath)) : relative;
+        string withoutLinks = StepsUp(relative) > 0 ? Relative(RealPath.ResolveLike(catalog.WorkingFolder, fullPath)) : relative;
         if (StepsUp(withoutLinks) < StepsUp(relative)) relative = withoutLinks;
         return StepsUp(relative) > 1 ? fullPath.Replace(Path.DirectorySeparatorChar, '/') : relative;
 
-        string Relative(string file) => Path.GetRelativePath(catalog.Here, file).Replace(Path.DirectorySeparatorChar, '/');
+        string Relative(string file) => Path.GetRelativePath(catalog.WorkingFolder, file).Replace(Path.DirectorySeparatorChar, '/');
         static int StepsUp(string relativePath) => relativePath.Split('/').Count(name => name == "..");
     }
 

@@ -18,16 +18,16 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
     /// <summary>Sources that were already read, such as one particular upload of a student, and that are compiled instead of those in
     /// <see cref="Folder"/>; null to read the folder.</summary>
     /// <remarks><see cref="Read"/> and <see cref="ReadBelow"/> ignore this property, so the caller must check it first.</remarks>
-    public ReadSubmission? Recorded { get; init; }
+    public SourcesToCompile? Recorded { get; init; }
 
     /// <summary>The submission's folder or archive.</summary>
     public string Folder => Given?.Full ?? Catalog.DefaultSubmission;
 
     /// <summary>The name of the folder, or of the archive without its extension.</summary>
-    public string Name => Archive.NameOf(Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(Folder))));
+    public string Name => Archive.WithoutExtension(Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(Folder))));
 
-    /// <inheritdoc cref="ModelChoice.Of"/>
-    public IReadOnlyList<string> ModelsOf(Lab lab) => ModelChoice.Of(lab, WithModel, WithReference);
+    /// <inheritdoc cref="ModelChoice.Choose"/>
+    public IReadOnlyList<string> ModelsOf(Lab lab) => ModelChoice.Choose(lab, WithModel, WithReference);
 
     /// <summary>Whether this is the user's own work: no other submission was named, and no reference solution is used. Models are
     /// allowed.</summary>
@@ -45,7 +45,7 @@ internal sealed record SubmissionChoice(LabCatalog Catalog, UserPath? Given, IRe
         {
             throw new InputException(lab.BuildsOn.Count == 0
                 ? $"{lab.Name} builds on no other lab; remove --with-reference {name}"
-                : $"{lab.Name} does not build on '{name}'; {Nearest.Hint(name, lab.BuildsOn)}");
+                : $"{lab.Name} does not build on '{name}'; {DidYouMean.Hint(name, lab.BuildsOn)}");
         }
 
         // Called only for its checks.

@@ -114,7 +114,7 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
         HandedInFiles files;
         try
         {
-            files = outer.Inside(archive);
+            files = outer.OpenNested(archive);
         }
         catch (InputException error)
         {
@@ -152,7 +152,7 @@ internal sealed class SubmissionLocator(LabCatalog catalog, Lab lab, IReadOnlyLi
     private LocatedSources DescribeOtherFiles(HandedInFiles files, Scope scope) => new(lab.Name)
     {
         FoldersOfOtherFiles = [.. files.Sources.Select(file => scope.ArchivePath + Path.GetDirectoryName(file.Path)?.Replace('\\', '/'))],
-        UnreadReasons = [.. files.All.Select(OtherForms.Describe).OfType<string>().Select(reason => scope.ArchivePath + reason)],
+        UnreadReasons = [.. files.All.Select(UnsupportedFormats.Describe).OfType<string>().Select(reason => scope.ArchivePath + reason)],
     };
 
     private static IEnumerable<string> DescribeLinks(HandedInFiles files, Scope scope) =>

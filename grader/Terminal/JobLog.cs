@@ -15,7 +15,7 @@ internal static class JobLog
     public static void Annotate(CommandContext context, StudentReport report, string? root)
     {
         if (!IsOn(context)) return;
-        Annotations.Write(WindowWriter.Beneath(context.Output), report, root is null ? null : RelativeToRepository(context, root));
+        Annotations.Write(WindowWriter.InnerWriterOf(context.Output), report, root is null ? null : RelativeToRepository(context, root));
     }
 
     // GitHub expects paths relative to the repository's root. A job can check the repository out anywhere, so look for .git first, and only

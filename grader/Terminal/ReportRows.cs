@@ -18,7 +18,7 @@ internal static class ReportRows
 
     public static void Print(this IAnsiConsole console, IEnumerable<ReportLine> lines)
     {
-        foreach (string row in console.Rows(lines)) console.PrintFitted(row);
+        foreach (string row in console.Rows(lines)) console.PrintWrapped(row);
     }
 
     private static List<string> Wrap(IAnsiConsole console, ReportLine line)
@@ -29,7 +29,7 @@ internal static class ReportRows
         // A command or a link must stay one line, so the terminal wraps it, possibly in the middle of a word. Fit avoids that by padding
         // with spaces. But the report is sized to fit on one screen, so use the padded form only if it takes no extra row.
         string plain = line.ToString();
-        string fitted = console.Fit(plain);
+        string fitted = console.Wrap(plain);
         bool needsAnotherRow = (fitted.Length - 1) / width > (plain.Length - 1) / width;
         return [needsAnotherRow ? plain : fitted];
     }

@@ -27,19 +27,21 @@ internal static class Screen
             Interactive = isTerminal ? InteractionSupport.Detect : InteractionSupport.No,
             // Spectre's default enrichers would override these settings when they detect a CI service.
             Enrichment = new ProfileEnrichment { UseDefaultEnrichers = false },
-            Out = new AnsiConsoleOutput(WindowWriter.Beneath(context.Output)),
+            Out = new AnsiConsoleOutput(WindowWriter.InnerWriterOf(context.Output)),
         });
         if (!isTerminal) console.Profile.Width = RedirectedWidth;
         return console;
     }
 
     /// <summary>Prints a line, word-wrapped if the output is a terminal.</summary>
-    public static void Print(this IAnsiConsole console, string line) => console.PrintFitted(console.Fit(line));
+    public static void Print(this IAnsiConsole console, string line) => console.PrintWrapped(console.Wrap(line));
 
     /// <summary>Prints text unchanged, because it has already been wrapped.</summary>
-    public static void PrintFitted(this IAnsiConsole console, string rows) => console.Profile.Out.Writer.WriteLine(rows);
+    public static void PrintWrapped(this IAnsiConsole console, string rows) => console.Profile.Out.Writer.WriteLine(rows);
 
-    /// <summary>Prints lines unchanged above the progress bar of a running <see cref="Watch"/>. Any thread may call this.</summary>
+    /// <summary>
+    /// Prints lines unchanged above the progress bar of a running <see cref="RunWithProgress"/>. Any thread may call this.
+    /// </summary>
     public static void PrintAboveBar(this IAnsiConsole console, IEnumerable<string> lines)
     {
         string newLine = console.Profile.Out.Writer.NewLine;
@@ -47,17 +49,17 @@ internal static class Screen
         // While a bar is shown, the text must go through Spectre, or Spectre won't redraw the bar below it. Passing the text off as a
         // control code is the only way to keep Spectre from wrapping it.
         if (console.Profile.Capabilities is { Interactive: true, Ansi: true }) console.Write(new ControlCode(EraseBelow + text + newLine));
-        else console.PrintFitted(text);
+        else console.PrintWrapped(text);
     }
 
     /// <summary>Breaks a line between its words if the output is a terminal.</summary>
-    public static string Fit(this IAnsiConsole console, string line) =>
-        console.Profile.Out.IsTerminal ? WindowLine.Fit(line, console.Profile.Width) : line;
+    public static string Wrap(this IAnsiConsole console, string line) =>
+        console.Profile.Out.IsTerminal ? WindowLine.Wrap(line, console.Profile.Width) : line;
 
     /// <summary>Runs work of unknown duration, and shows a spinner meanwhile if the output is a terminal.</summary>
     /// <param name="first">The initial text beside the spinner.</param>
     /// <param name="run">The work, which gets a function that changes the text.</param>
-    public static T Spin<T>(this IAnsiConsole console, string first, Func<Action<string>, T> run) =>
+    public static T RunWithSpinner<T>(this IAnsiConsole console, string first, Func<Action<string>, T> run) =>
         console.Profile.Capabilities.Interactive
             ? console.Status().Start(first, context => run(text => context.Status = text))
             : run(_ => { });
@@ -67,7 +69,7 @@ internal static class Screen
     /// <param name="first">The initial label of the bar.</param>
     /// <param name="steps">The number of steps that fill the bar.</param>
     /// <param name="run">The work, which gets the bar, or null if there is none.</param>
-    public static void Watch(this IAnsiConsole console, bool isQuiet, string first, int steps, Action<ProgressTask?> run)
+    public static void RunWithProgress(this IAnsiConsole console, bool isQuiet, string first, int steps, Action<ProgressTask?> run)
     {
         if (isQuiet || !console.Profile.Capabilities.Interactive)
         {

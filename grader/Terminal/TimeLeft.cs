@@ -19,7 +19,7 @@ internal sealed class TimeLeft(int count, int kept)
     /// <summary>Notes that one of the remaining submissions is finished.</summary>
     /// <param name="isQuick">Whether it took no time, because it already had a result or could not run.</param>
     /// <returns>A progress message to print; null if the last message is too recent, or there is nothing to estimate.</returns>
-    public string? Finished(bool isQuick)
+    public string? RecordFinished(bool isQuick)
     {
         if (isQuick) _skipped++;
         else _graded++;

@@ -23,7 +23,7 @@ internal static partial class WindowLine
 
     /// <summary>Wraps each line of a text. A word that is wider than the window stays whole, and a width of 0 or less disables
     /// wrapping.</summary>
-    public static string Fit(string text, int width)
+    public static string Wrap(string text, int width)
     {
         if (text.Length <= width || width <= 0) return text;
         return string.Join(Environment.NewLine, text.Split(["\r\n", "\n"], StringSplitOptions.None).SelectMany(line => Rows(line, width)));

@@ -15,10 +15,10 @@ internal sealed class WindowWriter(TextWriter terminal, Func<int> width) : TextW
 
     /// <summary>Returns the underlying writer, for output that must not be wrapped. Any other kind of writer is returned as it
     /// is.</summary>
-    public static TextWriter Beneath(TextWriter writer) => writer is WindowWriter window ? window.Terminal : writer;
+    public static TextWriter InnerWriterOf(TextWriter writer) => writer is WindowWriter window ? window.Terminal : writer;
 
     /// <inheritdoc/>
-    public override void WriteLine(string? value) => terminal.WriteLine(WindowLine.Fit(value ?? "", width()));
+    public override void WriteLine(string? value) => terminal.WriteLine(WindowLine.Wrap(value ?? "", width()));
 
     /// <inheritdoc/>
     public override void Write(char value) => terminal.Write(value);

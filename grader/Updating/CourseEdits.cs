@@ -23,14 +23,14 @@ internal sealed class CourseEdits(LabCatalog catalog)
         : null;
 
     /// <summary>Returns all warning lines to print with the grade of a lab; none if there is nothing to warn about.</summary>
-    public IEnumerable<string> Lines(string lab) =>
-        Interruption is { } interruption ? [interruption, .. FileLines([lab])] : FileLines([lab]);
+    public IEnumerable<string> Warnings(string lab) =>
+        Interruption is { } interruption ? [interruption, .. EditWarnings([lab])] : EditWarnings([lab]);
 
     /// <summary>Returns the warning lines about course files that were edited, removed or added, in the given labs or in the folders that
     /// these labs depend on. There are none in an instructor's repository, where such edits are normal.</summary>
-    public IEnumerable<string> FileLines(IEnumerable<string> labs)
+    public IEnumerable<string> EditWarnings(IEnumerable<string> labs)
     {
-        if (_state is null || catalog.IsInstructors || FindEdits(_state, labs) is not [_, ..] edits) yield break;
+        if (_state is null || catalog.HasSolutions || FindEdits(_state, labs) is not [_, ..] edits) yield break;
         yield return "These files of the course differ from the handout. Your instructor uses the originals, and may get a different result:";
         foreach (var (path, how) in edits.Take(FilesMax)) yield return $"  {how,-7}  {PlainText.Line(SourcePaths.FromHere(catalog, path))}";
         if (edits.Count > FilesMax) yield return $"  and {edits.Count - FilesMax:N0} more";

@@ -10,7 +10,7 @@ internal static class Disclosures
     /// <summary>Describes what the given files disclose, in distinct phrases such as "the hints of raft".</summary>
     /// <param name="paths">Paths relative to the repository's root, with forward slashes.</param>
     /// <param name="read">Returns the content of a file. It is called only for Markdown pages.</param>
-    public static IEnumerable<string> In(IEnumerable<string> paths, Func<string, byte[]> read) =>
+    public static IEnumerable<string> FindIn(IEnumerable<string> paths, Func<string, byte[]> read) =>
         paths.Select(path => DisclosureIn(path, read)).OfType<string>().Distinct();
 
     private static string? DisclosureIn(string path, Func<string, byte[]> read)

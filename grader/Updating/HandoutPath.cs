@@ -19,7 +19,7 @@ internal static partial class HandoutPath
     public static StringComparer Comparer => StringComparer.OrdinalIgnoreCase;
 
     /// <summary>Describes the first invalid path, or conflict between two paths. Returns null if all the files can be written.</summary>
-    public static string? Fault(IEnumerable<string> paths)
+    public static string? FindError(IEnumerable<string> paths)
     {
         var files = new HashSet<string>(Comparer);
         foreach (string path in paths)

@@ -68,8 +68,8 @@ internal static partial class HandoutSource
 
     private static NewHandout FromArchive(string path, string name, CancellationToken cancel)
     {
-        using var archive = InputException.OnFileError($"{name} can't be read", () => Open(path));
-        if (archive.NameOutside is { } outside)
+        using var archive = InputException.WrapFileErrors($"{name} can't be read", () => Open(path));
+        if (archive.FirstUnsafeName is { } outside)
             throw new InputException($"{name} has the path '{PlainText.Line(outside)}', which leads outside the repository; get another copy of the handout");
         var files = archive.Files.ToLookup(file => file.Path, StringComparer.Ordinal);
         // The handout may be in a subfolder, as in GitHub's downloads, so its root is the folder of the least deeply nested manifest. If

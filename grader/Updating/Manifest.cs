@@ -53,7 +53,7 @@ internal sealed record Manifest(int Number, string Id, string Framework, Release
     /// <inheritdoc cref="FilesFor"/>
     public static Manifest Of(IReadOnlyList<SourceFile> files)
     {
-        if (HandoutPath.Fault(files.Select(file => file.Path).Append(AnnouncementPath)) is { } fault)
+        if (HandoutPath.FindError(files.Select(file => file.Path).Append(AnnouncementPath)) is { } fault)
             throw new InputException($"the handout can't be written: {fault}; rename the file");
         var notes = files.FirstOrDefault(file => file.Path == ReleaseNotes.FilePath) is { } found
             ? ReleaseNotes.Parse(TextDecoder.Decode(found.Content).RequireIntact(found.Path))

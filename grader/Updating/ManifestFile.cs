@@ -80,7 +80,7 @@ internal static class ManifestFile
             notes[Number(note, "release")] = Text(note, "text");
         ManifestEntry[] files = [.. Member(root, "files", JsonValueKind.Array).EnumerateArray().Select(ReadEntry)];
         if (files.Length == 0) throw new FormatException("it lists no files");
-        if (HandoutPath.Fault(files.Select(file => file.Path)) is { } fault) throw new FormatException(fault);
+        if (HandoutPath.FindError(files.Select(file => file.Path)) is { } fault) throw new FormatException(fault);
         string id = Text(root, "id");
         // The id becomes part of file names, so it must not contain anything but hex digits.
         if (!IsHex(id)) throw new FormatException("its id is not a hash");

@@ -22,7 +22,7 @@ internal static class UpdateChecks
         if (!force && (OtherCourse(plan) ?? OlderRelease(plan.From, plan.To.Manifest) ?? MissingLab(plan)) is { } doubt)
             throw new InputException($"{doubt}; {Anyway}");
         // One obstacle, such as a linked folder, can block many files. Report it only once.
-        string[] obstacles = [.. plan.With(Outcome.Blocked).DistinctBy(change => change.Local!.Path).Select(DescribeObstacle)];
+        string[] obstacles = [.. plan.ChangesWith(Outcome.Blocked).DistinctBy(change => change.Local!.Path).Select(DescribeObstacle)];
         if (obstacles.Length > 0)
             throw new InputException(string.Join("\n  ", obstacles.Take(ObstaclesShownMax).Prepend("the update can't begin:")));
     }

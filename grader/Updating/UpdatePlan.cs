@@ -35,7 +35,7 @@ internal sealed record UpdatePlan(
         && From.Pending.Count == 0
         && Changes.All(change => change.Outcome == Outcome.KeptEdited);
 
-    public IEnumerable<FileChange> With(Outcome outcome) => Changes.Where(change => change.Outcome == outcome);
+    public IEnumerable<FileChange> ChangesWith(Outcome outcome) => Changes.Where(change => change.Outcome == outcome);
 }
 
 /// <summary>A file that an update changes, or has to tell the student about.</summary>

@@ -76,7 +76,8 @@ internal sealed class UpdatePlanner
             [.. _to.Labs.Where(lab => !IsPresent(lab))],
             [.. KnownLabs.Where(IsPresent).Except(_to.Labs, HandoutPath.Comparer)],
             _begunLabs,
-            [.. Disclosures.In(handout.Contents.Keys, path => handout.Contents[path]).Except(Disclosures.In(_oldFiles.Keys, OldContent))]);
+            [.. Disclosures.FindIn(handout.Contents.Keys, path => handout.Contents[path])
+                .Except(Disclosures.FindIn(_oldFiles.Keys, OldContent))]);
 
         // Recovers a page as it was handed out, to see whether it already had hints. The manifest has only the page's hash, so take the
         // content from the new handout or from the disk, whichever matches. If neither does, treat the page as empty.

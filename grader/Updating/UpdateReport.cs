@@ -26,7 +26,7 @@ internal sealed class UpdateReport
 
     /// <summary>Returns the report. Its wording must be true both before and after the update, because a dry run prints the same
     /// text.</summary>
-    public static string Of(UpdatePlan plan)
+    public static string Format(UpdatePlan plan)
     {
         var report = new UpdateReport(plan);
         report.AddHeading();

@@ -105,7 +105,7 @@ internal sealed class UpdateWriter(UpdatePlan plan, string report)
     };
 
     private bool IsInTheWayOfAdded(string path) =>
-        plan.With(Outcome.Added).Any(added => IsInside(added.Path, path) || IsInside(path, added.Path));
+        plan.ChangesWith(Outcome.Added).Any(added => IsInside(added.Path, path) || IsInside(path, added.Path));
 
     private static bool IsInside(string path, string folder) => path.StartsWith(folder + "/", StringComparison.OrdinalIgnoreCase);
 

@@ -20,7 +20,7 @@ internal static class ImplicitUse
     };
 
     /// <summary>Whether a member must count as used as soon as its containing type is used.</summary>
-    public static bool IsPossible(MemberDeclarationSyntax member)
+    public static bool MayBeUsedWithType(MemberDeclarationSyntax member)
     {
         var modifiers = member.Modifiers;
         if (modifiers.Any(token => token.Kind() is SyntaxKind.OverrideKeyword or SyntaxKind.VirtualKeyword or SyntaxKind.AbstractKeyword))
@@ -41,7 +41,7 @@ internal static class ImplicitUse
 
     /// <summary>Whether a method is an extension that the compiler may call, such as <c>Deconstruct</c>, although not even its class is
     /// named.</summary>
-    public static bool IsPossibleEverywhere(MethodDeclarationSyntax method)
+    public static bool IsImplicitExtension(MethodDeclarationSyntax method)
     {
         bool hasReceiver = method.ParameterList.Parameters.Any(parameter => parameter.Modifiers.Any(SyntaxKind.ThisKeyword));
         bool isInExtensionBlock = method.Parent is TypeDeclarationSyntax { Keyword.Text: "extension" };

@@ -35,7 +35,7 @@ internal sealed class MyTestsCode
         var plainTests = attributes[AttributeKind.OfNUnit].Except(attributes[AttributeKind.Scenario])
             .OfType<MethodDeclarationSyntax>().ToList();
         // These methods can run without anything naming them or their class, so they count as used by the scenarios.
-        var alwaysUsed = nodes.OfType<MethodDeclarationSyntax>().Where(ImplicitUse.IsPossibleEverywhere)
+        var alwaysUsed = nodes.OfType<MethodDeclarationSyntax>().Where(ImplicitUse.IsImplicitExtension)
             .Concat(attributes[AttributeKind.ModuleInitializer]);
         HasPlainTests = plainTests.Count > 0;
         // Where the student and the lab have a type of the same name, a scenario means the lab's. So resolve its names without the
@@ -64,7 +64,7 @@ internal sealed class MyTestsCode
     public bool HasPlainTests { get; }
 
     /// <summary>Whether a compilation is that of a <c>my-tests</c> project.</summary>
-    public static bool IsIn(Compilation compilation) =>
+    public static bool IsMyTestsProject(Compilation compilation) =>
         compilation.AssemblyName?.EndsWith(AssemblySuffix, StringComparison.Ordinal) == true;
 
     /// <summary>Whether a syntax node is part of the simulated code.</summary>

@@ -22,7 +22,7 @@ internal sealed class MyTestsGenerator : IIncrementalGenerator
         context.RegisterSourceOutput(texts.Combine(context.CompilationProvider).Combine(context.ParseOptionsProvider), (output, inputs) =>
         {
             var ((sources, given), options) = inputs;
-            if (!sources.IsEmpty && MyTestsCode.IsIn(given))
+            if (!sources.IsEmpty && MyTestsCode.IsMyTestsProject(given))
                 Generate(output, new MyTestsFiles(given, sources, options, output.CancellationToken));
         });
     }
@@ -48,5 +48,5 @@ internal sealed class MyTestsGenerator : IIncrementalGenerator
     private static IEnumerable<Diagnostic> ErrorsInGivenFiles(MyTestsFiles files, MyTestsCode code, MyTestsNames names) =>
         files.Given.SyntaxTrees.SelectMany(names.QualifiedIn)
             .Where(name => code.IsSimulated(name.Syntax))
-            .Select(name => name.Report(Rules.ShadowedBesideGenerator, name.Syntax.GetLocation()));
+            .Select(name => name.CreateDiagnostic(Rules.ShadowedBesideGenerator, name.Syntax.GetLocation()));
 }

@@ -17,7 +17,7 @@ internal sealed class PlainTestSuppressor : DiagnosticSuppressor
 
     public override void ReportSuppressions(SuppressionAnalysisContext context)
     {
-        if (!MyTestsCode.IsIn(context.Compilation))
+        if (!MyTestsCode.IsMyTestsProject(context.Compilation))
             return;
         var code = new MyTestsCode(context.Compilation, context.CancellationToken);
         foreach (var violation in context.ReportedDiagnostics)

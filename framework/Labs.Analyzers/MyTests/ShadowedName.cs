@@ -18,12 +18,12 @@ internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, IS
     public string Text => syntax.Identifier.ValueText;
 
     /// <summary>Finds all shadowed names, in scenarios and in plain NUnit tests alike.</summary>
-    public static IEnumerable<ShadowedName> In(MyTestsCode code, CancellationToken cancel)
+    public static IEnumerable<ShadowedName> FindIn(MyTestsCode code, CancellationToken cancel)
     {
         if (code.Submission is not { } submission)
             return [];
         // Only a name that the submission declares can shadow anything, so no other name needs to be resolved.
-        var extensions = new DeclaredTypes().In(submission).SelectMany(type => type.GetMembers().OfType<IMethodSymbol>())
+        var extensions = new DeclaredTypes().ListIn(submission).SelectMany(type => type.GetMembers().OfType<IMethodSymbol>())
             .Where(method => method.IsExtensionMethod).Select(method => method.Name);
         var submissionNames =
             new HashSet<string>([.. submission.TypeNames, .. submission.NamespaceNames, .. extensions], StringComparer.Ordinal);
@@ -63,7 +63,7 @@ internal sealed class ShadowedName(SimpleNameSyntax syntax, ISymbol shadowed, IS
 
     /// <summary>Creates a diagnostic whose message gets the name as {0}, the shadowed symbol as {1}, and the student's symbol as
     /// {2}.</summary>
-    public Diagnostic Report(DiagnosticDescriptor rule, Location place) =>
+    public Diagnostic CreateDiagnostic(DiagnosticDescriptor rule, Location place) =>
         Diagnostic.Create(rule, place, Text, NameOf(shadowed), NameOf(shadowing));
 
     // Accepts only what Qualify can rewrite: an unqualified type name, or an extension method that is called as receiver.Method(...).

@@ -19,16 +19,16 @@ internal sealed class ShadowedNameAnalyzer : DiagnosticAnalyzer
         context.EnableConcurrentExecution();
         context.RegisterCompilationStartAction(start =>
         {
-            if (MyTestsCode.IsIn(start.Compilation))
-                WholeProgram.Register(start, Check);
+            if (MyTestsCode.IsMyTestsProject(start.Compilation))
+                WholeProgramCheck.Register(start, Check);
         });
     }
 
     private static IEnumerable<Diagnostic> Check(Compilation compilation, CancellationToken cancel)
     {
         var code = new MyTestsCode(compilation, cancel);
-        return ShadowedName.In(code, cancel)
+        return ShadowedName.FindIn(code, cancel)
             .Where(name => !code.IsOnlyForPlainTests(name.Syntax))
-            .Select(name => name.Report(Rules.ShadowedInEditor, name.Syntax.GetLocation()));
+            .Select(name => name.CreateDiagnostic(Rules.ShadowedInEditor, name.Syntax.GetLocation()));
     }
 }

@@ -83,7 +83,7 @@ internal sealed class UsedCode
 
     private void VisitType(TypeDeclarationSyntax declaration, SemanticModel model)
     {
-        foreach (var member in declaration.Members.Where(ImplicitUse.IsPossible))
+        foreach (var member in declaration.Members.Where(ImplicitUse.MayBeUsedWithType))
             Add(member);
         if (model.GetDeclaredSymbol(declaration, _cancel) is not { } type)
             return;

@@ -10,7 +10,7 @@ namespace Labs.Checking.Models;
 /// guided by its declared type: an array and a list that are both declared as <c>IReadOnlyList&lt;int&gt;</c> give <c>[1, 2]</c>. The
 /// model's author can override this for a type with <c>CompareBy</c>. That takes a function from a value to its content, and not a
 /// comparer, because the search needs a hash of each state, and messages and history files need its text.</para>
-/// <para>In two cases, <see cref="ActualContentText"/> takes over, and goes by run-time types. The first is a result whose declared type
+/// <para>In two cases, <see cref="RuntimeContentText"/> takes over, and goes by run-time types. The first is a result whose declared type
 /// has an <i>opaque</i> part: a type that doesn't reveal its content, such as <c>StringBuilder</c>. The second is any value that turns out
 /// to hold a delegate or a cycle. The fallback skips the fields of collections, which may avoid the delegate or cycle, and otherwise
 /// throws. It also ignores <c>CompareBy</c>, so the author gets a warning in both cases.</para>
@@ -24,7 +24,7 @@ internal sealed class ContentEquality
     private readonly ConcurrentDictionary<Type, Type?> _opaqueParts = new();
 
     /// <summary>The author's <c>CompareBy</c> overrides: for each type, the function that returns the content to compare instead.</summary>
-    public Dictionary<Type, ContentMember> Stated { get; } = [];
+    public Dictionary<Type, ContentMember> Overrides { get; } = [];
 
     /// <summary>The declared type of the last value in which <see cref="ContentText"/> met a delegate or a cycle, kept for
     /// <see cref="Warnings"/>; null if it has met none.</summary>
@@ -44,7 +44,7 @@ internal sealed class ContentEquality
     /// check only takes longer.</remarks>
     /// <exception cref="InvalidOperationException">The value holds a delegate or a cycle that the fallback can't avoid.</exception>
     public string TextOfResult(object? value, Type declared) =>
-        OpaquePartOf(declared) is null ? TextOf(value, declared) : ActualContentText.Of(value, declared);
+        OpaquePartOf(declared) is null ? TextOf(value, declared) : RuntimeContentText.Of(value, declared);
 
     /// <summary>Tells the model's author which results and values need the fallback, and how to avoid that.</summary>
     public IEnumerable<string> Warnings(IEnumerable<(string Name, Type Result)> operations)
@@ -73,7 +73,7 @@ internal sealed class ContentEquality
         seen.Add(type);
         var shape = ContentShape.Of(type);
         // With an override, only the type that its function returns matters. If that is the same type again, inspect it as usual.
-        if (Stated.TryGetValue(shape.Type, out var content) && content.Type != shape.Type) return FindOpaque(content.Type, seen);
+        if (Overrides.TryGetValue(shape.Type, out var content) && content.Type != shape.Type) return FindOpaque(content.Type, seen);
         if (IsOpaque(type, shape)) return type;
         var opaque = PartsOf(shape).Select(part => FindOpaque(part, seen)).FirstOrDefault(part => part is not null);
 

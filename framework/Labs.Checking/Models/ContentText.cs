@@ -62,10 +62,10 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         _hasMetDelegateOrCycle = false;
         WriteValue(value, declared, depth: 0);
         if (!_hasMetDelegateOrCycle) return;
-        // The delegate or cycle may be only in a field of a collection, whose items can still be compared. ActualContentText skips such
+        // The delegate or cycle may be only in a field of a collection, whose items can still be compared. RuntimeContentText skips such
         // fields, and throws if that doesn't help. The type is recorded so that the model's author gets a warning.
         text.Length = start;
-        new ActualContentText(text, writeString).Write(value, declared);
+        new RuntimeContentText(text, writeString).Write(value, declared);
         equality.TypeWithDelegateOrCycle = declared;
     }
 
@@ -83,8 +83,8 @@ internal sealed class ContentText(ContentEquality equality, StringBuilder text, 
         // CaseOf switches to the shape of the value's subclass, where subclasses count. But a CompareBy function (in Stated) for the
         // declared type takes precedence over a function for the subclass.
         var declaredShape = ContentShape.Of(declared);
-        var shape = equality.Stated.ContainsKey(declaredShape.Type) ? declaredShape : declaredShape.CaseOf(value);
-        if (equality.Stated.TryGetValue(shape.Type, out var stated)) WriteWithCompareBy(stated, shape, value, depth + 1);
+        var shape = equality.Overrides.ContainsKey(declaredShape.Type) ? declaredShape : declaredShape.CaseOf(value);
+        if (equality.Overrides.TryGetValue(shape.Type, out var stated)) WriteWithCompareBy(stated, shape, value, depth + 1);
         else WriteWithShape(shape, value, depth + 1);
     }
 

@@ -5,7 +5,7 @@ namespace Labs.Checking.Models;
 /// <summary>Adapts a <see cref="Model{TState}"/>, which a lab's author has defined, to the linearizability search.</summary>
 /// <remarks>The search knows only numbered states, while such a model has arbitrary objects as states and a function for each operation.
 /// This class splits a history into independent groups, compiles a <see cref="ModelAutomaton"/> for each group, and words the explanation
-/// of a violation. Every operation must have an <see cref="Operation.Meaning"/>, which holds its keys and its function.</remarks>
+/// of a violation. Every operation must have an <see cref="Operation.ModelCall"/>, which holds its keys and its function.</remarks>
 internal sealed class CustomSearchModel(object? initial, Type stateType) : ISearchModel
 {
     private const int AlternativesShownMax = 3;
@@ -16,7 +16,7 @@ internal sealed class CustomSearchModel(object? initial, Type stateType) : ISear
     public ContentEquality Equality { get; } = new();
 
     /// <summary>Creates a hasher for the model's states. It is not thread-safe, so each thread needs its own.</summary>
-    public Fingerprints NewFingerprints() => new(Equality, stateType);
+    public StateHasher CreateStateHasher() => new(Equality, stateType);
 
     /// <summary>Splits a history into groups of operations that share no key, and so can be checked separately.</summary>
     /// <remarks>For example, a transfer from "a" to "b" puts all operations on these two keys into one group. An operation that declares no
@@ -24,9 +24,9 @@ internal sealed class CustomSearchModel(object? initial, Type stateType) : ISear
     public IReadOnlyList<IReadOnlyList<Operation>> Split(History history)
     {
         var all = history.Operations;
-        if (all.Any(operation => operation.Meaning!.Keys.Length == 0)) return [all];
+        if (all.Any(operation => operation.ModelCall!.Keys.Length == 0)) return [all];
         var connected = new ConnectedKeys();
-        foreach (string[] keys in all.Select(operation => operation.Meaning!.Keys))
+        foreach (string[] keys in all.Select(operation => operation.ModelCall!.Keys))
         {
             foreach (string key in keys.Skip(1)) connected.Join(keys[0], key);
         }
@@ -48,7 +48,7 @@ internal sealed class CustomSearchModel(object? initial, Type stateType) : ISear
 
         // An operation may have several outcomes, so the same order can end in several of the model's states.
         var states = automaton.StatesOf(finalState).ToList();
-        var results = states.SelectMany(blocked.Meaning!.Outcomes).Select(outcome => outcome.Result).ToList();
+        var results = states.SelectMany(blocked.ModelCall!.Outcomes).Select(outcome => outcome.Result).ToList();
         string expectation = results.Count == 0 ? "the call must wait" : $"the result must be {AnyOf(results, blocked.Value)}";
         var texts = states.Select(state => Equality.TextOf(state, stateType));
         return new Contradiction(blocked.Key, order, $"is {AnyOf(texts, beside: null)}, so {expectation}", blocked, isFirst)
@@ -62,7 +62,7 @@ internal sealed class CustomSearchModel(object? initial, Type stateType) : ISear
     private static string AnyOf(IEnumerable<string> values, string? beside)
     {
         string[] texts = [.. values.Distinct()];
-        var shown = texts.Take(AlternativesShownMax).Select(text => Shortening.Beside(text, beside));
+        var shown = texts.Take(AlternativesShownMax).Select(text => Shortening.KeepingDifference(text, beside));
         return string.Join(" or ", shown) + (texts.Length > AlternativesShownMax ? " or the like" : "");
     }
 

@@ -30,13 +30,13 @@ internal static class SearchCost
     {
         long configurations = 0;
         long lettersAhead = 0;
-        var fingerprints = model.NewFingerprints();
+        var fingerprints = model.CreateStateHasher();
         foreach (var group in model.Split(new History(operations)))
         {
             var impossible = ImpossibleLastOperation(
                 group, finalState => lettersAhead += LettersToEmpty(finalState, group.Count, fingerprints));
             var limit = new SearchLimit(new CheckLimit { StatesMax = statesMax * LargeStateAllowance });
-            using var search = new LinearizationSearch(new Problem(model, [.. group, impossible], limit), limit, statesMax);
+            using var search = new LinearizationSearch(new SearchInput(model, [.. group, impossible], limit), limit, statesMax);
             try
             {
                 search.Run();
@@ -46,7 +46,7 @@ internal static class SearchCost
                 return null;
             }
 
-            configurations = Math.Max(configurations, search.States);
+            configurations = Math.Max(configurations, search.VisitedCount);
         }
 
         return (configurations, lettersAhead);
@@ -57,7 +57,7 @@ internal static class SearchCost
     private static Operation ImpossibleLastOperation(IReadOnlyList<Operation> group, Action<object?> onFinalState)
     {
         long end = group.Max(operation => operation.Return ?? operation.Call) + 1;
-        return group[0] with { Call = end, Return = end, Name = "", Meaning = group[0].Meaning! with { Outcomes = NoOutcomes } };
+        return group[0] with { Call = end, Return = end, Name = "", ModelCall = group[0].ModelCall! with { Outcomes = NoOutcomes } };
 
         IEnumerable<(string, object?)> NoOutcomes(object? state)
         {
@@ -67,11 +67,11 @@ internal static class SearchCost
     }
 
     // Assumes that emptying the state takes as many operations as building it did, and that it has half its size on average meanwhile.
-    private static long LettersToEmpty(object? state, int operationCount, Fingerprints fingerprints)
+    private static long LettersToEmpty(object? state, int operationCount, StateHasher fingerprints)
     {
-        long before = fingerprints.Letters;
-        fingerprints.Of(state);
-        long letters = fingerprints.Letters - before;
+        long before = fingerprints.CharactersHashed;
+        fingerprints.HashState(state);
+        long letters = fingerprints.CharactersHashed - before;
         return Math.Max(0, letters - LettersOfSmallState) * operationCount / 2;
     }
 }

@@ -14,5 +14,5 @@ internal static class Shortening
 
     /// <summary>Shortens a text that a message contrasts with another text, keeping the place where the two first differ.</summary>
     /// <param name="other">The other text. If it is null, this method simply cuts out the middle.</param>
-    public static string Beside(string text, string? other) => TextContrast.Shorten(text, other, InMiddle);
+    public static string KeepingDifference(string text, string? other) => TextContrast.Shorten(text, other, InMiddle);
 }

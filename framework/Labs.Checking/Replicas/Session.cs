@@ -5,9 +5,9 @@ namespace Labs.Checking.Replicas;
 /// <remarks>
 /// <para>A <i>session</i> is the sequence of one client's operations. Each put has a <i>stamp</i> (<see cref="Operation.Version"/>) that
 /// orders the puts of its key, and a get has the stamp of the put whose value it returned.</para>
-/// <para>The vector clock <see cref="Seen"/> says how many operations of each session this client has seen. <see cref="Peak"/>, called on
-/// each of those sessions, translates the count into the highest stamp of a key. The client's next get of the key must not return a lower
-/// stamp.</para>
+/// <para>The vector clock <see cref="Seen"/> says how many operations of each session this client has seen. <see cref="FindHighestStamp"/>,
+/// called on each of those sessions, translates the count into the highest stamp of a key. The client's next get of the key must not return
+/// a lower stamp.</para>
 /// </remarks>
 /// <param name="index">This session's position in every vector clock.</param>
 internal sealed class Session(int index, int sessionCount)
@@ -35,7 +35,7 @@ internal sealed class Session(int index, int sessionCount)
 
     /// <summary>Records that a get returned the value of a put, and merges the put's vector clock, if it is known, into this session's
     /// clock.</summary>
-    public void Learn(Operation get, SessionPut put)
+    public void RecordGet(Operation get, SessionPut put)
     {
         _gets.Add((get, put));
         for (int i = 0; put.Seen is { } seen && i < seen.Length; i++) Seen[i] = Math.Max(Seen[i], seen[i]);
@@ -44,7 +44,7 @@ internal sealed class Session(int index, int sessionCount)
     /// <summary>Finds the operation with the highest stamp for a key among the first <paramref name="count"/> operations of this
     /// session.</summary>
     /// <returns>The operation and its position in the session, starting at 1; <see langword="null"/> if none of them has the key.</returns>
-    public (int Count, Operation Operation)? Peak(string key, int count)
+    public (int Count, Operation Operation)? FindHighestStamp(string key, int count)
     {
         if (!_peaksByKey.TryGetValue(key, out var peaks)) return null;
         int low = 0;
@@ -61,5 +61,5 @@ internal sealed class Session(int index, int sessionCount)
     /// <summary>Finds the get through which this session first saw operation number <paramref name="count"/> of the session with the index
     /// <paramref name="other"/>, and the put that this get returned.</summary>
     /// <remarks>The session must have seen that operation, or this method throws.</remarks>
-    public (Operation Get, SessionPut Put) Source(int other, int count) => _gets.First(get => get.Put.Seen?[other] >= count);
+    public (Operation Get, SessionPut Put) FindFirstSighting(int other, int count) => _gets.First(get => get.Put.Seen?[other] >= count);
 }

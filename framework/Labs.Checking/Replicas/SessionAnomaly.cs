@@ -38,6 +38,6 @@ public sealed record SessionAnomaly(SessionGuarantee Guarantee, string Summary, 
         };
         // An uncertain operation has no known stamp, and stamp 0 means that the key was never put.
         string stamp = operation.IsUncertain || operation.Version == 0 ? "" : $" with stamp {operation.Version}";
-        return $"{client?.Invoke(operation.Client) ?? $"client {operation.Client}"} {action}{stamp}, {OperationText.Span(operation, time)}";
+        return $"{client?.Invoke(operation.Client) ?? $"client {operation.Client}"} {action}{stamp}, {OperationText.DescribeTimes(operation, time)}";
     }
 }

@@ -9,7 +9,7 @@ internal sealed class SessionModel : ServiceModel
 
     public override IReadOnlyList<OperationKind> Kinds { get; } = [OperationKind.Get, OperationKind.Put];
 
-    private protected override string? Misuse(Operation operation) => operation switch
+    private protected override string? DescribeMisuse(Operation operation) => operation switch
     {
         // A client that never learned the outcome has no stamp to report.
         { IsUncertain: true } => null,

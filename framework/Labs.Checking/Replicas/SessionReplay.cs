@@ -112,7 +112,7 @@ internal sealed class SessionReplay
 
         foreach (var operation in step.Operations.Where(operation => !FindsNothing(operation)))
         {
-            if (operation.IsRead) session.Learn(operation, _putsByStamp[(operation.Key, operation.Version)]);
+            if (operation.IsRead) session.RecordGet(operation, _putsByStamp[(operation.Key, operation.Version)]);
             session.Add(operation);
         }
 
@@ -171,7 +171,7 @@ internal sealed class SessionReplay
         SeenOperation? newest = null;
         foreach (var session in _sessions.Values)
         {
-            if (session.Peak(key, reader.Seen[session.Index]) is { } peak
+            if (session.FindHighestStamp(key, reader.Seen[session.Index]) is { } peak
                 && (newest is null || peak.Operation.Version > newest.Value.Operation.Version))
             {
                 newest = new SeenOperation(session, peak.Count, peak.Operation);
@@ -194,7 +194,7 @@ internal sealed class SessionReplay
         }
 
         // The reader's earlier sourceGet showed a put whose clock covered the newer operation.
-        var (sourceGet, put) = reader.Source(session.Index, count);
+        var (sourceGet, put) = reader.FindFirstSighting(session.Index, count);
         Operation[] evidence = [newer, put.Operation, sourceGet, get];
         return !newer.IsRead && newer.Client == put.Operation.Client
             ? new(SessionGuarantee.MonotonicWrites, "a session sees a put, but not an earlier put by the same writer", evidence)

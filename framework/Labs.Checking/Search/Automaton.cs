@@ -6,8 +6,8 @@ namespace Labs.Checking.Search;
 /// <para>States are numbered from 0. States that none of the operations can tell apart may be merged, so that the search visits them only
 /// once. Equivalent operations form a <i>class</i>, such as all gets that returned "a", and a <i>step</i> applies a class to a state. The
 /// search itself evaluates the steps that follow a simple <see cref="StepRule"/>. The others are computed on demand and cached.</para>
-/// <para>A subclass must register all classes with <see cref="Number"/> in its constructor, because the layout of the cache depends on
-/// their count.</para>
+/// <para>A subclass must register all classes with <see cref="RegisterClass"/> in its constructor, because the layout of the cache depends
+/// on their count.</para>
 /// <para>A subclass may also describe <i>demands</i>, which let <see cref="LookAhead"/> prune dead ends early. For example, a get that
 /// returned "a" demands that the value is "a", and a put of "a" <i>produces</i> that demand. Once no producer is left, a state that can't
 /// lead to "a" is a dead end.</para>
@@ -43,7 +43,7 @@ internal abstract class Automaton
 
     /// <summary>The bytes that the automaton has reserved from the search's memory limit. Its owner releases them after the
     /// search.</summary>
-    public long Reserved { get; protected set; }
+    public long ReservedBytes { get; protected set; }
 
     /// <summary>For each of the compiled operations, in their given order, the index of its class in <see cref="Classes"/>.</summary>
     public int[] ClassOf { get; protected init; } = [];
@@ -108,7 +108,7 @@ internal abstract class Automaton
     private T[] ForEachClass<T>(Func<int, T> make) => [.. Enumerable.Range(0, _classes.Count).Select(make)];
 
     /// <summary>Returns the number of a class, and adds the class if it is new.</summary>
-    protected int Number(StepClass stepClass)
+    protected int RegisterClass(StepClass stepClass)
     {
         if (_classNumbers.TryGetValue(stepClass, out int number)) return number;
         _classNumbers.Add(stepClass, number = _classes.Count);

@@ -14,7 +14,7 @@ internal sealed class BuiltInSearchModel(SequentialModel model) : ISearchModel
     {
         // The automaton has accepted this order, so Apply never returns null, which would mean an illegal step.
         var state = order.Aggregate(model.Initial, (state, operation) => model.Apply(state, operation)!.Value);
-        string described = model.Describe(state, OperationText.Observed(blocked));
+        string described = model.Describe(state, OperationText.ObservedValue(blocked));
         return new Contradiction(blocked.Key, order, described, blocked, isFirst) { RightValue = state.Value };
     }
 }

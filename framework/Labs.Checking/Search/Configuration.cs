@@ -7,8 +7,8 @@ namespace Labs.Checking.Search;
 /// configuration, so the set of done operations needs a compact form. Take the operations in the order of their returns: the
 /// <i>frontier</i> counts those at the start that are all done, and a bit mask covers the done operations beyond it. For example, if A, B,
 /// C and D return in this order, and only C is not done, the frontier is 2 and the mask has the bit of D.</para>
-/// <para>Operations are indexes into the arrays of <see cref="Problem"/>. An <i>optional</i> operation may never have taken effect, so the
-/// search may also <i>drop</i> it, which counts as done.</para>
+/// <para>Operations are indexes into the arrays of <see cref="SearchInput"/>. An <i>optional</i> operation may never have taken effect, so
+/// the search may also <i>drop</i> it, which counts as done.</para>
 /// <para>This is a mutable struct only to save the search an indirection, so never copy it.</para>
 /// </remarks>
 internal struct Configuration
@@ -17,8 +17,8 @@ internal struct Configuration
     /// backtracking.</summary>
     public Position At;
 
-    private readonly Problem _problem;
-    private readonly Links _remaining;
+    private readonly SearchInput _problem;
+    private readonly DancingLinks _remaining;
     private readonly bool[] _isDone;
 
     // The undo stack: its first At.Done entries are the operations that were done or dropped, in that order.
@@ -27,14 +27,14 @@ internal struct Configuration
     // The buffer that Key returns. Word 0 is packed from At, and the other words are the Mask itself.
     private readonly ulong[] _key;
 
-    public Configuration(Problem problem, StepClass[] classes)
+    public Configuration(SearchInput problem, StepClass[] classes)
     {
         _problem = problem;
         (ReadsHead, WritesHead, OptionalHead, UnobservedHead) = (problem.Count, problem.Count + 1, problem.Count + 2, problem.Count + 3);
-        _remaining = new Links(problem.Count, rings: 4);
+        _remaining = new DancingLinks(problem.Count, rings: 4);
         _isDone = new bool[problem.Count];
         _trail = new TrailEntry[problem.Count];
-        _key = new ulong[problem.Words + 1];
+        _key = new ulong[problem.MaskWordCount + 1];
         LookAhead = new LookAhead(problem);
         Longest = new LongestOrder(_trail);
         for (int i = 0; i < problem.Count; i++) _remaining.Add(i, ListHeadOf(i, classes));
@@ -59,17 +59,17 @@ internal struct Configuration
     public LongestOrder Longest { get; }
 
     /// <summary>A bit for each operation that is done, but that the frontier has not passed yet.</summary>
-    /// <remarks>The bit's index is the operation's <see cref="Problem.Slot"/>. Operations that don't overlap in time can share a slot,
+    /// <remarks>The bit's index is the operation's <see cref="SearchInput.Slot"/>. Operations that don't overlap in time can share a slot,
     /// which keeps the mask short.</remarks>
     public readonly Span<ulong> Mask => _key.AsSpan(1);
 
     /// <summary>Whether every operation that returned is done, so that the search has found a legal order.</summary>
-    public readonly bool IsComplete => At.Frontier == _problem.ByReturn.Length;
+    public readonly bool IsComplete => At.Frontier == _problem.IndexesByReturn.Length;
 
     /// <summary>The remaining operation that returns first, which must be done or dropped before any operation called after that
     /// return.</summary>
     /// <remarks>It exists only while <see cref="IsComplete"/> is false.</remarks>
-    public readonly int Due => _problem.ByReturn[At.Frontier];
+    public readonly int Due => _problem.IndexesByReturn[At.Frontier];
 
     public readonly bool IsDone(int operation) => _isDone[operation];
 

@@ -48,10 +48,10 @@ internal sealed class KvAutomaton : Automaton
         UnobservedState = OtherText;
 
         // ClassOf already holds the index of each get's value. Register the classes of the gets first, so that these indexes are their ids.
-        for (int value = 0; value < _values.Length; value++) Number(StepClass.Read(StateOfValue(value)));
+        for (int value = 0; value < _values.Length; value++) RegisterClass(StepClass.Read(StateOfValue(value)));
         for (int i = 0; i < operations.Count; i++)
         {
-            if (!operations[i].IsRead) ClassOf[i] = Number(ClassOfWrite(operations[i]));
+            if (!operations[i].IsRead) ClassOf[i] = RegisterClass(ClassOfWrite(operations[i]));
         }
 
         _isUnobservedAppend = FindUnobservedAppends();

@@ -21,9 +21,9 @@ namespace Labs.Checking.Search;
 /// </remarks>
 internal sealed class LinearizationSearch : IDisposable
 {
-    private readonly Problem _problem;
+    private readonly SearchInput _problem;
 
-    // What each class of equal operations does to the state, indexed by Problem.Class.
+    // What each class of equal operations does to the state, indexed by SearchInput.Class.
     private readonly StepClass[] _classes;
 
     private readonly int _unobservedState;
@@ -32,22 +32,22 @@ internal sealed class LinearizationSearch : IDisposable
     private SearchPath _path;
 
     /// <summary>Prepares a search that can enter at most <paramref name="statesMax"/> configurations.</summary>
-    public LinearizationSearch(Problem problem, SearchLimit limit, long statesMax)
+    public LinearizationSearch(SearchInput problem, SearchLimit limit, long statesMax)
     {
         _problem = problem;
         _classes = [.. problem.Automaton.Classes];
         _unobservedState = problem.Automaton.UnobservedState;
         _current = new Configuration(problem, _classes);
-        _seen = new ConfigurationSet(problem.Words + 1, limit);
-        _path = new SearchPath(_seen, problem.Words, limit, statesMax);
+        _seen = new ConfigurationSet(problem.MaskWordCount + 1, limit);
+        _path = new SearchPath(_seen, problem.MaskWordCount, limit, statesMax);
     }
 
     /// <summary>The number of visited configurations.</summary>
-    public int States => _seen.Count;
+    public int VisitedCount => _seen.Count;
 
     /// <summary>After the search, the furthest frontier that it reached: the number of operations, in the order of their returns, that a
     /// legal order covers without a gap.</summary>
-    public int Reached => _current.Longest.Frontier;
+    public int FurthestFrontier => _current.Longest.Frontier;
 
     /// <summary>After the search, the legal order that got furthest. If the search succeeded, this order has every operation that must have
     /// taken effect.</summary>
@@ -121,8 +121,8 @@ internal sealed class LinearizationSearch : IDisposable
     // operations from the cursor on, until one can be done, or the rest were called too late to be next.
     private bool TryRestOfRing(ref int cursor, int head)
     {
-        long dueReturn = _problem.Return[_current.Due];
-        while (cursor != head && _problem.Call[cursor] <= dueReturn)
+        long dueReturn = _problem.ReturnTime[_current.Due];
+        while (cursor != head && _problem.CallTime[cursor] <= dueReturn)
         {
             int operation = cursor;
             cursor = _current.Next(operation);
@@ -156,7 +156,7 @@ internal sealed class LinearizationSearch : IDisposable
 
     // An operation's twin is an equal operation that was called no later and returned no later. If a legal order has the twin second, the
     // two can be swapped. So it is enough to try the orders that have the twin first.
-    private bool WaitsForTwin(int operation) => _problem.Twin[operation] is >= 0 and int twin && !_current.IsDone(twin);
+    private bool WaitsForTwin(int operation) => _problem.EarlierEquivalent[operation] is >= 0 and int twin && !_current.IsDone(twin);
 
     // An optional operation that leaves the state unchanged, or that is an unobserved write, may as well be left out.
     private bool HelpsNoRead(int classId, int next) => next == _current.At.State || _problem.Automaton.IsUnobservedWrite(classId);
@@ -201,9 +201,9 @@ internal sealed class LinearizationSearch : IDisposable
     {
         if (_current.At.State == _unobservedState) DoUnobservedWrites();
         if (_current.IsComplete) return;
-        long dueReturn = _problem.Return[_current.Due];
+        long dueReturn = _problem.ReturnTime[_current.Due];
         int operation = _current.Next(_current.ReadsHead);
-        while (operation != _current.ReadsHead && _problem.Call[operation] <= dueReturn)
+        while (operation != _current.ReadsHead && _problem.CallTime[operation] <= dueReturn)
         {
             int following = _current.Next(operation);
             if (StateAfter(operation) != Automaton.Illegal)
@@ -212,7 +212,7 @@ internal sealed class LinearizationSearch : IDisposable
                 _current.At.HasUnreadOptionalWrite = false;
                 if (_current.IsComplete) return;
                 // If this read was due, a later operation is due instead, which may let more reads be next.
-                dueReturn = _problem.Return[_current.Due];
+                dueReturn = _problem.ReturnTime[_current.Due];
             }
 
             operation = following;
@@ -231,7 +231,7 @@ internal sealed class LinearizationSearch : IDisposable
     }
 
     // An operation can't be next while one that returned before its call remains. Equal times count as concurrent.
-    private bool CanBeNext(int operation) => _problem.Call[operation] <= _problem.Return[_current.Due];
+    private bool CanBeNext(int operation) => _problem.CallTime[operation] <= _problem.ReturnTime[_current.Due];
 
     // Returns Automaton.Illegal if the operation can't have had its result in the current state.
     private int StateAfter(int operation)

@@ -17,7 +17,7 @@ internal sealed class LongestOrder(TrailEntry[] trail)
     /// compared by this <see cref="Position.Frontier"/>, and not by their lengths.</summary>
     public int Frontier { get; private set; }
 
-    /// <summary>The order, as indexes into <see cref="Problem.Operations"/>, without the dropped operations.</summary>
+    /// <summary>The order, as indexes into <see cref="SearchInput.Operations"/>, without the dropped operations.</summary>
     public IEnumerable<int> Operations => _entries.Take(_length).Where(entry => !entry.IsDropped).Select(entry => entry.Operation);
 
     public void KeepIfLonger(int frontier, int trailLength)

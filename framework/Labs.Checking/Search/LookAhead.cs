@@ -31,7 +31,7 @@ internal sealed class LookAhead
     // A bit for each demand that has demanders, but no producers.
     private readonly ulong[] _unsupplied;
 
-    public LookAhead(Problem problem)
+    public LookAhead(SearchInput problem)
     {
         _automaton = problem.Automaton;
         _demandOf = _automaton.DemandOf;

@@ -28,7 +28,7 @@ internal sealed class RegisterAutomaton : Automaton
         // compare-and-set was refused: it allows that refusal, while the state of the expected value does not.
         bool hasRefusals = operations.Any(IsRefused);
         UnobservedState = hasRefusals ? -1 : _stateOfValue.Count;
-        ClassOf = [.. operations.Select(operation => Number(ToStepClass(operation)))];
+        ClassOf = [.. operations.Select(operation => RegisterClass(ToStepClass(operation)))];
     }
 
     public override bool CanLeadTo(int state, int demand) => state == demand;

@@ -24,7 +24,7 @@ internal sealed class SearchLimit(CheckLimit limit)
     /// <summary>Ends the search if the check has been cancelled. There is no clock here: cancellation is reported as running out of
     /// time.</summary>
     /// <exception cref="SearchLimitException">The check was cancelled.</exception>
-    public void CheckTime()
+    public void ThrowIfCanceled()
     {
         if (limit.Cancel.IsCancellationRequested) throw new SearchLimitException("time");
     }

@@ -36,7 +36,7 @@ internal struct SearchPath(ConfigurationSet seen, int words, SearchLimit limit, 
         bool isNew = seen.Add(now.Key());
         if (!isNew) return false;
         if (seen.Count > statesMax) throw new SearchLimitException("states");
-        if (seen.Count % StatesPerTimeCheck == 0) limit.CheckTime();
+        if (seen.Count % StatesPerTimeCheck == 0) limit.ThrowIfCanceled();
         if (_depth == _frames.Length)
         {
             Array.Resize(ref _frames, 2 * _depth);

@@ -38,7 +38,7 @@ internal sealed class VersionedKvAutomaton : Automaton
         }
 
         Initial = Missing;
-        ClassOf = [.. operations.Select(operation => Number(ToStepClass(operation)))];
+        ClassOf = [.. operations.Select(operation => RegisterClass(ToStepClass(operation)))];
         var demands = Classes.Select(FindDemand).ToArray();
         // The look-ahead checks the lowest-numbered demands first. Sort by version, because the lowest version is the first to be passed.
         _demands = [.. demands.Where(demand => demand is { Version: >= 0 }).Select(demand => demand!.Value).Distinct().Order()];

@@ -17,11 +17,11 @@ internal sealed class KeyAccess(int transaction)
     public IReadOnlyList<long> Appended => _appended;
 
     /// <summary>The result of the transaction's last read; null if no read with a result was added.</summary>
-    public IReadOnlyList<long>? List { get; private set; }
+    public IReadOnlyList<long>? LastRead { get; private set; }
 
-    /// <summary>The number of values at the start of <see cref="List"/> that come from other transactions. The list must not be
+    /// <summary>The number of values at the start of <see cref="LastRead"/> that come from other transactions. The list must not be
     /// null.</summary>
-    public int Foreign => List!.Count - _appendsBeforeLastRead;
+    public int ForeignValueCount => LastRead!.Count - _appendsBeforeLastRead;
 
     /// <summary>Adds the transaction's next step on this key.</summary>
     /// <returns>False if the step is a read that contradicts the transaction's earlier steps.</returns>
@@ -31,8 +31,8 @@ internal sealed class KeyAccess(int transaction)
         if (step.List is not { } list) return true;
         int foreign = list.Count - _appended.Count;
         bool isConsistent = foreign >= 0 && _appended.SequenceEqual(list.Skip(foreign))
-            && (List is null || (foreign == Foreign && List.Take(foreign).SequenceEqual(list.Take(foreign))));
-        (List, _appendsBeforeLastRead) = (list, _appended.Count);
+            && (LastRead is null || (foreign == ForeignValueCount && LastRead.Take(foreign).SequenceEqual(list.Take(foreign))));
+        (LastRead, _appendsBeforeLastRead) = (list, _appended.Count);
         return isConsistent;
     }
 }

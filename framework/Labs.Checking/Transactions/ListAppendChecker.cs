@@ -19,6 +19,6 @@ public static class ListAppendChecker
     public static TransactionAnomaly? Check(IReadOnlyList<Transaction> transactions)
     {
         var lists = new ListHistory(transactions);
-        return lists.WrongRead ?? new OrderGraph(lists).Cycle();
+        return lists.WrongRead ?? new OrderGraph(lists).FindCycle();
     }
 }

@@ -10,7 +10,7 @@ namespace Labs.Checking.Transactions;
 /// </remarks>
 internal sealed class ListHistory
 {
-    private readonly Dictionary<string, KeyList> _keys = [];
+    private readonly Dictionary<string, KeyAppendOrder> _keys = [];
     private readonly bool[] _happened;
 
     // The first read that contradicts the earlier steps of its own transaction.
@@ -27,7 +27,7 @@ internal sealed class ListHistory
     }
 
     /// <summary>The first read that is wrong in every order of the transactions; null if there is none.</summary>
-    /// <remarks>The analysis stops at such a read, so <see cref="Keys"/> and <see cref="Happened"/> are complete only if this is
+    /// <remarks>The analysis stops at such a read, so <see cref="Keys"/> and <see cref="TookEffect"/> are complete only if this is
     /// null.</remarks>
     public TransactionAnomaly? WrongRead { get; }
 
@@ -35,11 +35,11 @@ internal sealed class ListHistory
     public IReadOnlyList<Transaction> Transactions { get; }
 
     /// <summary>The keys, in the order of their first use.</summary>
-    public IEnumerable<KeyList> Keys => _keys.Values;
+    public IEnumerable<KeyAppendOrder> Keys => _keys.Values;
 
     /// <summary>Whether a transaction certainly took effect: either it committed, or a committed transaction read a value that it
     /// appended.</summary>
-    public bool Happened(int transaction) => _happened[transaction];
+    public bool TookEffect(int transaction) => _happened[transaction];
 
     private TransactionAnomaly? OrderAndCheckKeys()
     {
@@ -59,12 +59,12 @@ internal sealed class ListHistory
             throw new HistoryException($"it returned at {transaction.Return}, before its call at {transaction.Call}", i);
         foreach (var step in transaction.Steps)
         {
-            if (!_keys.TryGetValue(step.Key, out var key)) _keys.Add(step.Key, key = new KeyList(step.Key));
-            var access = key.Access(i);
+            if (!_keys.TryGetValue(step.Key, out var key)) _keys.Add(step.Key, key = new KeyAppendOrder(step.Key));
+            var access = key.GetOrAddAccess(i);
             if (step.Appended is { } value && !key.AddWriter(value, access))
             {
                 string twice = $"it appends {value} to {OperationText.Quote(step.Key)}, as another step does";
-                throw new HistoryException(twice, i, key.Writer(value)?.Transaction);
+                throw new HistoryException(twice, i, key.WriterOf(value)?.Transaction);
             }
 
             // Only the reads of committed transactions are checked. Appends are always recorded, since others may have read their values.
@@ -77,14 +77,14 @@ internal sealed class ListHistory
 
     // Takes the order from the longest list, and checks that each of its values occurs once, and was appended by a transaction that did not
     // abort. That writer has then taken effect, even if it never returned.
-    private TransactionAnomaly? OrderValues(KeyList key)
+    private TransactionAnomaly? OrderValues(KeyAppendOrder key)
     {
         string name = OperationText.Quote(key.Name);
-        if (key.Order() is { } twice) return Wrong($"T1 reads {twice} twice in {name}", key.Reader);
-        foreach (long value in key.Longest)
+        if (key.InferOrder() is { } twice) return Wrong($"T1 reads {twice} twice in {name}", key.Reader);
+        foreach (long value in key.LongestRead)
         {
             string read = $"T1 reads {value} in {name}";
-            if (key.Writer(value)?.Transaction is not { } writer) return Wrong($"{read}, which no transaction appended", key.Reader);
+            if (key.WriterOf(value)?.Transaction is not { } writer) return Wrong($"{read}, which no transaction appended", key.Reader);
             if (Transactions[writer].IsAborted) return Wrong($"{read}, which T2 appended, although T2 was aborted", key.Reader, writer);
             _happened[writer] = true;
         }
@@ -92,7 +92,7 @@ internal sealed class ListHistory
         return null;
     }
 
-    private TransactionAnomaly? FindWrongAccess(KeyList key)
+    private TransactionAnomaly? FindWrongAccess(KeyAppendOrder key)
     {
         string name = OperationText.Quote(key.Name);
         foreach (var access in key.Accesses)
@@ -109,12 +109,12 @@ internal sealed class ListHistory
 
     // A transaction's values must be in the list in the order in which it appended them. The position of a value that no read shows is
     // int.MaxValue, so this also catches a list that has the second value without the first.
-    private TransactionAnomaly? ReorderedAppends(KeyList key, KeyAccess access, string name)
+    private TransactionAnomaly? ReorderedAppends(KeyAppendOrder key, KeyAccess access, string name)
     {
         for (int i = 1; i < access.Appended.Count; i++)
         {
             var (first, second) = (access.Appended[i - 1], access.Appended[i]);
-            if (key.Position(second) < key.Position(first))
+            if (key.PositionOf(second) < key.PositionOf(first))
             {
                 string wrong = $"T1 reads {second} in {name} before {first}, or without it, but T2 appended {first} first";
                 return Wrong(wrong, key.Reader, access.Transaction);
@@ -125,14 +125,14 @@ internal sealed class ListHistory
     }
 
     // Every list that was read must be a prefix of the longest list.
-    private TransactionAnomaly? IncompatibleOrder(KeyList key, KeyAccess access, string name)
+    private TransactionAnomaly? IncompatibleOrder(KeyAppendOrder key, KeyAccess access, string name)
     {
-        if (access.List is not { } list) return null;
+        if (access.LastRead is not { } list) return null;
         for (int i = 0; i < list.Count; i++)
         {
-            if (list[i] == key.Longest[i]) continue;
+            if (list[i] == key.LongestRead[i]) continue;
             // The summary names both values, because the transactions show only the end of a long list.
-            string wrong = $"T1 reads {list[i]} and T2 reads {key.Longest[i]} at place {i + 1} of {name}, although values are only added at the end";
+            string wrong = $"T1 reads {list[i]} and T2 reads {key.LongestRead[i]} at place {i + 1} of {name}, although values are only added at the end";
             return Wrong(wrong, access.Transaction, key.Reader);
         }
 
@@ -140,12 +140,15 @@ internal sealed class ListHistory
     }
 
     // The first access.Foreign values of a read were there before the transaction began to append, so none of them can be its own.
-    private TransactionAnomaly? FutureRead(KeyList key, KeyAccess access, string name)
+    private TransactionAnomaly? FutureRead(KeyAppendOrder key, KeyAccess access, string name)
     {
-        if (access.List is null) return null;
+        if (access.LastRead is null) return null;
         foreach (long value in access.Appended)
         {
-            if (key.Position(value) < access.Foreign) return Wrong($"T1 reads {value} in {name} before it appends it", access.Transaction);
+            if (key.PositionOf(value) < access.ForeignValueCount)
+            {
+                return Wrong($"T1 reads {value} in {name} before it appends it", access.Transaction);
+            }
         }
 
         return null;
@@ -153,11 +156,11 @@ internal sealed class ListHistory
 
     // A reader must see all of another transaction's appends to the key, or none. So the last value that it read from others must be the
     // final value that its writer appended to the key.
-    private TransactionAnomaly? IntermediateRead(KeyList key, KeyAccess access, string name)
+    private TransactionAnomaly? IntermediateRead(KeyAppendOrder key, KeyAccess access, string name)
     {
-        if (access.List is not { } list || access.Foreign == 0) return null;
-        long seen = list[access.Foreign - 1];
-        if (key.Writer(seen) is not { } writer) return null;
+        if (access.LastRead is not { } list || access.ForeignValueCount == 0) return null;
+        long seen = list[access.ForeignValueCount - 1];
+        if (key.WriterOf(seen) is not { } writer) return null;
         long last = writer.Appended[^1];
         if (seen == last) return null;
         return Wrong($"T1 reads only a part of what T2 appended to {name}: {seen} without {last}", access.Transaction, writer.Transaction);

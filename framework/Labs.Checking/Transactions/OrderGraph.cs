@@ -26,7 +26,7 @@ internal sealed class OrderGraph
     }
 
     /// <summary>Finds a cycle and explains each of its edges, or returns null if there is no cycle.</summary>
-    public TransactionAnomaly? Cycle()
+    public TransactionAnomaly? FindCycle()
     {
         if (new CycleSearch(_edges, _lists.Transactions.Count).Find() is not { } cycle) return null;
         var reasons = new List<string>();
@@ -55,21 +55,21 @@ internal sealed class OrderGraph
         switch (edge.Kind)
         {
             case OrderKind.Read:
-                return $"{second} reads the {after.List![after.Foreign - 1]} that {first} appended to {name}";
+                return $"{second} reads the {after.LastRead![after.ForeignValueCount - 1]} that {first} appended to {name}";
             case OrderKind.NotRead:
-                return $"it reads {name} without the {after.Appended.First(value => key.Position(value) >= from.Foreign)} that {second} appended";
+                return $"it reads {name} without the {after.Appended.First(value => key.PositionOf(value) >= from.ForeignValueCount)} that {second} appended";
             default:
                 // AppendedBefore. A value that no read shows has the position int.MaxValue, so it counts as later than all others.
                 long later = after.Appended[^1];
-                long earlier = from.Appended.Last(value => key.Position(value) < key.Position(later));
-                bool wasRead = key.Position(later) < key.Longest.Count;
+                long earlier = from.Appended.Last(value => key.PositionOf(value) < key.PositionOf(later));
+                bool wasRead = key.PositionOf(later) < key.LongestRead.Count;
                 return wasRead
                     ? $"its {earlier} is in {name} before the {later} of {second}"
                     : $"its {earlier} is in {name}, but no read shows the {later} of {second} there";
         }
     }
 
-    private static KeyAccess Access(KeyList key, int transaction) => key.Accesses.First(access => access.Transaction == transaction);
+    private static KeyAccess Access(KeyAppendOrder key, int transaction) => key.Accesses.First(access => access.Transaction == transaction);
 
     private int AddVertex()
     {
@@ -77,33 +77,33 @@ internal sealed class OrderGraph
         return _edges.Count - 1;
     }
 
-    private void Add(int from, int to, OrderKind kind = default, KeyList? key = null)
+    private void Add(int from, int to, OrderKind kind = default, KeyAppendOrder? key = null)
     {
         if (from != to) _edges[from].Add(new Edge(from, to, kind, key));
     }
 
     // Adds Elle's three kinds of dependencies (see ListAppendChecker) for one key. The longest list that was read gives the order of the
     // key's values, and Writer(i) is the transaction that appended the value at index i of that list.
-    private void AddDependencyEdges(KeyList key)
+    private void AddDependencyEdges(KeyAppendOrder key)
     {
-        var longest = key.Longest;
-        int Writer(int i) => key.Writer(longest[i])!.Transaction;
+        var longest = key.LongestRead;
+        int Writer(int i) => key.WriterOf(longest[i])!.Transaction;
 
         // Write-write: each value's writer precedes the next value's writer, and the last of them precedes the writers of unread values.
         for (int i = 1; i < longest.Count; i++) Add(Writer(i - 1), Writer(i), OrderKind.AppendedBefore, key);
-        var unread = new UnreadAppends(key, _lists.Happened, AddVertex, (from, to) => Add(from, to));
+        var unread = new UnreadAppends(key, _lists.TookEffect, AddVertex, (from, to) => Add(from, to));
         if (longest.Count > 0) AddEdgesToUnread(Writer(longest.Count - 1), OrderKind.AppendedBefore);
         foreach (var access in key.Accesses)
         {
-            if (access.List is null) continue;
+            if (access.LastRead is null) continue;
 
             // Write-read: a reader follows the writer of the last value that it read from other transactions. The list that it read starts
             // with access.Foreign such values, and ends with its own appends.
-            if (access.Foreign > 0) Add(Writer(access.Foreign - 1), access.Transaction, OrderKind.Read, key);
+            if (access.ForeignValueCount > 0) Add(Writer(access.ForeignValueCount - 1), access.Transaction, OrderKind.Read, key);
 
             // Read-write: a reader precedes the next writer other than itself, because it did not see that writer's value. If the longest
             // list has no such value, the reader precedes all writers of unread values.
-            int next = access.Foreign;
+            int next = access.ForeignValueCount;
             while (next < longest.Count && Writer(next) == access.Transaction) next++;
             if (next < longest.Count) Add(access.Transaction, Writer(next), OrderKind.NotRead, key);
             else AddEdgesToUnread(access.Transaction, OrderKind.NotRead);
@@ -121,7 +121,7 @@ internal sealed class OrderGraph
     private void AddRealTimeEdges()
     {
         var transactions = _lists.Transactions;
-        int[] happened = [.. Enumerable.Range(0, transactions.Count).Where(_lists.Happened)];
+        int[] happened = [.. Enumerable.Range(0, transactions.Count).Where(_lists.TookEffect)];
         long[] times = [.. happened.Select(i => transactions[i].Return).OfType<long>().Distinct().Order()];
         int chainStart = _edges.Count;
         foreach (long _ in times) AddVertex();
@@ -141,7 +141,7 @@ internal sealed class OrderGraph
 /// <param name="To">The number of the later vertex.</param>
 /// <param name="Kind">The reason. It has no meaning if the edge begins at an auxiliary vertex.</param>
 /// <param name="Key">The key whose values prove the order; null if the times prove it.</param>
-internal sealed record Edge(int From, int To, OrderKind Kind, KeyList? Key);
+internal sealed record Edge(int From, int To, OrderKind Kind, KeyAppendOrder? Key);
 
 /// <summary>The reason why one transaction comes before another.</summary>
 internal enum OrderKind

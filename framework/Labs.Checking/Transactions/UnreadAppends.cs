@@ -20,11 +20,12 @@ internal sealed class UnreadAppends
     /// <summary>Finds the key's unread writers, and adds both chains to the graph.</summary>
     /// <param name="happened">Tells whether the transaction with a given index certainly took effect.</param>
     /// <param name="addVertex">Adds an auxiliary vertex, and returns its number.</param>
-    public UnreadAppends(KeyList key, Func<int, bool> happened, Func<int> addVertex, Action<int, int> addEdge)
+    public UnreadAppends(KeyAppendOrder key, Func<int, bool> happened, Func<int> addVertex, Action<int, int> addEdge)
     {
         // The position of a value that appears in no read is int.MaxValue.
         int[] writers = [.. key.Accesses
-            .Where(access => happened(access.Transaction) && access.Appended.Count > 0 && key.Position(access.Appended[^1]) == int.MaxValue)
+            .Where(access =>
+                happened(access.Transaction) && access.Appended.Count > 0 && key.PositionOf(access.Appended[^1]) == int.MaxValue)
             .Select(access => access.Transaction)];
         foreach (var (i, writer) in writers.Index()) _indexOfWriter.Add(writer, i);
         _suffixVertices = [.. writers.Select(_ => addVertex())];

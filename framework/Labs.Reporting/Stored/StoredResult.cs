@@ -36,7 +36,7 @@ internal sealed record StoredResult
     public int? HiddenPoints { get; init; }
 
     [Description("Present if less than the whole lab was graded. For a share, it is about all shares together. Results before release 1.8.0 lack it.")]
-    public Coverage? Coverage { get; init; }
+    public GradedScope? Coverage { get; init; }
 
     [Description("The graded scenarios, in the lab's order.")]
     public required IReadOnlyList<StoredTest> Tests { get; init; }

@@ -19,7 +19,7 @@ internal sealed class EventLoop(Action endRound, Action ended)
     private readonly object _gate = new();
 
     // Delayed work, ordered by its due time as a Stopwatch timestamp, and among equal times by the order in which it was posted.
-    private readonly PriorityQueue<CancelableEvent, (long Due, long Number)> _alarms = new();
+    private readonly PriorityQueue<DelayedWork, (long Due, long Number)> _alarms = new();
 
     // Any thread adds to _posted, while the loop drains _ready without holding the lock. The queues are swapped before each round.
     private Queue<Work> _posted = new();
@@ -31,10 +31,10 @@ internal sealed class EventLoop(Action endRound, Action ended)
     private bool _isStopped;
 
     /// <summary>Whether the caller runs on the loop's thread.</summary>
-    public bool IsCurrent => Thread.CurrentThread == _thread;
+    public bool IsOnLoopThread => Thread.CurrentThread == _thread;
 
     /// <summary>The node whose code is running; <see langword="null"/> between turns.</summary>
-    public RealNode? Current { get; private set; }
+    public RealNode? CurrentNode { get; private set; }
 
     /// <summary>The number of turns that have begun, which tells the <see cref="Watchdog"/> whether the loop makes progress.</summary>
     public long Turns { get; private set; }
@@ -76,9 +76,9 @@ internal sealed class EventLoop(Action endRound, Action ended)
 
     /// <summary>Queues work to run after a delay.</summary>
     /// <remarks>Only the loop's own thread can call this method.</remarks>
-    public CancelableEvent PostAfter(TimeSpan delay, Work work)
+    public DelayedWork PostAfter(TimeSpan delay, Work work)
     {
-        var alarm = new CancelableEvent(work);
+        var alarm = new DelayedWork(work);
         long ticks = (long)(Math.Min(delay.TotalSeconds, DelaySecondsMax) * Stopwatch.Frequency);
         _alarms.Enqueue(alarm, (Stopwatch.GetTimestamp() + ticks, _nextAlarmNumber++));
         return alarm;
@@ -143,7 +143,7 @@ internal sealed class EventLoop(Action endRound, Action ended)
                 if (order.Due > now)
                     return (int)Math.Min(int.MaxValue, ((order.Due - now) / (Stopwatch.Frequency / 1000)) + 1);
                 // Queue the alarm and not its work, so that an earlier turn of the same round can still cancel it.
-                _ready.Enqueue(new Work(work.Owner, static due => ((CancelableEvent)due!).Run(), alarm));
+                _ready.Enqueue(new Work(work.Owner, static due => ((DelayedWork)due!).Run(), alarm));
             }
 
             _alarms.Dequeue();
@@ -163,7 +163,7 @@ internal sealed class EventLoop(Action endRound, Action ended)
         if (!node.IsAlive)
             return;
         Turns++;
-        Current = node;
+        CurrentNode = node;
         // The context brings the node's awaits back to this loop. It must be a new object for each turn; see RealTurnContext.
         SynchronizationContext.SetSynchronizationContext(new RealTurnContext(node));
         try
@@ -172,12 +172,12 @@ internal sealed class EventLoop(Action endRound, Action ended)
         }
         catch (Exception error)
         {
-            node.Escaped(error, "a callback");
+            node.FailWithException(error, "a callback");
         }
         finally
         {
             SynchronizationContext.SetSynchronizationContext(null);
-            Current = null;
+            CurrentNode = null;
         }
     }
 }
@@ -187,7 +187,7 @@ internal sealed class EventLoop(Action endRound, Action ended)
 internal readonly record struct Work(RealNode? Owner, SendOrPostCallback Run, object? State);
 
 /// <summary>An alarm: work that is due at a later time and can be cancelled until it runs.</summary>
-internal sealed class CancelableEvent(Work work)
+internal sealed class DelayedWork(Work work)
 {
     /// <summary>The work; <see langword="null"/> once it is cancelled.</summary>
     public Work? Work { get; private set; } = work;

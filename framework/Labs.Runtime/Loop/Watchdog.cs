@@ -35,9 +35,9 @@ internal sealed class Watchdog : IDisposable
     }
 
     /// <summary>The token that is cancelled when a turn has taken too long.</summary>
-    public CancellationToken Abort => _abort.Token;
+    public CancellationToken AbortToken => _abort.Token;
 
-    public bool HasAborted => _abort.IsCancellationRequested;
+    public bool IsAbortRequested => _abort.IsCancellationRequested;
 
     /// <summary>The stack of the loop's thread at the moment of the abort; <see langword="null"/> if no abort has taken effect.</summary>
     public string? Stack { get; private set; }
@@ -51,14 +51,14 @@ internal sealed class Watchdog : IDisposable
 
     private void CaptureAbortStack(object? sender, FirstChanceExceptionEventArgs thrown)
     {
-        if (thrown.Exception is ThreadAbortException && _loop.IsCurrent)
+        if (thrown.Exception is ThreadAbortException && _loop.IsOnLoopThread)
             Stack ??= new StackTrace(1, fNeedFileInfo: true).ToString();
     }
 
     private void Check()
     {
         // The loop has moved on, or is not running a node's code, so start counting again.
-        if (_loop.Turns != _lastSeenTurn || _loop.Current is not { } node)
+        if (_loop.Turns != _lastSeenTurn || _loop.CurrentNode is not { } node)
         {
             (_lastSeenTurn, _checksInSameTurn) = (_loop.Turns, 0);
             return;

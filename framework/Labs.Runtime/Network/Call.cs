@@ -19,7 +19,7 @@ internal abstract class Call(RealNode caller, string target, MessageType type)
     public bool IsDone { get; private set; }
 
     /// <summary>The scheduled timeout, which is cancelled when the call ends.</summary>
-    public CancelableEvent? Expiry { get; set; }
+    public DelayedWork? Expiry { get; set; }
 
     /// <summary>Runs when the call ends, so that the <see cref="Route"/> can remove it from its pending calls.</summary>
     public Action? Ended { get; set; }
@@ -38,7 +38,7 @@ internal abstract class Call(RealNode caller, string target, MessageType type)
     }
 
     /// <summary>Ends the call without a reply after a short random delay, for when it is known that no reply can come.</summary>
-    public void Lose()
+    public void EndWithoutReply()
     {
         if (!IsDone)
             caller.PostAfter(Random.Shared.NextDouble() * LossDelayMax, _ => End(null));

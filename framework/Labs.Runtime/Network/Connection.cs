@@ -7,7 +7,7 @@ namespace Labs.Runtime;
 /// <summary>Sends and receives messages (<see cref="Frame"/>s) over one TCP connection to another process.</summary>
 /// <remarks>A heartbeat must not get stuck behind a large snapshot. So the connection is multiplexed into two channels, one for small
 /// messages and one for large ones, and a small message can overtake a large one. The sending end of each channel is a
-/// <see cref="Lane"/>.</remarks>
+/// <see cref="ChannelSender"/>.</remarks>
 internal sealed class Connection
 {
     private const int LargePayloadMin = 64 << 10;
@@ -19,8 +19,8 @@ internal sealed class Connection
     private readonly NodeHost _host;
     private readonly MultiplexingStream _multiplexer;
     private readonly PipeReader[] _inputs;
-    private readonly Lane _smallLane;
-    private readonly Lane _largeLane;
+    private readonly ChannelSender _smallLane;
+    private readonly ChannelSender _largeLane;
 
     /// <summary>Opens the channels.</summary>
     /// <remarks>Any thread can call this constructor.</remarks>
@@ -33,7 +33,7 @@ internal sealed class Connection
         _multiplexer = MultiplexingStream.Create(stream, NewOptions());
         var (small, large) = (OpenChannel(0), OpenChannel(1));
         _inputs = [small.Input, large.Input];
-        (_smallLane, _largeLane) = (new Lane(host, small.Output, Close), new Lane(host, large.Output, Close));
+        (_smallLane, _largeLane) = (new ChannelSender(host, small.Output, Close), new ChannelSender(host, large.Output, Close));
         host.Network.Add(this);
     }
 

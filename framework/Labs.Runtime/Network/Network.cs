@@ -21,7 +21,7 @@ internal sealed class Network : IDisposable
     private readonly Socket _listener;
     private readonly Dictionary<int, Route> _routesByPort = [];
     private readonly HashSet<string> _cutAddresses = new(StringComparer.Ordinal);
-    private readonly List<Lane> _lanesToFlush = [];
+    private readonly List<ChannelSender> _lanesToFlush = [];
     private bool _isAccepting;
 
     // The lock of _connections guards both of these.
@@ -60,7 +60,7 @@ internal sealed class Network : IDisposable
     public void Cut(string address)
     {
         if (_cutAddresses.Add(address) && _routesByPort.TryGetValue(_host.Options.Ports[address], out var route))
-            route.Lose(address);
+            route.EndCallsTo(address);
     }
 
     public void Restore(string address) => _cutAddresses.Remove(address);
@@ -71,7 +71,7 @@ internal sealed class Network : IDisposable
         int port = _host.Options.Ports[call.Target];
         if (IsCut(call.Target))
         {
-            call.Lose();
+            call.EndWithoutReply();
             return;
         }
 
@@ -87,7 +87,7 @@ internal sealed class Network : IDisposable
     }
 
     /// <summary>Registers a lane with buffered messages for the next <see cref="Flush"/>.</summary>
-    public void FlushLater(Lane lane) => _lanesToFlush.Add(lane);
+    public void FlushLater(ChannelSender lane) => _lanesToFlush.Add(lane);
 
     /// <summary>Sends the buffered messages of all connections.</summary>
     public void Flush()

@@ -29,7 +29,7 @@ internal sealed class Route(NodeHost host, int port)
         // Both sending and buffering fail if too much is already waiting.
         if (!(_connection?.Send(frame) ?? _waiting.TryAdd(frame)))
         {
-            call.Lose();
+            call.EndWithoutReply();
             return;
         }
 
@@ -49,10 +49,10 @@ internal sealed class Route(NodeHost host, int port)
     }
 
     /// <summary>Ends all pending calls to one node of that process without a reply.</summary>
-    public void Lose(string target)
+    public void EndCallsTo(string target)
     {
         foreach (var call in _pendingCalls.Values.Where(call => call.Target == target))
-            call.Lose();
+            call.EndWithoutReply();
     }
 
     private async Task ConnectAsync()
@@ -93,7 +93,7 @@ internal sealed class Route(NodeHost host, int port)
         if (!_pendingCalls.TryGetValue(frame.Call, out var call))
             return;
         if (host.Network.IsCut(call.Target))
-            call.Lose();
+            call.EndWithoutReply();
         else
             call.Caller.Post(_ => call.End(frame.Payload), null);
     }
@@ -105,6 +105,6 @@ internal sealed class Route(NodeHost host, int port)
         _isConnecting = false;
         _waiting.TakeAll();
         foreach (var call in _pendingCalls.Values)
-            call.Lose();
+            call.EndWithoutReply();
     }
 }

@@ -5,7 +5,7 @@ namespace Labs.Runtime;
 internal sealed class NodeTimer(RealNode node, NodeClock clock, TimerCallback callback, object? state) : ITimer
 {
     // The next firing; null while the timer is stopped.
-    private CancelableEvent? _alarm;
+    private DelayedWork? _alarm;
 
     private TimeSpan _period;
     private bool _isDisposed;

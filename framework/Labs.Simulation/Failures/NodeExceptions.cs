@@ -4,8 +4,8 @@ namespace Labs.Simulation;
 
 /// <summary>Turns an exception in a node's code into the failure of the run, with a reason that a student understands.</summary>
 /// <remarks>
-/// <para>An uncaught exception arrives at <see cref="Report"/>. In addition, <see cref="NoteThrown"/> sees each exception at the moment it
-/// is thrown, before any catch block runs (a first-chance exception).</para>
+/// <para>An uncaught exception arrives at <see cref="FailRun"/>. In addition, <see cref="InspectFirstChance"/> sees each exception at the
+/// moment it is thrown, before any catch block runs (a first-chance exception).</para>
 /// <para>One mistake is so common that it gets its own reason: a remote call returns null if no reply came, and the code after the await
 /// dereferences that null. To recognize the mistake, this class tracks which code such a call resumes. The tracking must not add events to
 /// the queue, or existing seeds would give different runs.</para>
@@ -31,7 +31,7 @@ internal sealed class NodeExceptions(Incarnation owner)
 
     /// <summary>Ends the run because of an exception that the node's code didn't catch, unless the node has crashed.</summary>
     /// <param name="from">Where the exception came from, as the reason words it, such as 'its constructor'.</param>
-    public void Report(Exception error, string from)
+    public void FailRun(Exception error, string from)
     {
         if (!owner.IsAlive || Kernel.IsOver)
             return;
@@ -39,7 +39,7 @@ internal sealed class NodeExceptions(Incarnation owner)
         // The lab's test suite also runs code on nodes, above all the scenario, which runs on the tester node. The suite's exceptions,
         // including its failed checks, must not be reported as exceptions of the student's code.
         if (owner.IsTester || error is SetupException or FailureException or InconclusiveException || suiteCode.IsLabError(error))
-            suiteCode.EndRunBy(error, isScenario: owner.IsTester);
+            suiteCode.EndRunWithError(error, isScenario: owner.IsTester);
         else if (error is NotImplementedException or MessageException)
             FailWithOwnMessage(error);
         else
@@ -48,16 +48,16 @@ internal sealed class NodeExceptions(Incarnation owner)
 
     /// <summary>Inspects an exception at the moment it is thrown, even if the node's code will catch it.</summary>
     /// <remarks>A failure that is noted here is reported after the current event, unless the run has ended by then.</remarks>
-    public void NoteThrown(Exception error)
+    public void InspectFirstChance(Exception error)
     {
         // .NET remembers a failed static initializer, and throws the same exception to every server that uses the type.
         if (error is TypeInitializationException)
-            Kernel.PendingFailures.NoteCaught($"{Address} used a type whose static initializer had failed, and caught the exception; correct the initializer: {MessageOf(error)}");
+            Kernel.PendingFailures.AddException($"{Address} used a type whose static initializer had failed, and caught the exception; correct the initializer: {MessageOf(error)}");
         // All empty arrays and lists of a type share one enumerator. Reading its Current throws with one of these two messages, depending
         // on whether any server has called MoveNext on it. So the message would leak one bit between servers.
         if (error.GetType() == typeof(InvalidOperationException)
             && error.Message is "Enumeration already finished." or "Enumeration has not started. Call MoveNext.")
-            Kernel.PendingFailures.NoteCaught($"{Address} read Current without an element, and caught the exception; read it only after MoveNext has returned true");
+            Kernel.PendingFailures.AddException($"{Address} read Current without an element, and caught the exception; read it only after MoveNext has returned true");
         // Blame the missing reply if the code that it resumed trips over a null. This is a guess: the null could have another source.
         if (_callThatResumedCode is { } call && error is NullReferenceException or ArgumentNullException)
             _causedByMissingReply = (error, call);
@@ -73,13 +73,13 @@ internal sealed class NodeExceptions(Incarnation owner)
 
     /// <summary>Returns the work item to queue for a continuation: a tracking wrapper if an unanswered call is resuming it, and otherwise
     /// the item itself.</summary>
-    public Work WatchIfReplyIsMissing(in Work work) =>
+    public QueuedEvent WatchIfReplyIsMissing(in QueuedEvent work) =>
         _callBeingCompletedWithNull is { } call ? WrapWithCallTracking(work, call) : work;
 
     private static string MessageOf(Exception error) =>
         ExceptionText.Message(error is TypeInitializationException { InnerException: { } cause } ? cause : error);
 
-    private Work WrapWithCallTracking(Work work, Envelope call)
+    private QueuedEvent WrapWithCallTracking(QueuedEvent work, Envelope call)
     {
         return work with { Run = Run };
 
@@ -110,7 +110,7 @@ internal sealed class NodeExceptions(Incarnation owner)
     {
         string introduction = $"{Address} threw {error.GetType().Name} from {from}: ";
         return _causedByMissingReply is { } cause && ReferenceEquals(error, cause.Error)
-            ? new Violation($"{introduction}{cause.Call.Unanswered}, so the call returned null")
+            ? new Violation($"{introduction}{cause.Call.NoReplyText}, so the call returned null")
             : Violation.Quoting(introduction, MessageOf(error));
     }
 }

@@ -13,7 +13,7 @@ internal sealed class RunProgress(Kernel kernel)
         set
         {
             field = value;
-            kernel.Waits?.Scenario.Expect(value);
+            kernel.WaitRecorders?.Scenario.SetCurrent(value);
             if (value is null)
                 Completions++;
         }
@@ -43,7 +43,7 @@ internal sealed class RunProgress(Kernel kernel)
 
     private void Fail(string reason)
     {
-        kernel.Waits?.NoteStuck();
+        kernel.WaitRecorders?.NoteStuck();
         kernel.Judge.FailScenario(new FailureException(FailureKind.Liveness, reason));
     }
 }

@@ -23,7 +23,7 @@ internal sealed class PlannedCrash(EffectKind? kind, int ordinal, Boundary bound
 
     /// <summary>Advances the countdown, and returns whether the crash is due now.</summary>
     /// <remarks>Call this both before and after each effect. Only the call before the effect counts it.</remarks>
-    public bool Meets(EffectKind effect, Boundary side)
+    public bool CountDown(EffectKind effect, Boundary side)
     {
         if (kind is { } wanted && wanted != effect)
             return false;

@@ -49,12 +49,12 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         {
             object main = objects.All[i];
             var layout = layouts.Of(main);
-            string name = parts.Reserve(layout.Name);
+            string name = parts.ReserveName(layout.Name);
             _valuesLeft = FieldLimits.Values;
-            parts.Add(ReadComposite(new Place(name, parts.Before(name), TupleNames: null), main, layout));
+            parts.Add(ReadComposite(new Place(name, parts.FindPrevious(name), TupleNames: null), main, layout));
         }
 
-        if (objects.IsCut)
+        if (objects.IsTruncated)
             AddGap(parts, "more objects are left out");
         return before is not null && parts.IsUnchanged ? before : new FieldValue("", "", parts.ToArray());
     }
@@ -63,7 +63,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
     {
         if (place.Before is { Parts: [], Source: null } before && before.Text == text)
             return before;
-        return new FieldValue(place.Name, text, []) { IsCut = isCut, IsWait = isWait };
+        return new FieldValue(place.Name, text, []) { IsTruncated = isCut, IsWait = isWait };
     }
 
     // Adds a placeholder for parts that a limit has excluded.
@@ -71,8 +71,8 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
 
     private static void AddLeaf(PartList parts, string wantedName, string text, bool isCut = false)
     {
-        string name = parts.Reserve(wantedName);
-        parts.Add(Leaf(new Place(name, parts.Before(name), TupleNames: null), text, isCut));
+        string name = parts.ReserveName(wantedName);
+        parts.Add(Leaf(new Place(name, parts.FindPrevious(name), TupleNames: null), text, isCut));
     }
 
     private FieldValue ReadBuffer(Place place, object buffer)
@@ -103,7 +103,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             LayoutKind.Scalar => ReadScalar(place, value),
             LayoutKind.Buffer => ReadBuffer(place, value),
             // A main object has its own tree, so other places only refer to it.
-            LayoutKind.Composite when layout.IsOwn && objects.Contains(value) => Leaf(place, $"(the {layout.Name})"),
+            LayoutKind.Composite when layout.IsFromSubmission && objects.Contains(value) => Leaf(place, $"(the {layout.Name})"),
             LayoutKind.Composite => ReadComposite(place, value, layout),
             LayoutKind.Wrapper => Read(place, layout.Fields[0].Read(value)),
             LayoutKind.SingleItem => Read(place, new[] { layout.Fields[0].Read(value) }),
@@ -119,7 +119,9 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
     {
         ExtraCost += builder.Length / FieldLimits.CharactersPerCost;
         string content = builder.ToString();
-        return place.Before?.Built == content ? place.Before : new FieldValue(place.Name, FieldText.Quote(content), []) { Built = content };
+        return place.Before?.BuilderText == content
+            ? place.Before
+            : new FieldValue(place.Name, FieldText.Quote(content), []) { BuilderText = content };
     }
 
     private FieldValue ReadScalar(Place place, object value)
@@ -155,7 +157,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             var items = collection.Read(value);
             ExtraCost += items.Skipped;
             AddItems(parts, place, items, collection.Kind);
-            text = FieldText.Items(items.Count);
+            text = FieldText.DescribeItemCount(items.Count);
         }
 
         _ancestors.Remove(value);
@@ -173,7 +175,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
     private void AddFields(PartList parts, Place place, object owner, TypeLayout layout)
     {
         // At run time, a tuple's fields are just Item1, Item2 and so on. Their names in the source come from the enclosing declaration.
-        bool isTuple = !layout.IsOwn && owner is ITuple and ValueType;
+        bool isTuple = !layout.IsFromSubmission && owner is ITuple and ValueType;
         var tupleItems = isTuple && place.TupleNames is { } names ? layouts.ItemsOf(owner.GetType(), names) : null;
         for (int i = 0; i < layout.Fields.Length; i++)
         {
@@ -183,7 +185,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             string name = tupleItems?[i].Name ?? field.Name;
             if (IsWorthShowing(value))
                 AddPart(parts, name, value, tupleItems?[i].InnerNames ?? field.TupleNames);
-            else if (parts.Before(name) is not null)
+            else if (parts.FindPrevious(name) is not null)
                 AddUnreadObject(parts, name);
         }
     }
@@ -192,8 +194,8 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
     // Omitting the field would make it look removed.
     private static void AddUnreadObject(PartList parts, string wantedName)
     {
-        string name = parts.Reserve(wantedName);
-        parts.Add(Leaf(new Place(name, parts.Before(name), TupleNames: null), FieldText.Unread, isWait: true));
+        string name = parts.ReserveName(wantedName);
+        parts.Add(Leaf(new Place(name, parts.FindPrevious(name), TupleNames: null), FieldText.OpaqueObject, isWait: true));
     }
 
     // Registers any further main objects that a field's value leads to. Only a main object's own fields are searched: deeper down, an
@@ -207,7 +209,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         {
             objects.AddFound(value);
         }
-        else if (value is Delegate { Target: { } target } && layouts.Of(target).IsOwn)
+        else if (value is Delegate { Target: { } target } && layouts.Of(target).IsFromSubmission)
         {
             objects.AddFound(target);
         }
@@ -225,7 +227,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
         if (value is null)
             return true;
         var layout = layouts.Of(value);
-        return layout.IsOwn ? !objects.Contains(value) : layout.Kind != LayoutKind.Foreign;
+        return layout.IsFromSubmission ? !objects.Contains(value) : layout.Kind != LayoutKind.Foreign;
     }
 
     private void AddItems(PartList parts, Place place, CollectionItems read, CollectionKind kind)
@@ -244,7 +246,7 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
             else if (kind is CollectionKind.Set or CollectionKind.Heap)
             {
                 // Positions mean nothing here, so each item is named by its value, as if it were a dictionary's key.
-                AddLeaf(parts, ItemName(item), FieldText.Member);
+                AddLeaf(parts, ItemName(item), FieldText.SetItemValue);
                 _valuesLeft--;
             }
             else
@@ -259,8 +261,8 @@ internal sealed class FieldReader(TypeLayouts layouts, MainObjects objects, Cloc
 
     private void AddPart(PartList parts, string wantedName, object? value, IList<string?>? tupleNames)
     {
-        string name = parts.Reserve(wantedName);
-        parts.Add(Read(new Place(name, parts.Before(name), tupleNames), value));
+        string name = parts.ReserveName(wantedName);
+        parts.Add(Read(new Place(name, parts.FindPrevious(name), tupleNames), value));
     }
 
     private string ItemName(object? key)

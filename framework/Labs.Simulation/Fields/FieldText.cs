@@ -15,10 +15,10 @@ namespace Labs.Simulation;
 internal static partial class FieldText
 {
     /// <summary>The value shown for each item of a set. A set is recorded like a dictionary, with its items as the keys.</summary>
-    public const string Member = "present";
+    public const string SetItemValue = "present";
 
     /// <summary>The text of an object whose content is not read, such as a timer or a delegate.</summary>
-    public const string Unread = "(an object)";
+    public const string OpaqueObject = "(an object)";
 
     // How many characters a shortened text keeps at its start and at its end. The remaining room is for the note that replaces the middle.
     private const int Head = FieldLimits.Characters / 2;
@@ -36,7 +36,7 @@ internal static partial class FieldText
     public static bool IsBuffer(Type type) =>
         type == typeof(byte[]) || type == typeof(ReadOnlyMemory<byte>) || type == typeof(Memory<byte>);
 
-    public static string OfScalar(object value) => value is string text ? Quote(text) : SafeText.Of(Shorten(Notation.OfScalar(value)));
+    public static string OfScalar(object value) => value is string text ? Quote(text) : SafeText.Escape(Shorten(Notation.OfScalar(value)));
 
     /// <summary>Returns the name of the item that has a scalar as its key or index.</summary>
     public static string OfKey(object key) => $"[{OfScalar(key)}]";
@@ -48,8 +48,8 @@ internal static partial class FieldText
             return Quote(Encoding.UTF8.GetString(bytes));
         // The limits are in characters, and each byte takes two digits.
         if (2 * bytes.Length <= FieldLimits.Characters)
-            return Notation.Binary(bytes);
-        return $"{Notation.Binary(bytes[..(Head / 2)])}{GapNote(2L * bytes.Length, bytes)}{Notation.Digits(bytes[^(Tail / 2)..])}";
+            return Notation.FormatHex(bytes);
+        return $"{Notation.FormatHex(bytes[..(Head / 2)])}{GapNote(2L * bytes.Length, bytes)}{Notation.HexDigits(bytes[^(Tail / 2)..])}";
     }
 
     /// <summary>Formats bytes that are passed to a method, such as a command or a snapshot. Long words, such as encoded data, are cut so
@@ -79,9 +79,9 @@ internal static partial class FieldText
     /// empty.</summary>
     /// <remarks>A plain type name can be omitted when the members are shown. But two subtypes may have the same members, and then only
     /// their names tell them apart.</remarks>
-    public static string KindIn(string summary) => summary.Contains('.', StringComparison.Ordinal) ? summary : "";
+    public static string SubtypeNameIn(string summary) => summary.Contains('.', StringComparison.Ordinal) ? summary : "";
 
-    public static string Quote(string text) => SafeText.Of(Notation.Of(Shorten(text)));
+    public static string Quote(string text) => SafeText.Escape(Notation.Of(Shorten(text)));
 
     /// <summary>Undoes <see cref="Quote"/>, provided that it escaped and left out nothing. Returns empty for a value that is not a
     /// text.</summary>
@@ -93,7 +93,7 @@ internal static partial class FieldText
         _ => "",
     };
 
-    public static string Items(int count) => count switch
+    public static string DescribeItemCount(int count) => count switch
     {
         0 => "empty",
         1 => "1 item",

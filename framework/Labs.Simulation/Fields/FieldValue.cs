@@ -39,7 +39,7 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
     public byte[]? Bytes { get; init; }
 
     /// <summary>A copy of the content, if the object is a <see cref="StringBuilder"/>.</summary>
-    public string? Built { get; init; }
+    public string? BuilderText { get; init; }
 
     /// <inheritdoc cref="FieldPath.IsTime"/>
     public bool IsTime { get; init; }
@@ -48,10 +48,10 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
     public bool IsWait { get; init; }
 
     /// <inheritdoc cref="FieldPath.IsCut"/>
-    public bool IsCut { get; init; }
+    public bool IsTruncated { get; init; }
 
     /// <summary>Returns the whole content of a string, a builder, or a buffer that encodes a text; null for other values.</summary>
-    public string? ReadContent() => Source as string ?? Built ?? (Notation.IsText(Bytes) ? Encoding.UTF8.GetString(Bytes!) : null);
+    public string? ReadContent() => Source as string ?? BuilderText ?? (Notation.IsText(Bytes) ? Encoding.UTF8.GetString(Bytes!) : null);
 
     /// <summary>Returns the part with the given name, or null. The expected index is only a hint that saves a lookup.</summary>
     public FieldValue? Find(string partName, int expectedIndex)
@@ -67,7 +67,7 @@ internal sealed class FieldValue(string name, string text, FieldValue[] parts)
 
     /// <summary>Formats the value with all of its parts, as in <c>(1, "a")</c>, to name an item whose key is not a scalar.</summary>
     public string OnOneLine() =>
-        Parts.Length == 0 ? text : $"{FieldText.KindIn(text)}({string.Join(", ", Parts.Select(part => part.OnOneLine()))})";
+        Parts.Length == 0 ? text : $"{FieldText.SubtypeNameIn(text)}({string.Join(", ", Parts.Select(part => part.OnOneLine()))})";
 
     private bool AreBuffersUnchanged()
     {

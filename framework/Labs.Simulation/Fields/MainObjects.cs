@@ -20,7 +20,7 @@ internal sealed class MainObjects(TypeLayouts layouts)
     public IReadOnlyList<object> All => _all;
 
     /// <summary>Whether an object has ever been left out because of <see cref="FieldLimits.Objects"/>.</summary>
-    public bool IsCut { get; private set; }
+    public bool IsTruncated { get; private set; }
 
     /// <summary>Forgets the objects that the last snapshot found in fields, because the code may have replaced them since.</summary>
     public void BeginReading()
@@ -59,7 +59,7 @@ internal sealed class MainObjects(TypeLayouts layouts)
             foreach (var single in Delegate.EnumerateInvocationList(callback))
                 AddGiven(single.Target, wrappersLeft);
         }
-        else if (layouts.Of(value).IsOwn)
+        else if (layouts.Of(value).IsFromSubmission)
         {
             AddTo(_given, value);
             AddTo(_all, value);
@@ -94,6 +94,6 @@ internal sealed class MainObjects(TypeLayouts layouts)
         if (objects.Count < FieldLimits.Objects)
             objects.Add(value);
         else
-            IsCut = true;
+            IsTruncated = true;
     }
 }

@@ -5,7 +5,7 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>Most values don't change between snapshots. So the list is copy-on-write: it only counts the parts, and allocates nothing, until a
 /// part differs from the old one at its position.</para>
-/// <para>For each part, call <see cref="Reserve"/> and then <see cref="Add"/>, before starting on the next part.</para>
+/// <para>For each part, call <see cref="ReserveName"/> and then <see cref="Add"/>, before starting on the next part.</para>
 /// </remarks>
 /// <param name="before">The value in the previous snapshot; null if it is new.</param>
 internal sealed class PartList(FieldValue? before)
@@ -23,7 +23,7 @@ internal sealed class PartList(FieldValue? before)
 
     /// <summary>Returns a unique name for the next part. Different keys may be formatted alike, so a duplicate gets a suffix such as
     /// <c>#2</c>.</summary>
-    public string Reserve(string name)
+    public string ReserveName(string name)
     {
         if (_names is null && _count < _oldParts.Length && _oldParts[_count].Name == name)
             return name;
@@ -36,7 +36,7 @@ internal sealed class PartList(FieldValue? before)
     }
 
     /// <summary>Returns the part with this name in the previous snapshot, or null.</summary>
-    public FieldValue? Before(string name) => before?.Find(name, _count);
+    public FieldValue? FindPrevious(string name) => before?.Find(name, _count);
 
     public void Add(FieldValue part)
     {

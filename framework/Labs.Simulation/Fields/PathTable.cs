@@ -108,7 +108,7 @@ internal sealed class PathTable
         {
             IsTime = path.IsTime || value.IsTime,
             IsWait = path.IsWait || value.IsWait,
-            IsCut = path.IsCut || value.IsCut,
+            IsCut = path.IsCut || value.IsTruncated,
         };
         return number;
     }

@@ -36,7 +36,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
     public KnownCollection? Collection { get; private init; }
 
     /// <summary>Whether the submission declares the type.</summary>
-    public bool IsOwn { get; private init; }
+    public bool IsFromSubmission { get; private init; }
 
     /// <summary>Whether it is a class of the submission that implements an interface of a lab's contract.</summary>
     public bool ImplementsContract { get; private init; }
@@ -123,7 +123,7 @@ internal sealed record TypeLayout(LayoutKind Kind, string Name)
             Summary = FamilyOf(type, own) is { } family ? $"{NameOf(family)}.{NameOf(type)}" : NameOf(type),
             Fields = [.. fields],
             Collection = collection,
-            IsOwn = isOwn,
+            IsFromSubmission = isOwn,
             ImplementsContract = isOwn && type.IsClass && type.GetInterfaces().Any(ValueText.IsOfContract),
             IsReadOnly = collection is null && fields.TrueForAll(field => field.IsReadOnly),
         };

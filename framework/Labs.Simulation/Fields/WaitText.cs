@@ -37,7 +37,7 @@ internal static class WaitText
         return queue?.GetType().GetProperty("Count")?.GetValue(queue) switch
         {
             0 => "empty channel",
-            int count => $"channel with {FieldText.Items(count)}",
+            int count => $"channel with {FieldText.DescribeItemCount(count)}",
             _ => "channel",
         };
     }

@@ -36,7 +36,7 @@ internal static class FirstChanceExceptions
         // The tester is the node that runs the scenario. The announcer remembers in which phase the scenario threw, for the report. A
         // node's exception is ignored after its crash, and while its state is being read only for a report (IsObserving).
         if (kernel.Current is { IsTester: true })
-            kernel.Announcer?.NoteThrown(args.Exception);
+            kernel.Announcer?.RememberPhaseOf(args.Exception);
         else if (!_isRecording && kernel is { Current: { IsAlive: true } node, Checks.IsObserving: false })
             OnThrownInNode(kernel, node, args.Exception);
     }
@@ -44,7 +44,7 @@ internal static class FirstChanceExceptions
     private static void OnThrownInNode(Kernel kernel, Incarnation node, Exception error)
     {
         // This can affect the verdict, because a few exceptions fail the run even if they are caught. So untraced runs do it too.
-        node.Exceptions.NoteThrown(error);
+        node.Exceptions.InspectFirstChance(error);
         // A FailureException is a failed check of the suite, and the trace shows the failure itself.
         if (!kernel.IsTraced || error is FailureException)
             return;
@@ -63,7 +63,7 @@ internal static class FirstChanceExceptions
 
     private static void RecordThrowEvent(Kernel kernel, Incarnation node, Exception error)
     {
-        var frame = new StackTrace(fNeedFileInfo: true).GetFrames().FirstOrDefault(StudentFrames.Has);
+        var frame = new StackTrace(fNeedFileInfo: true).GetFrames().FirstOrDefault(StudentFrames.IsStudentFrame);
         var where = frame is null ? "" : $"at {StudentFrames.Describe(frame)}";
         string text = $"{error.GetType().Name} {where}".TrimEnd();
         kernel.Trace.Record(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), node.Node.Address, EventKind.Throw, text) with

@@ -26,7 +26,7 @@ internal sealed class LoopFinder
     public void Clear() => _loops.Clear();
 
     /// <summary>Counts a round of the loop that is on top of the stack.</summary>
-    public void AddRound(string file, int line)
+    public void CountIteration(string file, int line)
     {
         foreach (var loop in _loops)
         {
@@ -42,7 +42,7 @@ internal sealed class LoopFinder
 
     /// <summary>Formats a stack trace that begins at the endless loop, or the whole stack if no reported loop is on it.</summary>
     /// <param name="frames">The submission's frames at the moment when the limit was exceeded, innermost first.</param>
-    public string DescribeOn(StackFrame[] frames)
+    public string DescribeStack(StackFrame[] frames)
     {
         if (OutermostFirst.FirstOrDefault(loop => loop.IsIn(frames)) is not { } endless)
             return StudentFrames.Describe(frames);

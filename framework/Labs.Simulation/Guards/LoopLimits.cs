@@ -20,7 +20,7 @@ namespace Labs.Simulation;
 internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
 {
     /// <summary>Loop iterations are reported to the <see cref="Finder"/> once only this fraction (1/n) of a limit is left.</summary>
-    public const int WatchedFraction = 16;
+    public const int WatchDivisor = 16;
 
     private const int EffectsPerTurn = 100_000;
     private const int ReadsPerTurn = 2_000_000;
@@ -83,7 +83,7 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
     }
 
     /// <summary>Raises the limits per turn and per standstill for a large trial, which is a stress test.</summary>
-    public void Multiply(int factor)
+    public void MultiplyLimits(int factor)
     {
         _largeTrialFactor *= factor;
         _effectsMax *= factor;
@@ -128,22 +128,22 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
 
     private static string NameOf(Incarnation? owner) => owner?.Node.Address ?? "the world";
 
-    private static bool IsNearLimit(int count, int max) => count > max - (max / WatchedFraction);
+    private static bool IsNearLimit(int count, int max) => count > max - (max / WatchDivisor);
 
     // Exceeding the limit doesn't throw. It takes away the remaining steps, so the thread stops at the submission's next call or loop
     // iteration. The first overrun is kept if the limit is exceeded again before then.
     private void Check(int count, int max, int undividedMax, string counted)
     {
         if (count > max)
-            StepBudget.End(StepBudget.Overrun ?? DescribeOverrun((long)undividedMax * _largeTrialFactor, counted));
+            StepBudget.Exhaust(StepBudget.Overrun ?? DescribeOverrun((long)undividedMax * _largeTrialFactor, counted));
         else if (IsNearLimit(count, max))
             StepBudget.WatchLoops();
     }
 
-    private Overrun DescribeOverrun(long limit, string counted) => new(
+    private TurnOverrun DescribeOverrun(long limit, string counted) => new(
         $"{NameOf(kernel.Current)} exceeded the limit of {limit:N0} {counted} in one turn; "
         + "if it is stuck in a loop, fix its condition, and otherwise await node.Delay in between",
-        Finder.DescribeOn(StudentFrames.OnStack(needsLines: true)),
+        Finder.DescribeStack(StudentFrames.OnStack(needsLines: true)),
         FirstEventOfTurn);
 }
 
@@ -153,4 +153,4 @@ internal sealed class LoopLimits(Kernel kernel, WorldOptions options)
 /// <param name="Text">The reason for the failure, which names the node and the limit.</param>
 /// <param name="Frames">The formatted stack trace, which begins at the endless loop if that is known.</param>
 /// <param name="FirstEvent">The number that the trace gives to the turn's first event.</param>
-internal sealed record Overrun(string Text, string Frames, int FirstEvent);
+internal sealed record TurnOverrun(string Text, string Frames, int FirstEvent);

@@ -23,15 +23,15 @@ internal sealed class NodeGuard(Incarnation owner)
 
     /// <summary>Returns whether the node may act, which requires that it is on the simulation's thread and has not crashed. A wrong thread
     /// also fails the run, as in <see cref="CheckThread"/>.</summary>
-    public bool Admits() => CheckThread() && owner.IsAlive;
+    public bool CheckMayAct() => CheckThread() && owner.IsAlive;
 
     /// <summary>Returns whether the caller is on the simulation's thread. If not, the run will fail, unless the node has crashed.</summary>
     public bool CheckThread()
     {
-        if (Kernel.Thread.IsCurrent)
+        if (Kernel.Thread.IsCallingThread)
             return true;
         if (owner.IsAlive)
-            Kernel.PendingFailures.NoteForeignThread(owner);
+            Kernel.PendingFailures.AddForeignThread(owner);
         return false;
     }
 
@@ -39,21 +39,21 @@ internal sealed class NodeGuard(Incarnation owner)
     public void FailIfOtherNodeCalls()
     {
         // The tester is the node on which the scenario runs. It may use any node.
-        if (Kernel.IsOver || Kernel.Current is not { IsTester: false } caller || caller == owner || !Kernel.Thread.IsCurrent)
+        if (Kernel.IsOver || Kernel.Current is not { IsTester: false } caller || caller == owner || !Kernel.Thread.IsCallingThread)
             return;
         string address = owner.IsAlive ? owner.Node.Address : $"{owner.Node.Address}, which has crashed";
         Kernel.Judge.Fail(
             FailureKind.LeftSimulation,
             $"{caller.Node.Address} left the simulation: it used the INode that belongs to {address}. " +
             "Servers can share only messages; look for a static field.",
-            StudentFrames.Now());
+            StudentFrames.DescribeCurrentStack());
     }
 
     /// <summary>Runs an inspection: calls <paramref name="look"/> on the student's object immediately, as this node's code, without queuing
     /// an event. Inspections can't be nested.</summary>
     /// <remarks>Usually, an exception from the student's code fails the run, and the result is the default value. But some inspections only
-    /// collect facts for a report (<see cref="Checks.IsObserving"/>), and must not change the verdict. Their exceptions propagate to the
-    /// caller, as a <see cref="FailureException"/> always does.</remarks>
+    /// collect facts for a report (<see cref="InvariantRunner.IsObserving"/>), and must not change the verdict. Their exceptions propagate
+    /// to the caller, as a <see cref="FailureException"/> always does.</remarks>
     public TResult? Inspect<TService, TResult>(TService service, Func<TService, TResult> look)
     {
         IsInspected = true;
@@ -66,7 +66,7 @@ internal sealed class NodeGuard(Incarnation owner)
         catch (Exception error) when (error is not FailureException && !Kernel.Checks.IsObserving)
         {
             // A probe is an interface through which a student's server shows its state.
-            owner.Exceptions.Report(error, "its probe");
+            owner.Exceptions.FailRun(error, "its probe");
             return default;
         }
         finally
@@ -89,6 +89,6 @@ internal sealed class NodeGuard(Incarnation owner)
         // An inspection for a report must neither fail the run nor change it, so in this case throw to prevent the side effect.
         if (Kernel.Checks.IsObserving)
             throw new FailureException(FailureKind.Exception, reason);
-        Kernel.Judge.Fail(FailureKind.Exception, reason, StudentFrames.Now());
+        Kernel.Judge.Fail(FailureKind.Exception, reason, StudentFrames.DescribeCurrentStack());
     }
 }

@@ -10,7 +10,7 @@ namespace Labs.Simulation;
 /// run. So the thread first blocks in <see cref="Wait"/>. Once the run's result has been read, another thread calls <see cref="End"/>, and
 /// the parked thread unwinds its stack by throwing, which frees the run's memory.</para>
 /// <para>The submission may catch that exception. But Labs has instrumented its calls and loop iterations (its <i>steps</i>), and each of
-/// them now reaches <see cref="Step"/>, which throws again where that is safe.</para>
+/// them now reaches <see cref="ContinueUnwinding"/>, which throws again where that is safe.</para>
 /// <para>Unwinding is best effort. If it is risky or doesn't finish, the thread stays blocked forever, because a leaked thread is better
 /// than a crashed process.</para>
 /// </remarks>
@@ -62,13 +62,13 @@ internal sealed class ParkedThread
         _released.Task.Wait();
         SynchronizationContext.SetSynchronizationContext(context);
         Unwinding = this;
-        Step(canThrow: !_isInStateMachine);
+        ContinueUnwinding(canThrow: !_isInStateMachine);
     }
 
     /// <summary>Throws to keep the thread unwinding, or blocks it forever if it has run too long or its stack is nearly full.</summary>
     /// <param name="canThrow">Whether an exception is safe here. At the start of an async method's <c>MoveNext</c>, outside the compiler's
     /// try block, an exception could end the process.</param>
-    public void Step(bool canThrow)
+    public void ContinueUnwinding(bool canThrow)
     {
         _steps++;
         if (_steps > StepsMax || _throws > ThrowsMax || !RuntimeHelpers.TryEnsureSufficientExecutionStack())

@@ -21,11 +21,11 @@ internal sealed class PendingFailures
 
     /// <summary>Notes that a node's code is running on a thread other than the simulation's.</summary>
     /// <remarks>The foreign thread itself calls this method. It can't end the run, because the simulator isn't thread-safe.</remarks>
-    public void NoteForeignThread(Incarnation owner) =>
+    public void AddForeignThread(Incarnation owner) =>
         _foreignThreadReason ??= $"{owner.Node.Address} left the simulation: another thread ran or resumed its code. {UncontrolledWork.Causes}";
 
     /// <summary>Notes an exception that fails the run even if the node's code catches it.</summary>
     /// <remarks>This is called when the exception is thrown, before it is known whether the code will catch it. If the exception goes
     /// uncaught in the same event, that ends the run first, with a stack trace, and this reason is not used.</remarks>
-    public void NoteCaught(string reason) => _exceptionReason ??= reason;
+    public void AddException(string reason) => _exceptionReason ??= reason;
 }

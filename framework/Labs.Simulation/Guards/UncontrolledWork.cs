@@ -56,7 +56,7 @@ internal sealed class UncontrolledWork : EventListener
     /// <param name="fix">Advice for the student, in whole sentences.</param>
     public static void Fail(Incarnation node, string what, string fix)
     {
-        var frames = StudentFrames.Now();
+        var frames = StudentFrames.DescribeCurrentStack();
         var how = frames.Length == 0
             ? "code that waited for a delay or a call continued on the thread pool"
             : $"it {what} ({frames.Split('\n')[0].Trim()})";

@@ -34,7 +34,7 @@ internal sealed class WorkLimits(WorldOptions options)
     /// <summary>Begins an instant of virtual time, which has a new budget of steps.</summary>
     public void BeginInstant(Kernel kernel)
     {
-        long stepsOfLastInstant = _stepsPerInstant - StepBudget.Left;
+        long stepsOfLastInstant = _stepsPerInstant - StepBudget.StepsLeft;
         _steps += stepsOfLastInstant;
         StepBudget.Grant(kernel, _stepsPerInstant);
         if (kernel.Events >= _eventsAtNextSample)
@@ -62,7 +62,7 @@ internal sealed class WorkLimits(WorldOptions options)
     }
 
     /// <summary>Returns the reason to fail the run if its total of events or steps is over the limit; otherwise null.</summary>
-    public string? ExceededTotal(long events)
+    public string? DescribeExceededLimit(long events)
     {
         if (events >= options.EventLimit)
             return $"the run reached its limit of {options.EventLimit:N0} events; look for messages or timers that repeat too often";

@@ -2,10 +2,10 @@ namespace Labs.Simulation;
 
 /// <summary>The event loop of a run: it takes the next event, moves virtual time to it, runs it, and checks the outcome.</summary>
 /// <remarks>
-/// <para>An <i>event</i> (<see cref="Work"/>) is a callback that is due at a virtual time, such as a timer, or the code after an await. Its
-/// <i>owner</i> is the <see cref="Incarnation"/> (a node from one start until its crash) for which it runs. The execution of an event is a
-/// <i>turn</i>. Turns run one at a time and take no virtual time. Among simultaneous events, the lowest priority number runs first, and
-/// ties run in the order in which they were queued.</para>
+/// <para>An <i>event</i> (<see cref="QueuedEvent"/>) is a callback that is due at a virtual time, such as a timer, or the code after an
+/// await. Its <i>owner</i> is the <see cref="Incarnation"/> (a node from one start until its crash) for which it runs. The execution of an
+/// event is a <i>turn</i>. Turns run one at a time and take no virtual time. Among simultaneous events, the lowest priority number runs
+/// first, and ties run in the order in which they were queued.</para>
 /// <para>The loop tells the kernel's limits and recorders about each turn. The recorders that are called with <c>?.</c> exist only in a
 /// <i>traced</i> run, which repeats a seed to collect the details for a report.</para>
 /// <para>A seed must always give the same turns, traced or not. So a change must keep the order of events, and nothing that a recorder does
@@ -61,7 +61,7 @@ internal sealed class EventLoop(Kernel kernel)
     }
 
     /// <summary>Queues an event for an absolute virtual time, in ticks.</summary>
-    public void Enqueue(long time, ulong priority, Work work)
+    public void Enqueue(long time, ulong priority, QueuedEvent work)
     {
         // A segment identifies the stretch of code that is running, from which the trace learns what caused the new event. An event that is
         // queued again after its node's pause keeps its original segment.
@@ -95,7 +95,7 @@ internal sealed class EventLoop(Kernel kernel)
         }
         catch (Exception error) when (owner is not null)
         {
-            owner.Exceptions.Report(error, "an activity");
+            owner.Exceptions.FailRun(error, "an activity");
         }
         finally
         {
@@ -167,7 +167,7 @@ internal sealed class EventLoop(Kernel kernel)
         kernel.WorkLimits.BeginInstant(kernel);
     }
 
-    private void RunTurn(in Work work)
+    private void RunTurn(in QueuedEvent work)
     {
         // A paused node sets its events aside, and queues them again when it resumes.
         if (work.Owner is { Node.IsHalted: true } paused)
@@ -186,12 +186,12 @@ internal sealed class EventLoop(Kernel kernel)
         _changedNode = null;
     }
 
-    private void BeginTurn(in Work work)
+    private void BeginTurn(in QueuedEvent work)
     {
         Events++;
         kernel.Trace.BeginTurn(Now, work);
-        kernel.Lines?.BeginTurn();
-        kernel.Fields?.BeginTurn();
+        kernel.LineRecorders?.BeginTurn();
+        kernel.FieldRecorder?.BeginTurn();
         kernel.LoopLimits.BeginTurn();
     }
 
@@ -207,7 +207,7 @@ internal sealed class EventLoop(Kernel kernel)
     private void RecordEndOfTurn()
     {
         // Finish any partial line that the submission has written to the console.
-        kernel.Printed?.EndLine();
+        kernel.ConsoleTee?.EndLine();
         if (kernel.IsTraced && _changedNode is not null)
             kernel.Checks.RecordState(_changedNode);
     }
@@ -219,7 +219,7 @@ internal sealed class EventLoop(Kernel kernel)
         // Probes read a server's state to explain a failure. They run even if this turn has failed the run, because the cause may have
         // become visible only now.
         if (changed is not null)
-            kernel.Checks.Probe(changed);
+            kernel.Checks.CheckProbes(changed);
         if (kernel.PendingFailures.ToReport is { } pending)
         {
             kernel.Judge.Fail(pending.Kind, pending.Reason);
@@ -229,8 +229,8 @@ internal sealed class EventLoop(Kernel kernel)
         string? endlessLoop = kernel.LoopLimits.CountEvent(owner);
         if (endlessLoop is not null)
             kernel.Judge.FailInLoopOfEvents(endlessLoop);
-        else if (!kernel.IsOver && kernel.WorkLimits.ExceededTotal(Events) is { } tooMuchWork)
-            kernel.Judge.FailAtTotal(tooMuchWork);
+        else if (!kernel.IsOver && kernel.WorkLimits.DescribeExceededLimit(Events) is { } tooMuchWork)
+            kernel.Judge.FailAtWorkLimit(tooMuchWork);
         else if (kernel.Options.Cancel.IsCancellationRequested)
             kernel.Judge.Stop(new RunEnd.Undecided("the run was cancelled", IsAtLimit: true));
         else if (changed is not null)

@@ -43,24 +43,24 @@ internal sealed class KernelThread(Kernel kernel)
     private volatile Thread? _thread = Thread.CurrentThread;
 
     /// <summary>Whether the calling thread is the one that may touch the simulation.</summary>
-    public bool IsCurrent => Thread.CurrentThread == _thread;
+    public bool IsCallingThread => Thread.CurrentThread == _thread;
 
     /// <summary>The thread's execution context before its first event. Each event starts from it.</summary>
     public ExecutionContext InitialContext { get; private set; } = null!;
 
     /// <summary>Whether any endless loop or recursion has been stopped, even if it was in a crashed node.</summary>
-    public bool HasMetLoop => _parked.Count > 0 || kernel.Judge.End is RunEnd.Looped;
+    public bool HasStoppedEndlessLoop => _parked.Count > 0 || kernel.Judge.End is RunEnd.Looped;
 
     /// <summary>Runs the event loop on a new thread, and blocks the caller until the run is over.</summary>
     public void RunToEnd()
     {
         // The instrumentation that records accesses to a submission's fields has one switch for the whole process, which is on only while
         // some run needs it.
-        if (kernel.Fields is not null)
+        if (kernel.FieldRecorder is not null)
             FieldMarks.BeginRun();
         StartThread();
         _isRunOver.Wait();
-        if (kernel.Fields is not null)
+        if (kernel.FieldRecorder is not null)
             FieldMarks.EndRun();
         _thread = null;
     }
@@ -72,7 +72,7 @@ internal sealed class KernelThread(Kernel kernel)
         // LoopLimits also takes away the remaining steps when code exceeds another limit, such as too many sends without an await. The
         // overrun then describes that limit, and is otherwise null. Read it before RemoveHooks clears it.
         var overrun = StepBudget.Overrun;
-        // Leave the budget at 0, so that each step during the later unwinding reaches ParkedThread.Step.
+        // Leave the budget at 0, so that each step during the later unwinding reaches ParkedThread.ContinueUnwinding.
         RemoveHooks(stepsLeft: 0);
         var frames = StudentFrames.OnStack(needsLines: !isStackFull);
         var parked = new ParkedThread(frames);
@@ -166,7 +166,7 @@ internal sealed class KernelThread(Kernel kernel)
         StepBudget.Grant(null, stepsLeft);
     }
 
-    private void FailRun(Overrun? overrun, StackFrame[] frames, bool isStackFull)
+    private void FailRun(TurnOverrun? overrun, StackFrame[] frames, bool isStackFull)
     {
         if (overrun is not null)
         {
@@ -175,7 +175,7 @@ internal sealed class KernelThread(Kernel kernel)
         }
 
         string problem = isStackFull ? $"filled its stack: {Recursion.Describe(frames)}; end the recursion" : EndlessLoopMessage;
-        string details = isStackFull ? StudentFrames.Describe(frames) : kernel.LoopLimits.Finder.DescribeOn(frames);
+        string details = isStackFull ? StudentFrames.Describe(frames) : kernel.LoopLimits.Finder.DescribeStack(frames);
         kernel.Judge.FailInEndlessLoop($"{kernel.Current?.Node.Address ?? "the submission"} {problem}", details);
     }
 }

@@ -71,7 +71,7 @@ internal sealed class Link
     public void Cut(bool happens) => _cut.Inject(happens);
 
     /// <summary>Ends a cut.</summary>
-    public void Join() => _cut.End();
+    public void Restore() => _cut.End();
 
     /// <summary>Replaces the link's delay. If <paramref name="happens"/> is false, the profile's delay applies instead.</summary>
     public void SetLatency(NetworkProfile.Range latency, bool happens)
@@ -89,7 +89,7 @@ internal sealed class Link
 
     /// <summary>Returns the key of a new message: a hash of the link, the content hash, and the number of earlier equal messages.</summary>
     /// <remarks>This also counts the message, so call it exactly once per message.</remarks>
-    public ulong KeyOf(ulong content)
+    public ulong NextMessageKey(ulong content)
     {
         var ordinal = _messageCountsByContent.GetValueOrDefault(content);
         _messageCountsByContent[content] = ordinal + 1;

@@ -3,10 +3,10 @@ namespace Labs.Simulation;
 /// <summary>Makes the network's random decisions: how long each message takes, and whether it is lost, late or duplicated.</summary>
 /// <remarks>
 /// <para>There is no shared random sequence. Each random number (a <i>draw</i>) is a hash of the seed, the decision's purpose
-/// (<see cref="RandomStream"/>), and the <i>key</i> that identifies the message. So the decisions about one message don't disturb those
+/// (<see cref="RandomPurpose"/>), and the <i>key</i> that identifies the message. So the decisions about one message don't disturb those
 /// about another. The probabilities and ranges come from the network's current <see cref="NetworkProfile"/>. All times are in ticks.</para>
 /// <para>In an ordinary run, whatever is drawn happens. To shrink a failure, Labs repeats the run with an allowlist of faults and unusual
-/// delays (<see cref="Deviations"/>). A drawn fault then happens only if its name is on the list, such as <c>lost request
+/// delays (<see cref="DeviationFilter"/>). A drawn fault then happens only if its name is on the list, such as <c>lost request
 /// raft/0&gt;raft/1</c> followed by the key.</para>
 /// <para>Old seeds must keep producing the same runs, and students keep allowlists in files. So don't change an existing draw or the format
 /// of a name. A new kind of fault needs a new purpose, and a probability of 0 in the existing profiles.</para>
@@ -25,42 +25,42 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     /// <summary>Returns when a request arrives, or would have arrived, and whether it is lost.</summary>
     public (long Time, bool IsLost) ArrivalOfRequest(in Transmission message)
     {
-        long arrival = kernel.Now + TravelTime(message, Profile.RequestDelay, RandomStream.RequestDelay);
-        bool isLate = FaultOccurs(Late, Profile.LateRequestPerMille, RandomStream.RequestLate, message);
+        long arrival = kernel.Now + TravelTime(message, Profile.RequestDelay, RandomPurpose.RequestDelay);
+        bool isLate = FaultOccurs(Late, Profile.LateRequestPerMille, RandomPurpose.RequestLate, message);
         if (isLate)
-            arrival += Delay(message, Profile.LateRequestDelay, RandomStream.RequestLateDelay);
-        bool isLost = FaultOccurs(Lost, Profile.RequestLossPerMille, RandomStream.RequestLoss, message);
+            arrival += Delay(message, Profile.LateRequestDelay, RandomPurpose.RequestLateDelay);
+        bool isLost = FaultOccurs(Lost, Profile.RequestLossPerMille, RandomPurpose.RequestLoss, message);
         return (arrival, isLost);
     }
 
     /// <summary>Returns when a reply arrives, or would have arrived, and whether it is lost.</summary>
     public (long Time, bool IsLost) ArrivalOfReply(in Transmission message)
     {
-        long arrival = kernel.Now + TravelTime(message, Profile.ReplyDelay, RandomStream.ReplyDelay);
-        bool isLate = FaultOccurs(Late, Profile.LateReplyPerMille, RandomStream.ReplyLate, message);
+        long arrival = kernel.Now + TravelTime(message, Profile.ReplyDelay, RandomPurpose.ReplyDelay);
+        bool isLate = FaultOccurs(Late, Profile.LateReplyPerMille, RandomPurpose.ReplyLate, message);
         if (isLate)
             arrival += DelayOfLateReply(message);
-        bool isLost = FaultOccurs(Lost, Profile.ReplyLossPerMille, RandomStream.ReplyLoss, message);
+        bool isLost = FaultOccurs(Lost, Profile.ReplyLossPerMille, RandomPurpose.ReplyLoss, message);
         return (arrival, isLost);
     }
 
     /// <summary>Returns how much later a second copy of a request arrives; null if there is none.</summary>
     public long? DelayOfDuplicateRequest(in Transmission message)
     {
-        bool isDuplicated = FaultOccurs(Duplicated, Profile.DuplicateRequestPerMille, RandomStream.RequestDuplicate, message);
-        return isDuplicated ? Delay(message, Profile.DuplicateDelay, RandomStream.RequestDuplicateDelay) : null;
+        bool isDuplicated = FaultOccurs(Duplicated, Profile.DuplicateRequestPerMille, RandomPurpose.RequestDuplicate, message);
+        return isDuplicated ? Delay(message, Profile.DuplicateDelay, RandomPurpose.RequestDuplicateDelay) : null;
     }
 
     /// <summary>Returns how much later a second copy of a reply arrives; null if there is none.</summary>
     public long? DelayOfDuplicateReply(in Transmission message)
     {
-        bool isDuplicated = FaultOccurs(Duplicated, Profile.DuplicateReplyPerMille, RandomStream.ReplyDuplicate, message);
-        return isDuplicated ? Delay(message, Profile.DuplicateDelay, RandomStream.ReplyDuplicateDelay) : null;
+        bool isDuplicated = FaultOccurs(Duplicated, Profile.DuplicateReplyPerMille, RandomPurpose.ReplyDuplicate, message);
+        return isDuplicated ? Delay(message, Profile.DuplicateDelay, RandomPurpose.ReplyDuplicateDelay) : null;
     }
 
     /// <summary>Returns the time at which a caller gets a connection error, because a link is cut or the target is down.</summary>
     /// <param name="link">The link whose jitter setting decides whether the wait for the error is random or fixed.</param>
-    public long TimeOfError(Link link, RandomStream purpose, ulong key)
+    public long TimeOfError(Link link, RandomPurpose purpose, ulong key)
     {
         var range = Profile.NoRouteDelay;
         bool mayVary = AllowsJitter(link);
@@ -71,26 +71,26 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     public ulong PriorityOfArrival(SimulatedNode target, ulong key)
     {
         // Some runs give all events of a node the same priority, so a running target may replace the random number.
-        ulong draw = Draw(RandomStream.Arrival, key);
-        return target.Live?.Scheduler.Priorities.OfArrival(draw) ?? draw;
+        ulong draw = Draw(RandomPurpose.Arrival, key);
+        return target.LiveIncarnation?.Scheduler.Priorities.OfArrival(draw) ?? draw;
     }
 
     private static long Midpoint(NetworkProfile.Range range) => (range.Least.Ticks + range.Most.Ticks) / 2;
 
-    private bool FaultOccurs(MessageFault fault, int perMille, RandomStream purpose, in Transmission message)
+    private bool FaultOccurs(MessageFault fault, int perMille, RandomPurpose purpose, in Transmission message)
     {
         bool isChosenBySeed = perMille > 0 && KeyedRandom.Chance(Draw(purpose, message.Key), perMille);
         return isChosenBySeed && Allows(fault, message);
     }
 
     // Returns the basic delay of a message, before any extra delay for being late.
-    private long TravelTime(in Transmission message, NetworkProfile.Range range, RandomStream purpose)
+    private long TravelTime(in Transmission message, NetworkProfile.Range range, RandomPurpose purpose)
     {
         // A latency that the scenario has set is a single fault for the whole link, and has already passed the allowlist.
         if (message.Link.Latency is { } latency)
             return Delay(message, latency, purpose);
         long delay = Delay(message, range, purpose);
-        if (kernel.Deviations is null)
+        if (kernel.DeviationFilter is null)
             return delay;
         bool isUsual = delay >= UsualDelay.Least.Ticks && delay <= UsualDelay.Most.Ticks;
         bool isAllowed = isUsual ? AllowsJitter(message.Link) : AllowsDelay(message, delay);
@@ -101,27 +101,27 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     // up to that bound, which favors short delays. Exploration.Delay excludes its max, hence the added 1.
     private long DelayOfLateReply(in Transmission message)
     {
-        long bound = KeyedRandom.Between(Draw(RandomStream.ReplyLateRange, message.Key), 0, Profile.LateReplySpread.Ticks);
-        long extra = kernel.Exploration.Delay(RandomStream.ReplyLateDelay, message.Key, message.Link.Id, min: 0, max: 1 + bound);
+        long bound = KeyedRandom.Between(Draw(RandomPurpose.ReplyLateRange, message.Key), 0, Profile.LateReplySpread.Ticks);
+        long extra = kernel.Exploration.Delay(RandomPurpose.ReplyLateDelay, message.Key, message.Link.Id, min: 0, max: 1 + bound);
         return Profile.LateReplyMin.Ticks + extra;
     }
 
     // Exploration picks one distribution of delays for the whole run. It needs the link because with Timing.Steady, a delay depends on the
     // link and the purpose instead of the message.
-    private long Delay(in Transmission message, NetworkProfile.Range range, RandomStream purpose) =>
+    private long Delay(in Transmission message, NetworkProfile.Range range, RandomPurpose purpose) =>
         kernel.Exploration.Delay(purpose, message.Key, message.Link.Id, range.Least.Ticks, range.Most.Ticks);
 
-    private ulong Draw(RandomStream purpose, ulong key) => KeyedRandom.Next(kernel.Seed, purpose, key);
+    private ulong Draw(RandomPurpose purpose, ulong key) => KeyedRandom.Draw(kernel.Seed, purpose, key);
 
     // The Allows methods consult the allowlist, and return true if there is none. Asking also records an allowed deviation as having
     // happened, so ask only about one that would otherwise take effect.
     private bool Allows(MessageFault fault, Transmission message)
     {
-        if (kernel.Deviations is not { } deviations)
+        if (kernel.DeviationFilter is not { } deviations)
             return true;
         string deviationName =
             $"{fault.Name} {message.What} {message.Link.Source.Address}>{message.Link.Target.Address} {message.Key:x16}";
-        return deviations.Happens(deviationName, () => $"{message} {fault.Outcome}");
+        return deviations.TryRecord(deviationName, () => $"{message} {fault.Outcome}");
     }
 
     private bool AllowsDelay(in Transmission message, long ticks) =>
@@ -131,7 +131,7 @@ internal sealed class MessageDraws(Network network, Kernel kernel)
     // entry for all jitter on a link.
     private bool AllowsJitter(Link link)
     {
-        link.HasJitter ??= kernel.Deviations?.Happens(
+        link.HasJitter ??= kernel.DeviationFilter?.TryRecord(
             $"jitter {link.Source.Address}>{link.Target.Address}",
             () => $"messages from {link.Source.Address} to {link.Target.Address} take different times") ?? true;
         return link.HasJitter.Value;

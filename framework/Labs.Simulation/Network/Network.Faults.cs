@@ -27,7 +27,7 @@ public sealed partial class Network
     {
         ArgumentNullException.ThrowIfNull(source);
         ArgumentNullException.ThrowIfNull(target);
-        LinkBetween(source, target).Join();
+        LinkBetween(source, target).Restore();
         _world.FaultRecorder.Record(source, EventKind.Join, $"its messages to {target.Address}");
     }
 
@@ -47,7 +47,7 @@ public sealed partial class Network
     {
         ArgumentNullException.ThrowIfNull(node);
         foreach (var link in LinksAround(node))
-            link.Join();
+            link.Restore();
         _world.FaultRecorder.Record(node, EventKind.Join, "from and to all others");
     }
 
@@ -67,7 +67,7 @@ public sealed partial class Network
             foreach (var (target, targetSide) in nodesWithSides.Where(other => other.node != source))
             {
                 if (sourceSide == targetSide)
-                    LinkBetween(source, target).Join();
+                    LinkBetween(source, target).Restore();
                 else
                     LinkBetween(source, target).Cut(happens);
             }
@@ -89,7 +89,7 @@ public sealed partial class Network
     {
         foreach (var link in _links.Values)
         {
-            link.Join();
+            link.Restore();
             link.ResetLatency();
         }
 
@@ -122,14 +122,14 @@ public sealed partial class Network
     /// <remarks>This doesn't ask <c>Happens</c>, because a search is shrunk by removing whole steps.</remarks>
     /// <param name="node">The node at which the trace shows the fault.</param>
     /// <param name="text">The fault's description in the trace.</param>
-    internal void Change(IEnumerable<(SimulatedNode From, SimulatedNode To)> links, bool isCut, SimulatedNode node, string text)
+    internal void ChangeLinks(IEnumerable<(SimulatedNode From, SimulatedNode To)> links, bool isCut, SimulatedNode node, string text)
     {
         foreach (var (from, to) in links)
         {
             if (isCut)
                 LinkBetween(from, to).Cut(happens: true);
             else
-                LinkBetween(from, to).Join();
+                LinkBetween(from, to).Restore();
         }
 
         _world.FaultRecorder.Record(node, isCut ? EventKind.Cut : EventKind.Join, text);
@@ -138,7 +138,7 @@ public sealed partial class Network
     /// <summary>Lists the nodes that a node is cut off from, for reports.</summary>
     /// <remarks>The arrow points right if only the node's outgoing link is cut, left if only its incoming link is cut, and is empty if both
     /// are.</remarks>
-    internal List<(string Arrow, string Address)> CutFrom(SimulatedNode node) =>
+    internal List<(string Arrow, string Address)> ListCutPeers(SimulatedNode node) =>
     [
         .. _world.Nodes.Where(other => other != node && (IsCut(node, other) || IsCut(other, node)))
             .Select(other => (!IsCut(other, node) ? "\u2192" : !IsCut(node, other) ? "\u2190" : "", other.Address)),
@@ -149,7 +149,8 @@ public sealed partial class Network
 
     // Returns whether a fault takes effect, which it always does unless shrinking has supplied a list of allowed faults (Deviations). The
     // key names the fault on that list, and the text describes it in a report.
-    private bool Happens(string key, Func<string> text) => Kernel.Deviations is not { } deviations || deviations.FaultHappens(key, text);
+    private bool Happens(string key, Func<string> text) =>
+        Kernel.DeviationFilter is not { } deviations || deviations.TryRecordFault(key, text);
 
     private IEnumerable<Link> LinksAround(SimulatedNode node)
     {

@@ -22,12 +22,12 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
         // .NET's finalizer thread may post into a run that ended long ago, which must not count as leaving the simulation.
         if (Kernel.IsOver)
             return;
-        bool mayAct = owner.Guard.Admits();
+        bool mayAct = owner.Guard.CheckMayAct();
         if (!mayAct)
             return;
         owner.Guard.FailIfInspected("it resumed a task");
         // If this code resumes because a call returned null, wrap it, so that a report can explain an exception that the null causes.
-        var work = owner.Exceptions.WatchIfReplyIsMissing(new Work(owner, run, state, RunsNodeCode: true));
+        var work = owner.Exceptions.WatchIfReplyIsMissing(new QueuedEvent(owner, run, state, RunsNodeCode: true));
         Kernel.EventLoop.Enqueue(Kernel.Now, priorities.Next(), work);
     }
 
@@ -35,28 +35,28 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
     /// <param name="time">The time, in ticks.</param>
     /// <param name="runsNodeCode">Whether the event runs the node's code, as a timer's callback does, instead of only completing a task. If
     /// so, invariants are checked afterwards.</param>
-    public void Schedule(long time, CancelableEvent alarm, bool runsNodeCode = false)
+    public void Schedule(long time, CancelableCallback alarm, bool runsNodeCode = false)
     {
-        bool mayAct = owner.Guard.Admits();
+        bool mayAct = owner.Guard.CheckMayAct();
         if (!mayAct)
             return;
         owner.Guard.FailIfInspected("it set a timer");
-        Kernel.EventLoop.Enqueue(time, priorities.Next(), new Work(owner, CancelableEvent.Fire, alarm, runsNodeCode));
+        Kernel.EventLoop.Enqueue(time, priorities.Next(), new QueuedEvent(owner, CancelableCallback.Fire, alarm, runsNodeCode));
     }
 
     /// <summary>Like <see cref="Schedule"/>, but after a number of ticks on the node's own clock, which may run fast or slow.</summary>
-    public void SetTimer(long ticks, CancelableEvent alarm, bool runsNodeCode = false)
+    public void SetTimer(long ticks, CancelableCallback alarm, bool runsNodeCode = false)
     {
         // A scenario can stop the node's clock, which then holds new timers until the scenario advances it. But setting a timer during an
         // inspection is an error even then, so that case goes to Schedule, which reports it.
-        var stoppedClock = owner.Guard.IsInspected ? null : owner.Node.Clock.Stopped;
+        var stoppedClock = owner.Guard.IsInspected ? null : owner.Node.Clock.StoppedClock;
         if (stoppedClock is null)
         {
             Schedule(owner.Node.Clock.WorldTimeAfter(ticks), alarm, runsNodeCode);
             return;
         }
 
-        bool mayAct = owner.Guard.Admits();
+        bool mayAct = owner.Guard.CheckMayAct();
         if (mayAct)
             stoppedClock.Add(owner, ticks, alarm, runsNodeCode);
     }
@@ -70,26 +70,26 @@ internal sealed class NodeScheduler(Incarnation owner, EventPriorities prioritie
         // Even a delay of zero or less takes a tick, so that a loop around it lets virtual time pass.
         long ticks = Math.Max(1, time.Ticks);
         // If the run gets stuck, this lets the report say what the task is waiting for.
-        Kernel.Waits?.Targets.Describe(done.Task, EventVariant.ForDelay, $"a delay of {time.TotalSeconds:0.###} s");
+        Kernel.WaitRecorders?.Targets.SetDescription(done.Task, EventVariant.ForDelay, $"a delay of {time.TotalSeconds:0.###} s");
         if (cancel.CanBeCanceled)
             StartCancelableDelay(done, ticks, cancel);
         else
-            StartDelay(new CancelableEvent(static done => ((TaskCompletionSource)done!).TrySetResult(), done), ticks);
+            StartDelay(new CancelableCallback(static done => ((TaskCompletionSource)done!).TrySetResult(), done), ticks);
         return done.Task;
     }
 
-    private void StartDelay(CancelableEvent alarm, long ticks)
+    private void StartDelay(CancelableCallback alarm, long ticks)
     {
         SetTimer(ticks, alarm);
         // This lets a report also say when a pending delay would have ended.
-        Kernel.Waits?.Targets.SetAlarm(alarm, ticks);
+        Kernel.WaitRecorders?.Targets.SetAlarm(alarm, ticks);
     }
 
     // Whichever comes first, the timer or the cancellation, removes the other.
     private void StartCancelableDelay(TaskCompletionSource done, long ticks, CancellationToken cancel)
     {
         CancellationTokenRegistration registration = default;
-        var alarm = new CancelableEvent(
+        var alarm = new CancelableCallback(
             _ =>
             {
                 registration.Dispose();

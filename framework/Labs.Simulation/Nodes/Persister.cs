@@ -67,7 +67,7 @@ internal sealed class Persister(Incarnation owner) : IPersister
         Shape.Of<T>().Describe(state, text);
         string value = text.ToString();
         string description = snapshot is null ? value : $"{value} and a snapshot of {snapshot.Length} bytes";
-        int saveEvent = owner.Record(EventKind.Save, description, owner.Kernel.Lines?.Sources.TakeActing(), save => save with
+        int saveEvent = owner.Record(EventKind.Save, description, owner.Kernel.LineRecorders?.Sources.TakeEffectOrigin(), save => save with
         {
             Value = value,
             // The name of a generic type ends in its arity, as in List`1.

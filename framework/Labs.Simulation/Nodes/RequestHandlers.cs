@@ -9,8 +9,8 @@ namespace Labs.Simulation;
 /// <para>If the node crashes while handling a request, the caller should get a connection error instead of waiting for its timeout. So a
 /// request counts as <i>open</i> from when it reaches its handler until the reply is sent, and a crash ends the calls of all open requests.
 /// A change must not close a request any earlier, unless the run has failed.</para>
-/// <para>The kernel's <c>Lines</c>, <c>Waits</c> and <c>Fields</c> only collect details for a failure report, and are null in an ordinary
-/// run.</para>
+/// <para>The kernel's <c>LineRecorders</c>, <c>WaitRecorders</c> and <c>FieldRecorder</c> only collect details for a failure report, and
+/// are null in an ordinary run.</para>
 /// </remarks>
 internal sealed class RequestHandlers(Incarnation owner)
 {
@@ -70,7 +70,7 @@ internal sealed class RequestHandlers(Incarnation owner)
     public void AbandonRequests()
     {
         foreach (var request in _openRequests)
-            Network.HandlerDied(request);
+            Network.ScheduleCrashError(request);
         _openRequests.Clear();
     }
 
@@ -101,7 +101,7 @@ internal sealed class RequestHandlers(Incarnation owner)
         if (!mayReply)
             return;
         _openRequests.Remove(request);
-        Network.SendReply(owner, request, reply, Kernel.Lines?.Sources.MakerOf(reply) ?? fallbackOrigin);
+        Network.SendReply(owner, request, reply, Kernel.LineRecorders?.Sources.OriginOfReply(reply) ?? fallbackOrigin);
         owner.EndEffect(EffectKind.Reply);
     }
 
@@ -109,12 +109,12 @@ internal sealed class RequestHandlers(Incarnation owner)
     private async void ReplyWhenDone<TReply>(Envelope request, Task<TReply>? replyTask, Origin? registeredAt)
     {
         // These two calls let a report show where the handler is waiting, and which line completed its task.
-        Kernel.Waits?.Awaits.Return(replyTask);
-        Kernel.Lines?.Tasks.TrackCompleter(owner, replyTask);
+        Kernel.WaitRecorders?.Awaits.RecordReturn(replyTask);
+        Kernel.LineRecorders?.Tasks.TrackCompleter(owner, replyTask);
         try
         {
             object? result = replyTask is null ? null : await replyTask;
-            Reply(request, result, Kernel.Lines?.Tasks.CompleterOf(replyTask) ?? registeredAt);
+            Reply(request, result, Kernel.LineRecorders?.Tasks.CompleterOf(replyTask) ?? registeredAt);
         }
         catch (Exception error)
         {
@@ -125,16 +125,16 @@ internal sealed class RequestHandlers(Incarnation owner)
     // Lets a report show the fields of the handler's object. Returns the student's line that registers the handler, if it is known.
     private Origin? RecordRegistration(Delegate handler)
     {
-        var line = Kernel.Lines?.Sources.TakeActing();
-        Kernel.Fields?.AddObject(handler);
+        var line = Kernel.LineRecorders?.Sources.TakeEffectOrigin();
+        Kernel.FieldRecorder?.AddObject(handler);
         return line;
     }
 
     // NotImplementedException makes the report say that the code hasn't been written yet, instead of presenting a bug.
-    private void ReportMissingHandler(MessageType type) => owner.Exceptions.Report(
+    private void ReportMissingHandler(MessageType type) => owner.Exceptions.FailRun(
         new NotImplementedException($"{owner.Node.Address} has no handler for {type.Name}; register one in the constructor with {type.HandleMethod}."),
         "its handlers");
 
     private void ReportException(Envelope request, Exception error) =>
-        owner.Exceptions.Report(error, $"its handler of {request.Type.Name}");
+        owner.Exceptions.FailRun(error, $"its handler of {request.Type.Name}");
 }

@@ -6,14 +6,14 @@ namespace Labs.Simulation;
 /// <para>The lowest number runs first. The seed chooses one strategy for the whole run (<see cref="Interleaving"/>). Usually, each event
 /// gets its own random priority. In probabilistic concurrency testing (PCT), all events of a node share one priority instead, so that a
 /// node can be starved. That priority changes at a few random points, and the time between two of them is an <i>epoch</i>. This class
-/// supplies both candidates, and <see cref="Exploration.Priority"/> applies the run's strategy to them.</para>
+/// supplies both candidates, and <see cref="SchedulingStrategy.Priority"/> applies the run's strategy to them.</para>
 /// <para>A node gets a new object of this class at each start. Each random number is a hash of the seed, the node, the number of its
 /// starts, and the number of its events since the last start. So the events of other nodes don't shift this node's priorities. Stored seeds
 /// must still replay their runs, so don't change what goes into these hashes.</para>
 /// </remarks>
 internal sealed class EventPriorities
 {
-    private readonly Exploration _exploration;
+    private readonly SchedulingStrategy _exploration;
 
     // Identifies this start of this node in the hashes: the node's index in the high half, and the number of the start in the low half.
     private readonly ulong _incarnationKey;
@@ -28,12 +28,12 @@ internal sealed class EventPriorities
         var kernel = node.Kernel;
         _exploration = kernel.Exploration;
         _incarnationKey = ((ulong)node.Index << 32) | (uint)life;
-        _seedOfPriorities = KeyedRandom.Series(kernel.Seed, RandomStream.Priority, _incarnationKey);
+        _seedOfPriorities = KeyedRandom.Series(kernel.Seed, RandomPurpose.Priority, _incarnationKey);
         _priorityOfEpoch = _exploration.PriorityOfEpoch(_incarnationKey, _epoch);
         // To shrink a failure, Labs repeats its run with a list of the disturbances that may happen (Deviations, which is null in an
         // ordinary run). A node's random order is one such disturbance. If the list leaves it out, the node's events run in the order in
         // which they were queued. The lists are stored in files, so the key 'order ...' must not change.
-        bool isOrderRandom = kernel.Deviations?.Happens(
+        bool isOrderRandom = kernel.DeviationFilter?.TryRecord(
             $"order {node.Address}", () => $"activities of {node.Address} that are ready at the same time run in a random order") ?? true;
         _isFirstInFirstOut = !isOrderRandom;
     }
@@ -43,17 +43,19 @@ internal sealed class EventPriorities
     {
         ulong eventNumber = _eventCount++;
         if (_isFirstInFirstOut)
-            return Exploration.FirstInFirstOut;
+            return SchedulingStrategy.FirstInFirstOut;
         if (_exploration.IsChangePoint(_incarnationKey, eventNumber))
         {
             _epoch++;
             _priorityOfEpoch = _exploration.PriorityOfEpoch(_incarnationKey, _epoch);
         }
 
-        return _exploration.Priority(KeyedRandom.Next(_seedOfPriorities, eventNumber), _priorityOfEpoch);
+        return _exploration.Priority(KeyedRandom.Draw(_seedOfPriorities, eventNumber), _priorityOfEpoch);
     }
 
     /// <summary>Returns the priority of a message's arrival at the node. Unlike <see cref="Next"/>, it doesn't count as an event.</summary>
     /// <param name="draw">A random number derived from the message.</param>
-    public ulong OfArrival(ulong draw) => _isFirstInFirstOut ? Exploration.FirstInFirstOut : _exploration.Priority(draw, _priorityOfEpoch);
+    public ulong OfArrival(ulong draw) => _isFirstInFirstOut
+        ? SchedulingStrategy.FirstInFirstOut
+        : _exploration.Priority(draw, _priorityOfEpoch);
 }

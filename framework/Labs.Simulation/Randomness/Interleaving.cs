@@ -1,7 +1,9 @@
 namespace Labs.Simulation;
 
 /// <summary>A run's strategy for ordering events that are ready at the same instant of virtual time.</summary>
-/// <remarks>The seed usually chooses a strategy by its number (see <see cref="Exploration"/>), so don't reorder the members.</remarks>
+/// <remarks>
+/// The seed usually chooses a strategy by its number (see <see cref="SchedulingStrategy"/>), so don't reorder the members.
+/// </remarks>
 public enum Interleaving
 {
     /// <summary>Each event has its own random priority.</summary>

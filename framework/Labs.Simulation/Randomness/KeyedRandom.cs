@@ -8,7 +8,7 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>Labs shrinks a failure by repeating its run with fewer faults. With a single sequence of random numbers, removing a fault would
 /// shift all later decisions, and the failure would probably be gone. Here the key names the decision, so its draw doesn't depend on other
-/// decisions. For example, <c>Chance(Next(seed, RandomStream.RequestLoss, messageKey), 100)</c> loses a tenth of all requests, and always
+/// decisions. For example, <c>Chance(Next(seed, RandomPurpose.RequestLoss, messageKey), 100)</c> loses a tenth of all requests, and always
 /// gives the same answer for the same seed and message.</para>
 /// <para>Stored seeds rely on these functions, so their results must never change.</para>
 /// </remarks>
@@ -18,20 +18,20 @@ internal static class KeyedRandom
     public const ulong Golden = 0x9E3779B97F4A7C15UL;
 
     /// <summary>Returns the draw for one decision, whose key consists of one or two numbers.</summary>
-    public static ulong Next(ulong seed, RandomStream purpose, ulong first, ulong second = 0) =>
-        Next(Series(seed, purpose, first), second);
+    public static ulong Draw(ulong seed, RandomPurpose purpose, ulong first, ulong second = 0) =>
+        Draw(Series(seed, purpose, first), second);
 
     /// <summary>Returns the draw at a given position of a <see cref="Series"/>.</summary>
-    public static ulong Next(ulong series, ulong number) => Mix(series + (number * Golden));
+    public static ulong Draw(ulong series, ulong number) => Mix(series + (number * Golden));
 
     /// <summary>Hashes the seed, the purpose and the first part of the key. A caller that needs many draws which differ only in the second
     /// part can keep the result, to save time.</summary>
-    public static ulong Series(ulong seed, RandomStream purpose, ulong key) =>
+    public static ulong Series(ulong seed, RandomPurpose purpose, ulong key) =>
         Mix(Mix(seed ^ ((ulong)purpose * Golden)) ^ key);
 
     /// <summary>Hashes a draw that a student's code will see, so that the code can't work back to the seed and predict the
     /// faults.</summary>
-    /// <remarks>Every step of <see cref="Next(ulong, ulong)"/> is invertible. Here, each round mixes the input in again, so undoing a round
+    /// <remarks>Every step of <see cref="Draw(ulong, ulong)"/> is invertible. Here, each round mixes the input in again, so undoing a round
     /// requires knowing the input.</remarks>
     public static ulong OneWay(ulong draw)
     {

@@ -1,7 +1,9 @@
 namespace Labs.Simulation;
 
 /// <summary>A run's strategy for choosing message delays within the ranges that the network profile or the link allows.</summary>
-/// <remarks>The seed usually chooses a strategy by its number (see <see cref="Exploration"/>), so don't reorder the members.</remarks>
+/// <remarks>
+/// The seed usually chooses a strategy by its number (see <see cref="SchedulingStrategy"/>), so don't reorder the members.
+/// </remarks>
 public enum Timing
 {
     /// <summary>Uniform over the range.</summary>

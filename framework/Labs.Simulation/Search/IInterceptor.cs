@@ -9,12 +9,12 @@ internal interface IInterceptor
     /// <summary>Called when a message is sent.</summary>
     /// <remarks>The interceptor doesn't see messages that the network has already decided to lose, the network's duplicates, or the
     /// scenario's own calls.</remarks>
-    void Sent(Transit message);
+    void Sent(InFlightMessage message);
 
     /// <summary>Called when a message is due to arrive.</summary>
     /// <returns>True to let it arrive now. After false, the interceptor is responsible for delivering the message later or losing
     /// it.</returns>
-    bool Admits(Transit message);
+    bool Admits(InFlightMessage message);
 
     /// <summary>Called just after an effect, in the middle of the node's running code. It isn't called for the start of a task, or for the
     /// scenario's own effects.</summary>
@@ -29,7 +29,7 @@ internal interface IInterceptor
 /// <param name="Bytes">The size of the payload.</param>
 /// <param name="SendEvent">The number of the trace event that sent the message, if the run records a trace.</param>
 /// <param name="Arrive">Delivers the message at once, without asking the interceptor.</param>
-internal sealed record Transit(Envelope Request, bool IsReply, ulong Key, ulong Content, int Bytes, int SendEvent, Action Arrive)
+internal sealed record InFlightMessage(Envelope Request, bool IsReply, ulong Key, ulong Content, int Bytes, int SendEvent, Action Arrive)
 {
     public SimulatedNode From => IsReply ? Request.Target : Request.Source;
 
@@ -42,10 +42,10 @@ internal sealed record Transit(Envelope Request, bool IsReply, ulong Key, ulong 
     /// sets this.</summary>
     public bool IsIdle { get; set; }
 
-    public static Transit Of(Envelope request, Action arrive) =>
-        new(request, IsReply: false, request.Key, request.Content, request.Payload.Length, request.SendEvent, arrive);
+    public static InFlightMessage Of(Envelope request, Action arrive) =>
+        new(request, IsReply: false, request.Key, request.PayloadHash, request.Payload.Length, request.SendEvent, arrive);
 
-    public static Transit Of(in ReplyEnvelope reply, ulong key, ulong content, Action arrive) =>
+    public static InFlightMessage Of(in ReplyEnvelope reply, ulong key, ulong content, Action arrive) =>
         new(reply.Request, IsReply: true, key, content, reply.Payload.Length, reply.SendEvent, arrive);
 
     /// <summary>Tells the interceptor that the message is being sent, and returns the action that the network must run when it is

@@ -25,7 +25,7 @@ public sealed record SearchNotes
     public IReadOnlyCollection<string> AppliedRules { get; init; } = [];
 
     /// <summary>The combinations that the run covered: for each kind of fault or load that the lab's declaration allows, the kinds that
-    /// began during it or shortly after it (see <c>PairLog</c>); empty unless the run was probed.</summary>
+    /// began during it or shortly after it (see <c>PairCoverageMeter</c>); empty unless the run was probed.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Pairs { get; init; } = new Dictionary<string, IReadOnlyList<string>>();
 
     /// <summary>The steps that could come next after the run's plan, with which an exhaustive search extends that plan; empty unless

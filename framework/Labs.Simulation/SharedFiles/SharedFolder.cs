@@ -49,7 +49,7 @@ public sealed class SharedFolder(World world)
     public ISharedFolder Open(SimulatedNode node)
     {
         ArgumentNullException.ThrowIfNull(node);
-        return new OpenFolder(node.Live ?? throw new NodeDownException(node.Address), this);
+        return new SharedFolderHandle(node.LiveIncarnation ?? throw new NodeDownException(node.Address), this);
     }
 
     /// <summary>Returns the number of the trace event that last wrote, renamed or replaced a file; 0 if there is none.</summary>

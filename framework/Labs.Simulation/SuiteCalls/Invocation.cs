@@ -28,7 +28,7 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
             throw new SetupException($"{target.Node.Address} runs {target.Service?.GetType().Name ?? "nothing yet"}, which is not a {typeof(TService).Name}.");
         }
 
-        target.Kernel.Waits?.Calls.Begin(Task, target);
+        target.Kernel.WaitRecorders?.Calls.Begin(Task, target);
         Await(service);
         _hasWaited = true;
     }
@@ -57,8 +57,8 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
     // the node's finished tasks.
     private void RecordReturn()
     {
-        target.Kernel.Lines?.Tasks.Poll();
-        target.Kernel.Waits?.Calls.End(Task, _hasWaited);
+        target.Kernel.LineRecorders?.Tasks.Poll();
+        target.Kernel.WaitRecorders?.Calls.End(Task, _hasWaited);
     }
 
     private async void Await(TService service)
@@ -66,12 +66,12 @@ internal sealed class Invocation<TService, TResult>(Incarnation target, Func<TSe
         TResult result;
         try
         {
-            result = Copy.Of(await call(service));
+            result = DeepCopy.Of(await call(service));
         }
         catch (Exception error)
         {
             RecordReturn();
-            target.Exceptions.Report(error, Describe(service));
+            target.Exceptions.FailRun(error, Describe(service));
             return;
         }
 

@@ -13,7 +13,7 @@ internal sealed class SuiteCode(SimulatedNode tester)
     private Kernel Kernel => tester.Kernel;
 
     // The tester never crashes, so its incarnation is never null.
-    private Incarnation Tester => tester.Live!;
+    private Incarnation Tester => tester.LiveIncarnation!;
 
     /// <summary>Runs the suite's code synchronously, with the tester as the current node. An exception ends the run, and doesn't reach the
     /// caller.</summary>
@@ -26,7 +26,7 @@ internal sealed class SuiteCode(SimulatedNode tester)
         }
         catch (Exception error)
         {
-            EndRunBy(error);
+            EndRunWithError(error);
         }
         finally
         {
@@ -37,17 +37,17 @@ internal sealed class SuiteCode(SimulatedNode tester)
     /// <summary>Completes a task that the scenario awaits, in a separate event of the tester at the current virtual time, so that the
     /// scenario doesn't resume in the middle of a server's code.</summary>
     public void CompleteTask(Action complete) =>
-        Tester.Scheduler.Schedule(Kernel.Now, new CancelableEvent(static run => ((Action)run!)(), complete));
+        Tester.Scheduler.Schedule(Kernel.Now, new CancelableCallback(static run => ((Action)run!)(), complete));
 
     /// <summary>Ends the run because the suite's code has thrown an exception: as failed after a failed check, as undecided after a check
     /// that can't tell, and otherwise as aborted.</summary>
     /// <param name="isScenario">Whether the scenario's own body threw it, and not, for example, an invariant. The scenario's checks may
     /// rely on the faults that it has injected. So if Labs has left out such a fault to shrink a failure, a failed check only makes the run
     /// undecided.</param>
-    public void EndRunBy(Exception error, bool isScenario = false)
+    public void EndRunWithError(Exception error, bool isScenario = false)
     {
         // The report must name the scenario's phase in which the exception was thrown, although unwinding may have ended that phase by now.
-        Kernel.Announcer?.EndBy(error);
+        Kernel.Announcer?.RestorePhaseOf(error);
         switch (error)
         {
             case FailureException failure when isScenario:

@@ -25,7 +25,7 @@ public sealed partial record CodePlace(string File, int Line, string Method)
     {
         ArgumentNullException.ThrowIfNull(stackTrace);
         // StudentFrames judges a frame only by its method's name, which lets some of the lab's own code through. So check the path too.
-        return stackTrace.Split('\n').Where(StudentFrames.Has).Select(line => Frame().Match(line)).Where(match => match.Success)
+        return stackTrace.Split('\n').Where(StudentFrames.IsStudentFrame).Select(line => Frame().Match(line)).Where(match => match.Success)
             .Select(FromFrame).Where(place => !LabFile().IsMatch(place.File)).DistinctBy(place => (place.File, place.Line))
             .Take(FramesMax);
     }

@@ -11,7 +11,7 @@ internal static class SafeText
 {
     /// <summary>Returns a text as a single line, with each line break or invisible character escaped as its code point, such as
     /// <c>\u{202e}</c>.</summary>
-    public static string Of(string text)
+    public static string Escape(string text)
     {
         var safe = new StringBuilder(text.Length);
         foreach (var rune in text.EnumerateRunes())
@@ -26,9 +26,9 @@ internal static class SafeText
         return safe.Replace("##[", "# #[").ToString();
     }
 
-    /// <summary>Like <see cref="Of"/>, but writes line breaks and tabs as <c>\n</c>, <c>\r</c> and <c>\t</c>.</summary>
-    public static string OfValue(string text) =>
-        Of(new StringBuilder(text).Replace("\n", "\\n").Replace("\r", "\\r").Replace("\t", "\\t").ToString());
+    /// <summary>Like <see cref="Escape"/>, but writes line breaks and tabs as <c>\n</c>, <c>\r</c> and <c>\t</c>.</summary>
+    public static string EscapeValue(string text) =>
+        Escape(new StringBuilder(text).Replace("\n", "\\n").Replace("\r", "\\r").Replace("\t", "\\t").ToString());
 
     private static bool IsSafeToPrint(Rune rune) => Rune.GetUnicodeCategory(rune) switch
     {

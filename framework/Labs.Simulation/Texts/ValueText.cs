@@ -9,9 +9,9 @@ namespace Labs.Simulation;
 /// <summary>Formats an arbitrary value of a submission for traces and reports, with the elements of its collections and the members of its
 /// objects, as in <c>(Term=3, Votes={1, 2})</c>.</summary>
 /// <remarks>
-/// <para>There are two modes. <see cref="Of"/> may call the student's <c>ToString</c>, getters and enumerators. <see cref="OfData"/> is for
-/// values that are recorded in the middle of a run, where calling the student's code could change that run. It looks only into types that
-/// are known to be plain data.</para>
+/// <para>There are two modes. <see cref="Of"/> may call the student's <c>ToString</c>, getters and enumerators. <see cref="OfPlainData"/>
+/// is for values that are recorded in the middle of a run, where calling the student's code could change that run. It looks only into types
+/// that are known to be plain data.</para>
 /// <para>Both depth and length are limited, so cyclic and endless structures are harmless. An instance formats a single value.</para>
 /// </remarks>
 /// <param name="mayRunCode">Whether formatting may run the submission's code.</param>
@@ -26,7 +26,7 @@ internal sealed class ValueText(bool mayRunCode)
     // Formats byte buffers in the same notation as messages, with these limits on their length.
     private static readonly Notation ByteNotation = new(TextMax: 200, BytesMax: 200, StructureMax: 200);
 
-    // The generic types of .NET that OfData looks into.
+    // The generic types of .NET that OfPlainData looks into.
     private static readonly Type[] PlainContainers =
     [
         typeof(List<>), typeof(HashSet<>), typeof(SortedSet<>), typeof(Dictionary<,>), typeof(SortedDictionary<,>), typeof(KeyValuePair<,>),
@@ -35,14 +35,14 @@ internal sealed class ValueText(bool mayRunCode)
 
     private readonly StringBuilder _text = new();
 
-    // OfData keeps more text, because a report later shortens it field by field, and so needs the last fields too.
+    // OfPlainData keeps more text, because a report later shortens it field by field, and so needs the last fields too.
     private int CharactersMax => mayRunCode ? 400 : 2000;
 
     /// <summary>Formats a value, running the submission's code where needed. Exceptions from that code reach the caller.</summary>
     public static string Of(object? value) => new ValueText(mayRunCode: true).Write(value);
 
     /// <summary>Formats a value without running any code of the submission. An object that would need it is shown as three dots.</summary>
-    public static string OfData(object? value) => new ValueText(mayRunCode: false).Write(value);
+    public static string OfPlainData(object? value) => new ValueText(mayRunCode: false).Write(value);
 
     /// <summary>Whether a type belongs to a lab's <i>contract</i>: the interfaces and data types in its <c>*.Api</c> assembly.</summary>
     public static bool IsOfContract(Type type) => type.Assembly.FullName?.Contains(".Api,", StringComparison.Ordinal) == true;
@@ -81,13 +81,13 @@ internal sealed class ValueText(bool mayRunCode)
                 _text.Append(Notation.OfScalar(value));
                 break;
             case byte[] bytes:
-                _text.Append(ByteNotation.Short(bytes));
+                _text.Append(ByteNotation.Abbreviate(bytes));
                 break;
             case ReadOnlyMemory<byte> bytes:
-                _text.Append(ByteNotation.Short(bytes.Span));
+                _text.Append(ByteNotation.Abbreviate(bytes.Span));
                 break;
             case Memory<byte> bytes:
-                _text.Append(ByteNotation.Short(bytes.Span));
+                _text.Append(ByteNotation.Abbreviate(bytes.Span));
                 break;
             case Task task:
                 _text.Append(task.IsCompleted ? "completed" : "pending");
@@ -121,7 +121,7 @@ internal sealed class ValueText(bool mayRunCode)
             _text.Append(": ");
             Append(type.GetProperty("Value")!.GetValue(value), depth);
         }
-        // For OfData, only types that IsPlainData accepts get here, so IFormattable selects numbers and enums.
+        // For OfPlainData, only types that IsPlainData accepts get here, so IFormattable selects numbers and enums.
         else if (mayRunCode ? HasCustomToString(type) : value is IFormattable)
         {
             _text.Append(value);
@@ -145,7 +145,8 @@ internal sealed class ValueText(bool mayRunCode)
         var type = value.GetType();
         foreach (var field in type.GetFields(Public).OrderBy(field => field.MetadataToken))
             yield return ($"{field.Name}=", field.GetValue(value));
-        // Reflection can't read spans, or indexers without an index. OfData reads only auto-properties, whose getters run no other code.
+        // Reflection can't read spans, or indexers without an index. OfPlainData reads only auto-properties, whose getters run no other
+        // code.
         var properties = type.GetProperties(Public).Where(property =>
             property is { CanRead: true, PropertyType.IsByRefLike: false } && property.GetIndexParameters().Length == 0
             && (mayRunCode || property.GetMethod!.IsDefined(typeof(CompilerGeneratedAttribute))));

@@ -29,13 +29,15 @@ internal sealed class Announcer(Trace trace)
         return phase;
     }
 
-    /// <summary>Remembers the current phase for <see cref="EndBy"/> when the scenario throws. A rethrow keeps the original phase.</summary>
-    public void NoteThrown(Exception error) => _phaseOfException.TryAdd(error, Current);
+    /// <summary>
+    /// Remembers the current phase for <see cref="RestorePhaseOf"/> when the scenario throws. A rethrow keeps the original phase.
+    /// </summary>
+    public void RememberPhaseOf(Exception error) => _phaseOfException.TryAdd(error, Current);
 
     /// <summary>Restores the phase in which the exception that ends the run was thrown.</summary>
     /// <remarks>By the time the exception is caught, unwinding may have disposed of that phase, but the report must still name
     /// it.</remarks>
-    public void EndBy(Exception error)
+    public void RestorePhaseOf(Exception error)
     {
         if (_phaseOfException.TryGetValue(error, out var phase))
             ChangeTo(phase);

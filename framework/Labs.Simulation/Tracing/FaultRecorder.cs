@@ -29,7 +29,7 @@ internal sealed class FaultRecorder(World world)
         if (!Kernel.IsTraced)
             return;
         foreach (var node in world.Nodes)
-            Kernel.States.NoteCut(node, cause);
+            Kernel.StateRecorder.RecordCut(node, cause);
     }
 
     /// <summary>Adds the line "all faults end" to the report. Unlike <see cref="Record"/>, it doesn't change the hash.</summary>

@@ -11,8 +11,8 @@ namespace Labs.Simulation;
 /// </remarks>
 internal sealed class FinalTrace(TraceList recorded)
 {
-    // A reserved event (see Trace.Reserve) can be the cause of others, and yet never enter the list. This maps its number to that of its
-    // own cause, so that references skip over it.
+    // A reserved event (see Trace.ReserveEvent) can be the cause of others, and yet never enter the list. This maps its number to that of
+    // its own cause, so that references skip over it.
     private readonly Dictionary<int, int> _substitutes = [];
 
     // For an event and a node, the first iteration of the event loop in which that node's code ran because of the event.
@@ -29,7 +29,7 @@ internal sealed class FinalTrace(TraceList recorded)
     /// <summary>Returns the events with their final numbers. A reference to a dropped event becomes <see cref="Trace.NoEvent"/>.</summary>
     public IReadOnlyList<TraceEvent> ToList()
     {
-        var numbers = Numbers();
+        var numbers = MapToFinalNumbers();
         var events = recorded.Events.ConvertAll(happened => happened with
         {
             Id = numbers[happened.Id],
@@ -43,7 +43,7 @@ internal sealed class FinalTrace(TraceList recorded)
     }
 
     /// <summary>Maps the number that each event had during the run to its final number.</summary>
-    public Dictionary<int, int> Numbers()
+    public Dictionary<int, int> MapToFinalNumbers()
     {
         var numbers = new Dictionary<int, int>(recorded.Events.Count);
         foreach (var (index, happened) in recorded.Events.Index())

@@ -12,7 +12,7 @@ internal static class MessageEvents
     public static TraceEvent Send(Envelope call, long size, Origin? origin) =>
         Departure(call, call.Source, EventKind.Send, call.Text, origin) with
         {
-            Content = call.Content,
+            Content = call.PayloadHash,
             Size = size,
             Wait = new WaitDetail { Timeout = call.Call.Timeout },
         };
@@ -25,7 +25,7 @@ internal static class MessageEvents
     public static TraceEvent Answer(in ReplyEnvelope reply) =>
         Arrival(reply.Request, reply.Request.Source, EventKind.Answer, reply.Text, reply.SendEvent);
 
-    public static TraceEvent Timeout(Envelope call) => EventAt(call, call.Source, EventKind.Timeout, call.Unanswered);
+    public static TraceEvent Timeout(Envelope call) => EventAt(call, call.Source, EventKind.Timeout, call.NoReplyText);
 
     // Late replies and losses are shown at the caller, but they are not its own doing. Incarnation = 0 marks them as such.
     public static TraceEvent Late(in ReplyEnvelope reply)

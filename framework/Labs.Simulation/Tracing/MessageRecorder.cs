@@ -26,10 +26,10 @@ internal sealed class MessageRecorder(Kernel kernel)
     public TrafficMeter? Meter { get; } = kernel.IsTraced ? new TrafficMeter(kernel) : null;
 
     /// <summary>Returns <see cref="CallsSent"/> to a scenario, and shows the reading to the <see cref="Meter"/>.</summary>
-    public long ReadCalls() => Meter?.Read(node: null, isBytes: false, CallsSent) ?? CallsSent;
+    public long ReadCalls() => Meter?.RecordReading(node: null, isBytes: false, CallsSent) ?? CallsSent;
 
     /// <summary>Returns <see cref="BytesSent"/> to a scenario, and shows the reading to the <see cref="Meter"/>.</summary>
-    public long ReadBytes() => Meter?.Read(node: null, isBytes: true, BytesSent) ?? BytesSent;
+    public long ReadBytes() => Meter?.RecordReading(node: null, isBytes: true, BytesSent) ?? BytesSent;
 
     /// <summary>Records that a request is sent. In a traced run, also stores in the envelope what the call's later events need.</summary>
     public void RequestSent(Incarnation sender, Envelope envelope, object request, long size)
@@ -43,7 +43,7 @@ internal sealed class MessageRecorder(Kernel kernel)
 
         // The origin is the student's line that sends the request. If that line called a method of the lab's own code, which sends the
         // request for it, the report shows that call (SuiteCall) instead: the student has never seen the lab's private messages.
-        var origin = ClassCall.OriginOfRequest(kernel.Lines!.Sources.TakeActing());
+        var origin = ClassCall.OriginOfRequest(kernel.LineRecorders!.Sources.TakeEffectOrigin());
         envelope.Text = origin?.SuiteCall?.ToString() ?? envelope.Type.DescribeRequest(request);
         envelope.SuiteMethod = origin?.SuiteCall?.Method;
         Count(sender, envelope, size, isReply: false, origin);
@@ -51,7 +51,7 @@ internal sealed class MessageRecorder(Kernel kernel)
         envelope.SendEvent = kernel.Trace.NextNumber;
         kernel.Trace.Record(MessageEvents.Send(envelope, size, origin));
         // A lab may take the values that a report shows for a node, such as its term, from the node's messages.
-        kernel.States.RecordFromMessage(envelope.Source, request);
+        kernel.StateRecorder.RecordFromMessage(envelope.Source, request);
     }
 
     /// <summary>Records that a request reaches its handler. It becomes the cause of what the handler does.</summary>
@@ -77,7 +77,7 @@ internal sealed class MessageRecorder(Kernel kernel)
         trace.AddToHash(HashedAction.Reply, sender.Node.Index, key);
         string text = kernel.IsTraced ? request.DescribeReply(reply) : "";
         int sendEvent = kernel.IsTraced ? trace.Record(MessageEvents.Reply(request, text, contentHash, size, origin)) : Trace.NoEvent;
-        kernel.States.RecordFromMessage(request.Target, reply);
+        kernel.StateRecorder.RecordFromMessage(request.Target, reply);
         return (text, sendEvent);
     }
 

@@ -20,7 +20,7 @@ internal static class Repetitions
     private const int MessagesPerNewOne = 100;
 
     /// <summary>Whether the list ends in a flood: a node repeats one request far more often than any heartbeat would.</summary>
-    public static bool AreAtEndOf(List<TraceEvent> events)
+    public static bool EndsInFlood(List<TraceEvent> events)
     {
         var sample = events.TakeLast(FloodSampleSize).ToList();
         long allowed = (sample[^1].At - sample[0].At).Ticks * FloodRatePerSecond / TimeSpan.TicksPerSecond;

@@ -86,7 +86,7 @@ internal sealed class Trace
     public void Amend(int number, Func<TraceEvent, TraceEvent> addDetails) => _events.Amend(number, addDetails);
 
     /// <summary>Begins the turn that runs an entry of the kernel's queue. Its time and its node enter the hash.</summary>
-    public void BeginTurn(long time, in Work work)
+    public void BeginTurn(long time, in QueuedEvent work)
     {
         int node = work.Owner?.Node.Index ?? 0;
         Hash = KeyedRandom.Combine(Hash, ((ulong)time << 8) ^ (ulong)node);
@@ -109,7 +109,7 @@ internal sealed class Trace
     /// <summary>Rolls the hash back to where an endless loop began, and keeps only the loop's first events in the list.</summary>
     /// <remarks>A traced run may stop a loop after fewer iterations than an untraced one, but both must end with the same hash.</remarks>
     /// <param name="firstEvent">The number of the loop's first event.</param>
-    public void CutLoop(int firstEvent, ulong hashBefore)
+    public void RollBackLoop(int firstEvent, ulong hashBefore)
     {
         Hash = hashBefore;
         _events.CutLoop(firstEvent);
@@ -144,7 +144,7 @@ internal sealed class Trace
     /// <summary>Gives an event its number and its cause, but keeps it out of the list until <see cref="Insert"/> adds it.</summary>
     /// <remarks>Some events, such as the start of a wait, are frequent but matter only if the run fails at them. The caller keeps the
     /// returned event, and inserts it only if the failure report needs it.</remarks>
-    public TraceEvent Reserve(TraceEvent happened) =>
+    public TraceEvent ReserveEvent(TraceEvent happened) =>
         happened with { Id = _events.TakeNumber(), Iteration = _turn, Cause = Causes.Current, Activity = Activities.Current };
 
     /// <summary>Makes a reserved event the cause of the rest of the turn.</summary>

@@ -43,7 +43,7 @@ internal sealed class TraceList(int limit)
     {
         if (_events.Count >= limit)
             MakeRoom();
-        else if ((_events.Count + 1) % EventsBetweenFloodChecks == 0 && Repetitions.AreAtEndOf(_events))
+        else if ((_events.Count + 1) % EventsBetweenFloodChecks == 0 && Repetitions.EndsInFlood(_events))
             DropRepetitions();
         _events.Add(happened);
     }

@@ -19,7 +19,7 @@ internal sealed class TrafficMeter(Kernel kernel)
     /// <summary>Returns a counter's value unchanged, and logs the reading if the scenario (the tester) is the reader.</summary>
     /// <param name="node">The sender whose traffic the counter counts; null for the whole network.</param>
     /// <param name="isBytes">Whether the counter counts bytes, as opposed to calls.</param>
-    public long Read(SimulatedNode? node, bool isBytes, long value)
+    public long RecordReading(SimulatedNode? node, bool isBytes, long value)
     {
         if (kernel.Current is { IsTester: true })
             _finder.AddReading(new TrafficCounter(node, isBytes), value, _messages.Count);
@@ -27,7 +27,7 @@ internal sealed class TrafficMeter(Kernel kernel)
     }
 
     /// <summary>Records that an amount is compared with a budget. The budget needn't be about messages.</summary>
-    public void Check(long amount, long limit)
+    public void RecordBudgetCheck(long amount, long limit)
     {
         _failedCheck = amount > limit ? (kernel.Now, _finder.Guess(amount)) : null;
         _finder.CountCheck();

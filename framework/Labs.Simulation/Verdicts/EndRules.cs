@@ -13,7 +13,7 @@ internal sealed record EndRules(IEnumerable<string> AdviceRules, bool IsLarge)
     public bool IsAdvice(Violation violation) => AdviceRules.Contains(violation.Rule);
 
     /// <summary>Whether a failed check counts against the submission. Advice doesn't, nor does a budget in a large trial.</summary>
-    public bool Counts(FailureKind kind, Violation violation)
+    public bool CountsAsFailure(FailureKind kind, Violation violation)
     {
         bool isLiftedBudget = kind == FailureKind.Budget && IsLarge;
         return !isLiftedBudget && !IsAdvice(violation);
@@ -24,7 +24,7 @@ internal sealed record EndRules(IEnumerable<string> AdviceRules, bool IsLarge)
     {
         // This is a Failed too, but correct code can reach the limit on total work in a stress test.
         RunEnd.OutOfWork => false,
-        RunEnd.Failed(var failure) => !failure.Kind.IsTolerable() && Counts(failure.Kind, failure.Violation),
+        RunEnd.Failed(var failure) => !failure.Kind.IsTolerable() && CountsAsFailure(failure.Kind, failure.Violation),
         _ => false,
     };
 
@@ -39,7 +39,7 @@ internal sealed record EndRules(IEnumerable<string> AdviceRules, bool IsLarge)
             return found;
 
         // The check has failed in a way that costs no points, which changes nothing.
-        if (found is RunEnd.Failed(var failure) && !Counts(failure.Kind, failure.Violation))
+        if (found is RunEnd.Failed(var failure) && !CountsAsFailure(failure.Kind, failure.Violation))
             return earlier;
 
         // A check that throws may have tripped over a wrong answer. A tolerable end must not hide that.

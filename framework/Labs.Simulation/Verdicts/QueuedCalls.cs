@@ -18,7 +18,7 @@ internal sealed class QueuedCalls
     }
 
     /// <summary>Adds a note to the trace for each client that has a queued call. It is meant for the moment of a failure.</summary>
-    public void Note(Kernel kernel)
+    public void RecordInTrace(Kernel kernel)
     {
         // A crash doesn't remove its node's calls from the set, so skip those from before the latest crash.
         var stillWaiting = _calls.Where(call => call.Node.IsUp && call.Node.Incarnation == call.Life);

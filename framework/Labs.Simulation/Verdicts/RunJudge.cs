@@ -8,8 +8,8 @@ namespace Labs.Simulation;
 /// <i>final check</i> fails: a check that runs after the last event, such as that of the clients' history.</para>
 /// <para>Two kinds of failed check don't count against the submission (<see cref="EndRules"/>). A lab's rule may be only <i>advice</i>,
 /// which costs no points. And budgets, such as that of messages, don't apply once the scenario has made the trial <i>large</i>, which means
-/// a stress test. <see cref="Report"/> and <see cref="ThrowIfCounts"/> let the run continue after such a check, whereas <c>Fail</c> always
-/// ends it.</para>
+/// a stress test. <see cref="FailUnlessExempt"/> and <see cref="ThrowUnlessExempt"/> let the run continue after such a check, whereas
+/// <c>Fail</c> always ends it.</para>
 /// <para>A change must never let a run that has stopped early look like one that has completed.</para>
 /// </remarks>
 internal sealed class RunJudge(Kernel kernel, WorldOptions options)
@@ -44,7 +44,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
             // Invariants read this after every event, so search the list only if a fault can be missing. That is so while a failure is
             // being shrunk, when Deviations says what to leave out. It is also so after an advisory timeout, because the progress that the
             // scenario waited for in vain is registered as a suppressed fault.
-            bool canSuppress = kernel.Deviations is not null || Advice is not null;
+            bool canSuppress = kernel.DeviationFilter is not null || Advice is not null;
             return canSuppress ? _faults.Find(fault => fault.IsSuppressed) : null;
         }
     }
@@ -62,27 +62,27 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     }
 
     /// <summary>Whether a failed check counts against the submission.</summary>
-    public bool Counts(FailureException failure) => Rules.Counts(failure.Kind, failure.Violation);
+    public bool CountsAsFailure(FailureException failure) => Rules.CountsAsFailure(failure.Kind, failure.Violation);
 
     /// <summary>Reports a failed check after which the scenario could go on. The run ends only if the check counts.</summary>
-    public void Report(FailureKind kind, Violation violation, string details = "")
+    public void FailUnlessExempt(FailureKind kind, Violation violation, string details = "")
     {
-        if (Rules.Counts(kind, violation))
+        if (Rules.CountsAsFailure(kind, violation))
             Fail(kind, violation, details);
         else
-            NoteAdvice(violation);
+            KeepIfAdvice(violation);
     }
 
     /// <summary>Throws a failed check to end the scenario if the check counts, and otherwise lets the scenario go on.</summary>
-    public void ThrowIfCounts(FailureException failure)
+    public void ThrowUnlessExempt(FailureException failure)
     {
-        if (Counts(failure))
+        if (CountsAsFailure(failure))
             throw failure;
-        NoteAdvice(failure.Violation);
+        KeepIfAdvice(failure.Violation);
     }
 
     /// <summary>Keeps a violation for the report if it is the run's first violation of advice. Any other violation is ignored.</summary>
-    public void NoteAdvice(Violation violation)
+    public void KeepIfAdvice(Violation violation)
     {
         if (Advice is not null || !Rules.IsAdvice(violation))
             return;
@@ -122,8 +122,8 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     public void FailScenario(FailureException failure)
     {
         // If the failure is a timeout, tell the trace which of the scenario's waits has caused it.
-        kernel.Waits?.Scenario.EndBy(failure);
-        string? leftOutEarlier = failure.DependsOnEarlierFaults ? kernel.Deviations?.FirstSuppressedFault : null;
+        kernel.WaitRecorders?.Scenario.MarkOverdueByError(failure);
+        string? leftOutEarlier = failure.DependsOnEarlierFaults ? kernel.DeviationFilter?.FirstSuppressedFault : null;
         string? leftOut = leftOutEarlier ?? SuppressedFault?.ToString();
         if (leftOut is null)
             Fail(failure.Kind, failure.Violation);
@@ -132,7 +132,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     }
 
     /// <summary>Ends a run that has reached the limit on its total of events, or on the submission's total of steps.</summary>
-    public void FailAtTotal(string text)
+    public void FailAtWorkLimit(string text)
     {
         var failure = RecordFailure(FailureKind.BusyLoop, new Violation(text), details: "");
         Stop(new RunEnd.OutOfWork(failure));
@@ -144,7 +144,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
 
     /// <summary>Ends a run whose thread was stopped because code has done too much, such as sending, in one <i>turn</i>: the execution of a
     /// single event, from one await to the next.</summary>
-    public void FailAtLimitOfTurn(Overrun overrun) => StopInTurn(overrun.Text, overrun.Frames, overrun.FirstEvent);
+    public void FailAtLimitOfTurn(TurnOverrun overrun) => StopInTurn(overrun.Text, overrun.Frames, overrun.FirstEvent);
 
     /// <summary>Ends a run in which events follow each other endlessly while virtual time stands still, as in a loop around
     /// <c>Task.Yield</c>.</summary>
@@ -195,7 +195,7 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     {
         // Drop most of the loop's events and roll back the trace's hash, so that the result doesn't depend on how long the loop ran.
         // firstEvent is the number of the trace event with which the loop began.
-        kernel.Trace.CutLoop(firstEvent, kernel.LoopLimits.HashBeforeStandstill);
+        kernel.Trace.RollBackLoop(firstEvent, kernel.LoopLimits.HashBeforeStandstill);
         var failure = RecordFailure(FailureKind.BusyLoop, new Violation(text), frames);
         Stop(new RunEnd.Looped(failure));
     }
@@ -203,15 +203,15 @@ internal sealed class RunJudge(Kernel kernel, WorldOptions options)
     // Adds a failure and its context to the trace, without ending the run.
     private Failure RecordFailure(FailureKind kind, Violation violation, string details)
     {
-        NoteAdvice(violation);
+        KeepIfAdvice(violation);
         // Some events enter the trace only if they explain a failure: for a stall, the waits that are still open, and for a wrong answer,
         // the call whose result was being checked. Waits is null in an untraced run.
         if (kind == FailureKind.Liveness)
-            kernel.Waits?.InsertAtStall();
+            kernel.WaitRecorders?.InsertAtStall();
         if (kind == FailureKind.Safety)
-            kernel.Waits?.Calls.InsertCheckedCall();
+            kernel.WaitRecorders?.Calls.InsertCheckedCall();
         kernel.Trace.Record(kernel.Now, "world", EventKind.Failure, violation.ToString());
-        QueuedCalls.Note(kernel);
+        QueuedCalls.RecordInTrace(kernel);
         return Failure.Of(kind, violation.WithTexts(ExceptionText.Shorten), TimeSpan.FromTicks(kernel.Now), ExceptionText.Shorten(details));
     }
 }

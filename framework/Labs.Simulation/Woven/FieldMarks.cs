@@ -60,7 +60,7 @@ public static class FieldMarks
     private static void Add(UseKind kind, object? owner, object? member, string? file, int line)
     {
         // Skip static constructors. They run only once per process, so the record would depend on which trials have run before.
-        if (SourceMarks.Kernel?.Fields is { } fields && owner is not null && !StaticConstructorGuard.IsRunning)
+        if (SourceMarks.Kernel?.FieldRecorder is { } fields && owner is not null && !StaticConstructorGuard.IsRunning)
             fields.AddUse(new FieldUse(kind, owner, member, file, line));
     }
 }

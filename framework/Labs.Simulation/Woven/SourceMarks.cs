@@ -7,8 +7,8 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>Labs rewrites (<i>weaves</i>) a submission's compiled code to call these hooks, the <i>marks</i>. A stack trace wouldn't do: it
 /// lacks inlined methods, and a handler has already returned when its reply is sent. Most marks forward to a recorder of the kernel.
-/// <c>Lines</c> and <c>Waits</c> exist in every traced run, and <c>Fields</c> only in some. An untraced run records nothing, and must still
-/// be the same run.</para>
+/// <c>LineRecorders</c> and <c>WaitRecorders</c> exist in every traced run, and <c>FieldRecorder</c> only in some. An untraced run records
+/// nothing, and must still be the same run.</para>
 /// <para>Many marks only leave a <i>hint</i>, such as "line 50 is about to save", which the next effect or mark consumes. So their order
 /// matters, and most hints expire at the end of the simulator's current event. A lab's <i>contract</i> is the set of interfaces through
 /// which the submission and the tests call each other. A student's method that implements one of them, and calls another, is woven like
@@ -37,11 +37,13 @@ public static class SourceMarks
     /// <summary>Marks a line that is about to have a visible effect, such as sending, saving, printing or setting a timer.</summary>
     /// <remarks><paramref name="method"/> names the method that contains the line. That name links the line to the caller that
     /// <see cref="Calls"/> has reported.</remarks>
-    public static void Acts(string file, int line, string method) => Kernel?.Lines!.Sources.AboutToAct(new SourceLine(file, line), method);
+    public static void Acts(string file, int line, string method) =>
+        Kernel?.LineRecorders!.Sources.SetEffectLine(new SourceLine(file, line), method);
 
     /// <summary>Marks a line that is about to call <paramref name="method"/>, a helper that has an effect or creates a reply. The effect's
     /// trace event can then name this line too.</summary>
-    public static void Calls(string file, int line, string method) => Kernel?.Lines!.Sources.AddCaller(new SourceLine(file, line), method);
+    public static void Calls(string file, int line, string method) =>
+        Kernel?.LineRecorders!.Sources.AddCaller(new SourceLine(file, line), method);
 
     /// <summary>Marks a line that is about to call a task-returning method of another class or of a contract, so that requests which the
     /// callee sends can name this line, even after an await.</summary>
@@ -64,29 +66,29 @@ public static class SourceMarks
     public static void Makes(object? reply, string file, int line, string method)
     {
         if (Kernel is { } kernel && reply is not null)
-            kernel.Lines!.AddMaker(reply, new SourceLine(file, line), method);
+            kernel.LineRecorders!.RecordCreation(reply, new SourceLine(file, line), method);
     }
 
     /// <summary>Marks that the submission itself is about to call a contract's method. Unlike a call from the tests, such a call normally
     /// stays out of the trace.</summary>
     /// <param name="method">A plain name, such as <c>Put</c>, always hides the call. <c>Kv:Put</c> hides it only if the callee is in the
     /// assembly <c>Kv</c>, so a call into another lab's solution is still shown.</param>
-    public static void CallsContract(string method) => Kernel?.Lines!.Entries.Announce(method);
+    public static void CallsContract(string method) => Kernel?.LineRecorders!.Entries.ExpectInternalCall(method);
 
     /// <summary>Marks the start of a contract's method, whoever has called it, for the recorder of fields. That recorder divides a node's
     /// execution into <i>steps</i>, and compares the node's fields before and after each.</summary>
     /// <returns>Whether a new step begins. Only then do the calls of <see cref="StepArgument"/> follow.</returns>
-    public static bool BeginsStep(object target, string method) => Kernel?.Fields?.BeginCall(target, method) == true;
+    public static bool BeginsStep(object target, string method) => Kernel?.FieldRecorder?.BeginCall(target, method) == true;
 
     /// <summary>Marks an argument of the method of <see cref="BeginsStep"/>.</summary>
-    public static void StepArgument(object? value) => Kernel?.Fields?.AddArgument(value);
+    public static void StepArgument(object? value) => Kernel?.FieldRecorder?.AddArgument(value);
 
     /// <summary>Marks the start of a contract's method, for a trace event such as <c>Put(key: "a")</c>.</summary>
     /// <param name="method">The method's name, prefixed with its assembly, such as <c>Kv:Put</c>.</param>
     /// <returns>Whether the call is shown in the trace. Only then do <see cref="Argument"/> and <see cref="EndsEntry"/> follow.</returns>
     public static bool BeginsEntry(string method)
     {
-        if (Kernel is not { Lines: { } lines })
+        if (Kernel is not { LineRecorders: { } lines })
             return false;
         // An object that was created before this call must not be taken for the source of the bytes that the call returns.
         lines.Bytes.LastMade = null;
@@ -94,40 +96,40 @@ public static class SourceMarks
     }
 
     /// <summary>Marks an argument of the method of <see cref="BeginsEntry"/>.</summary>
-    public static void Argument(string name, object? value) => Kernel?.Lines!.Entries.Add(name, value);
+    public static void Argument(string name, object? value) => Kernel?.LineRecorders!.Entries.AddArgument(name, value);
 
     /// <summary>Marks that all arguments have been passed to <see cref="Argument"/>, and records the call's trace event.</summary>
-    public static void EndsEntry() => Kernel?.Lines!.Entries.End();
+    public static void EndsEntry() => Kernel?.LineRecorders!.Entries.End();
 
     /// <summary>Marks a line at which a contract's method returns a value or a task. The line is 0 if it is unknown.</summary>
     /// <remarks><paramref name="hasResult"/> says whether the method's signature declares a result, which a plain <c>Task</c>
     /// doesn't.</remarks>
     public static void Exits(object? result, bool hasResult, string file, int line, string method) =>
-        Kernel?.Lines!.Exits.Return(method, result, hasResult, OriginIfKnown(file, line, ""));
+        Kernel?.LineRecorders!.Exits.RecordReturn(method, result, hasResult, OriginIfKnown(file, line, ""));
 
     /// <summary>Marks a line at which a contract's method returns bytes, even if the call is not shown in the trace. If other code forwards
     /// these bytes, the trace can then name the line that produced them.</summary>
     public static void ReturnsBytes(ReadOnlyMemory<byte> result, string file, int line, string method) =>
-        Kernel?.Lines!.Bytes.Add(result, method, OriginIfKnown(file, line, ""));
+        Kernel?.LineRecorders!.Bytes.Add(result, method, OriginIfKnown(file, line, ""));
 
     /// <summary>Marks that a line's call of a contract's method has returned. <paramref name="answer"/> is the returned task, or null if
     /// the method returns no task.</summary>
     public static void Asked(Task? answer, string file, int line, string method) =>
-        Kernel?.Lines!.EndContractCall(method, answer, new SourceLine(file, line));
+        Kernel?.LineRecorders!.EndContractCall(method, answer, new SourceLine(file, line));
 
     /// <summary>Marks a line of <paramref name="method"/> that is about to complete a task, as with <c>SetResult</c>.</summary>
     public static void Completes(string file, int line, string method) =>
-        Kernel?.Lines!.Tasks.BeginCompletion(OriginIfKnown(file, line, method));
+        Kernel?.LineRecorders!.Tasks.BeginCompletion(OriginIfKnown(file, line, method));
 
     /// <summary>Marks that the line of <see cref="Completes"/> has completed its task.</summary>
-    public static void Completed() => Kernel?.Lines!.Tasks.EndCompletion();
+    public static void Completed() => Kernel?.LineRecorders!.Tasks.EndCompletion();
 
     /// <summary>Marks a line that is about to read from a channel, to detect an abandoned earlier read that would swallow the
     /// item.</summary>
     public static void Reads(object? reader, string file, int line)
     {
         if (Kernel is { } kernel && reader is not null)
-            kernel.Lines!.Channels.Read(reader, new SourceLine(file, line));
+            kernel.LineRecorders!.Channels.RecordRead(reader, new SourceLine(file, line));
     }
 
     /// <summary>Marks a line that has called a channel's <c>TryWrite</c>, whose result is <paramref name="isTaken"/>. Only failures are
@@ -135,28 +137,31 @@ public static class SourceMarks
     public static void Wrote(bool isTaken, string file, int line)
     {
         if (!isTaken)
-            Kernel?.Lines!.Channels.Refuse(new SourceLine(file, line));
+            Kernel?.LineRecorders!.Channels.RecordFailedWrite(new SourceLine(file, line));
     }
 
     /// <summary>Marks a line that is about to await a task.</summary>
     public static void Awaits(Task? task, string file, int line)
     {
         if (Kernel is { } kernel && task is { IsCompleted: false })
-            kernel.Waits!.Awaits.Await(task, new SourceLine(file, line));
+            kernel.WaitRecorders!.Awaits.RecordAwait(task, new SourceLine(file, line));
     }
 
     /// <summary>Marks a line that is about to await an item from a channel.</summary>
-    public static void AwaitsChannel(string file, int line) => Kernel?.Waits!.Awaits.Await(WaitTarget.Item, new SourceLine(file, line));
+    public static void AwaitsChannel(string file, int line) =>
+        Kernel?.WaitRecorders!.Awaits.RecordAwait(WaitTarget.Item, new SourceLine(file, line));
 
     /// <summary>Marks a line that is about to await a write to a channel, which may be full.</summary>
-    public static void AwaitsRoom(string file, int line) => Kernel?.Waits!.Awaits.Await(WaitTarget.Room, new SourceLine(file, line));
+    public static void AwaitsRoom(string file, int line) =>
+        Kernel?.WaitRecorders!.Awaits.RecordAwait(WaitTarget.Room, new SourceLine(file, line));
 
     /// <summary>Marks a line that is about to await the next tick of a <see cref="PeriodicTimer"/>.</summary>
-    public static void AwaitsTick(string file, int line) => Kernel?.Waits!.Awaits.Await(WaitTarget.Tick, new SourceLine(file, line));
+    public static void AwaitsTick(string file, int line) =>
+        Kernel?.WaitRecorders!.Awaits.RecordAwait(WaitTarget.Tick, new SourceLine(file, line));
 
     /// <summary>Marks a task that <c>Task.Delay</c> has returned, so that a report can say what an await of the task is waiting
     /// for.</summary>
-    public static void Delays(Task task) => Kernel?.Waits!.Targets.Describe(task, EventVariant.ForDelay, "a delay");
+    public static void Delays(Task task) => Kernel?.WaitRecorders!.Targets.SetDescription(task, EventVariant.ForDelay, "a delay");
 
     /// <summary>Marks a line that continues after an await.</summary>
     /// <remarks>Unlike the other marks, this one also has an effect in untraced runs: it counts towards a limit that stops endless
@@ -166,29 +171,31 @@ public static class SourceMarks
         StepBudget.CountAwait();
         if (Kernel is not { } kernel)
             return;
-        kernel.Lines!.Tasks.Resume();
-        kernel.Fields?.Resume(file, line);
-        kernel.Waits!.Awaits.Resume(file, line);
+        kernel.LineRecorders!.Tasks.Resume();
+        kernel.FieldRecorder?.Resume(file, line);
+        kernel.WaitRecorders!.Awaits.RecordResume(file, line);
     }
 
     /// <summary>Marks a line that has read the task of a <see cref="TaskCompletionSource"/>. If the method returns that task without any
     /// await, the line counts as the place of the wait.</summary>
-    public static void Promises(Task task, string file, int line) => Kernel?.Waits!.Awaits.Promise(task, new SourceLine(file, line));
+    public static void Promises(Task task, string file, int line) =>
+        Kernel?.WaitRecorders!.Awaits.RecordPromise(task, new SourceLine(file, line));
 
     /// <summary>Marks a task that <c>Task.WhenAll</c> or <c>Task.WhenAny</c> has returned.</summary>
     public static void Combines(Task task, bool isAll) =>
-        Kernel?.Waits!.Targets.Describe(task, isAll ? EventVariant.ForAll : EventVariant.ForAny, isAll ? "Task.WhenAll" : "Task.WhenAny");
+        Kernel?.WaitRecorders!.Targets.SetDescription(task, isAll ? EventVariant.ForAll : EventVariant.ForAny,
+            isAll ? "Task.WhenAll" : "Task.WhenAny");
 
     /// <summary>Marks a line that has called <c>EnterAsync</c> on a lock. <paramref name="turn"/> is that call's task, which completes when
     /// the lock is acquired, and is returned unchanged.</summary>
     public static Task<IDisposable> Enters(AsyncLock gate, Task<IDisposable> turn, string file, int line)
     {
-        Kernel?.Waits!.Targets.AddLockRequest(gate, turn, new SourceLine(file, line));
+        Kernel?.WaitRecorders!.Targets.AddLockRequest(gate, turn, new SourceLine(file, line));
         return turn;
     }
 
     // The weaver passes line 0 if it doesn't know the line. 'method' names the method that contains the line. It serves to look up that
     // method's caller, and "" skips the lookup.
     private static Origin? OriginIfKnown(string file, int line, string method) =>
-        line == 0 ? null : Kernel!.Lines!.Sources.OriginOf(new SourceLine(file, line), method);
+        line == 0 ? null : Kernel!.LineRecorders!.Sources.OriginOf(new SourceLine(file, line), method);
 }

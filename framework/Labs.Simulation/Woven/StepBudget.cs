@@ -33,7 +33,7 @@ public static class StepBudget
     private static long _watchedBelow;
 
     [ThreadStatic]
-    private static Overrun? _overrun;
+    private static TurnOverrun? _overrun;
 
     /// <summary>The number of parked threads in this process that have not ended.</summary>
     /// <remarks>Each of them keeps its stack and its whole run in memory.</remarks>
@@ -64,10 +64,12 @@ public static class StepBudget
             OnStackUsedUp();
     }
 
-    internal static long Left => _stepsLeft;
+    internal static long StepsLeft => _stepsLeft;
 
-    /// <summary>The limit whose violation has made <see cref="End"/> take away the remaining steps; null if that hasn't happened.</summary>
-    internal static Overrun? Overrun => _overrun;
+    /// <summary>
+    /// The limit whose violation has made <see cref="Exhaust"/> take away the remaining steps; null if that hasn't happened.
+    /// </summary>
+    internal static TurnOverrun? Overrun => _overrun;
 
     /// <summary>Lets a submission use the given number of bytes of the calling thread's stack, counted from the current depth.</summary>
     internal static unsafe void GrantStack(int bytes)
@@ -82,7 +84,7 @@ public static class StepBudget
         _kernel = kernel;
         _overrun = null;
         _stepsLeft = steps;
-        _watchedBelow = steps / LoopLimits.WatchedFraction;
+        _watchedBelow = steps / LoopLimits.WatchDivisor;
     }
 
     /// <summary>Reports every loop iteration to the <see cref="LoopFinder"/>, however many steps are left, until the next
@@ -106,7 +108,7 @@ public static class StepBudget
 
     /// <summary>Takes away the remaining steps, so that the next step parks the thread. This is how other limits stop the code, such as the
     /// limit on messages that are sent without an await.</summary>
-    internal static void End(Overrun overrun)
+    internal static void Exhaust(TurnOverrun overrun)
     {
         _overrun = overrun;
         Limit(0);
@@ -115,7 +117,7 @@ public static class StepBudget
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static void TickNearLimit(string file, int line)
     {
-        _kernel?.LoopLimits.Finder.AddRound(file, line);
+        _kernel?.LoopLimits.Finder.CountIteration(file, line);
         if (_stepsLeft < 0)
             OnStepsUsedUp(isInLoop: true);
     }
@@ -126,7 +128,7 @@ public static class StepBudget
         // After its run, a parked thread is released with no steps, and exceptions unwind its stack. Throwing is safe in a loop, but at the
         // start of an async method it could end the process.
         if (ParkedThread.Unwinding is { } thread)
-            thread.Step(canThrow: isInLoop);
+            thread.ContinueUnwinding(canThrow: isInLoop);
         else if (_kernel is { } kernel)
             kernel.Thread.Park(isStackFull: false);
         // A thread without a kernel is outside the simulation, so it gets no limit. Code that escapes to it is reported separately.

@@ -154,6 +154,6 @@ public static class StudentConsole
             return null;
         StepBudget.Charge(Steps);
         // A traced run puts a writer in front that also adds the printed lines to the trace.
-        return SourceMarks.Kernel?.Printed?.Before(writer) ?? writer;
+        return SourceMarks.Kernel?.ConsoleTee?.ForwardTo(writer) ?? writer;
     }
 }

@@ -27,7 +27,7 @@ internal sealed class CallQueue(SimulatedNode node)
 
         async Task<T> WaitThenCallAsync(int incarnation)
         {
-            using (NoteWaiting())
+            using (RegisterWaitingCall())
                 await _last;
             ThrowIfCrashedSince(incarnation);
             return await call();
@@ -42,7 +42,7 @@ internal sealed class CallQueue(SimulatedNode node)
 
         async Task WaitThenCallAsync(int incarnation)
         {
-            using (NoteWaiting())
+            using (RegisterWaitingCall())
                 await _last;
             ThrowIfCrashedSince(incarnation);
             await call();
@@ -50,7 +50,7 @@ internal sealed class CallQueue(SimulatedNode node)
     }
 
     /// <inheritdoc cref="QueuedCalls.Add"/>
-    public IDisposable NoteWaiting() => node.World.Kernel.Judge.QueuedCalls.Add(node);
+    public IDisposable RegisterWaitingCall() => node.World.Kernel.Judge.QueuedCalls.Add(node);
 
     private TTask Add<TTask>(TTask call)
         where TTask : Task

@@ -8,7 +8,7 @@ namespace Labs.Testing;
 public sealed class ClientOperation
 {
     internal ClientOperation(NodeHandle client, int slot, OperationKind kind, string key, TimeSpan called) =>
-        (Client, Life, Slot, Kind, Key, Called) = (client, client.Node.Incarnation, slot, kind, key, called);
+        (Client, Incarnation, Slot, Kind, Key, Called) = (client, client.Node.Incarnation, slot, kind, key, called);
 
     /// <summary>The client that called the operation.</summary>
     public NodeHandle Client { get; }
@@ -43,13 +43,13 @@ public sealed class ClientOperation
 
     /// <summary>The incarnation of the client's node at the time of the call. If the node has restarted since, the operation is
     /// lost.</summary>
-    internal int Life { get; }
+    internal int Incarnation { get; }
 
     /// <summary>A number that tells this operation apart from overlapping operations of the same client.</summary>
     internal int Slot { get; }
 
     /// <summary>The numbers of the trace events for the call and the return; 0 where no event was recorded.</summary>
-    internal (int Began, int Ended) Events { get; set; }
+    internal (int Began, int Ended) TraceEvents { get; set; }
 
     /// <summary>Whether the result says that the operation was not executed.</summary>
     internal bool IsRefused => Returned is not null && Result is OperationResult.Version or OperationResult.NoKey;

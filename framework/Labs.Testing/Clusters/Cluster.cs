@@ -19,7 +19,7 @@ namespace Labs.Testing;
 public abstract partial class Cluster
 {
     // Null unless the trial is being repeated; see CallSubmission.
-    private readonly AnswerSpy? _spy;
+    private readonly ReturnValueSpy? _spy;
     private TimeRule? _patienceRule;
 
     private protected Cluster(Trial trial, NetworkProfile reliable, NetworkProfile unreliable)

@@ -89,9 +89,9 @@ internal sealed class ElectionObserver(
     // grows. Observing must not change the run, so the steps are refunded by charging a negative amount.
     private (int Term, bool IsLeader)? Read(SimulatedNode node)
     {
-        long stepsLeftBefore = StepBudget.Left;
+        long stepsLeftBefore = StepBudget.StepsLeft;
         var status = statusOf(node.Id);
-        StepBudget.Charge(StepBudget.Left - stepsLeftBefore);
+        StepBudget.Charge(StepBudget.StepsLeft - stepsLeftBefore);
         return status;
     }
 }

@@ -34,7 +34,7 @@ public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory 
     {
         string value = await GetAsync(key);
         if (value != expected)
-            throw history.Wrong($"{this} gets \"{key}\" and is told {TraceText.Difference(value, expected)}", anchor);
+            throw history.WrongAnswerFailure($"{this} gets \"{key}\" and is told {TraceText.Difference(value, expected)}", anchor);
     }
 
     /// <summary>Limits the servers that the client can reach, in both directions.</summary>
@@ -58,9 +58,9 @@ public sealed class KvClient(SimulatedNode node, Cluster cluster, ClientHistory 
     {
         var operation = history.Begin(this, kind, key, value);
         var pending = Node.InvokeAsync(call);
-        // AnswerAsync only enforces the time limit.
+        // AwaitAnswerAsync only enforces the time limit.
         if (cluster.Patience is not null)
-            await cluster.AnswerAsync(operation, pending, history);
+            await cluster.AwaitAnswerAsync(operation, pending, history);
         return history.End(operation, await pending);
     }
 }

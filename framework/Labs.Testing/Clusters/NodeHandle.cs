@@ -91,5 +91,5 @@ public abstract class NodeHandle(SimulatedNode node, string name)
     /// trial fails meanwhile, its report mentions the waiting call.</summary>
     /// <remarks>Only a handle with its own queueing needs this, because <see cref="OneAtATimeAsync{T}"/> already does it. The note never
     /// changes the run.</remarks>
-    protected IDisposable NoteWaitingCall() => _calls.NoteWaiting();
+    protected IDisposable NoteWaitingCall() => _calls.RegisterWaitingCall();
 }

@@ -11,20 +11,20 @@ internal sealed class OperationEvents(World world)
 {
     private const int OrderShownMax = 20;
 
-    public void NoteCall(ClientOperation operation)
+    public void RecordCall(ClientOperation operation)
     {
         if (world.Tester.IsLogging)
-            operation.Events = (AddEvent(operation, EventKind.Invoke, $"{operation}"), Ended: 0);
+            operation.TraceEvents = (AddEvent(operation, EventKind.Invoke, $"{operation}"), Ended: 0);
     }
 
-    public void NoteReturn(ClientOperation operation)
+    public void RecordReturn(ClientOperation operation)
     {
         if (world.Tester.IsLogging)
-            operation.Events = (operation.Events.Began, AddEvent(operation, EventKind.Return, WithResult(operation)));
+            operation.TraceEvents = (operation.TraceEvents.Began, AddEvent(operation, EventKind.Return, WithResult(operation)));
     }
 
     /// <summary>Marks an operation as evidence of a failure.</summary>
-    public void NoteConflict(ClientOperation operation, string why)
+    public void MarkConflict(ClientOperation operation, string why)
     {
         if (world.Tester.IsLogging)
             AddFinding(operation, EventKind.Conflict, why);
@@ -32,7 +32,7 @@ internal sealed class OperationEvents(World world)
 
     /// <summary>Shows why a history is not linearizable: numbers the last operations of the longest legal order that the checker found, and
     /// then marks the operation that can't follow them.</summary>
-    public void NoteContradiction(Contradiction found, IEnumerable<ClientOperation> operations)
+    public void MarkContradiction(Contradiction found, IEnumerable<ClientOperation> operations)
     {
         if (!world.Tester.IsLogging)
             return;
@@ -46,8 +46,8 @@ internal sealed class OperationEvents(World world)
             AddFinding(recorded[order[i]], EventKind.Order, $"{i + 1} of {order.Count} in the longest legal order", place: i + 1);
         // Missed is the write whose effect the blocked operation lacks, or shows twice.
         if (found.Missed is { } missed)
-            NoteConflict(recorded[missed], "a later operation doesn't show its effect");
-        NoteConflict(recorded[found.Blocked], "doesn't fit into any legal order");
+            MarkConflict(recorded[missed], "a later operation doesn't show its effect");
+        MarkConflict(recorded[found.Blocked], "doesn't fit into any legal order");
     }
 
     private static string WithResult(ClientOperation operation) =>
@@ -55,7 +55,7 @@ internal sealed class OperationEvents(World world)
 
     // A finding is a check's remark about an operation. Its cause is the operation's return event, if there is one.
     private void AddFinding(ClientOperation operation, EventKind kind, string text, int place = 0) =>
-        AddEvent(operation, kind, $"{text}: {WithResult(operation)}", cause: operation.Events.Ended, place);
+        AddEvent(operation, kind, $"{text}: {WithResult(operation)}", cause: operation.TraceEvents.Ended, place);
 
     // Returns the new event's number. "cause" is the number of the event that led to it, or 0 for the default cause. "place" is the
     // operation's position in the longest legal order, from 1, or 0 if the event is not about that order.
@@ -64,7 +64,7 @@ internal sealed class OperationEvents(World world)
         {
             // These two members are named for messages. For an operation, they hold its key and the event of its call.
             Type = operation.Key,
-            Call = operation.Events.Began,
+            Call = operation.TraceEvents.Began,
             Cause = cause,
             Operation = new OperationDetail
             {

@@ -41,7 +41,7 @@ public abstract class VersionedClient<TReply, TResult>(
         string checkId = isMaybe ? "maybe" : "wrong-answer";
         // A real server may answer late even without faults. The clerk then sends the request again, and can't be sure of the result.
         if (!Equals(result, expected) && !(cluster.IsReal && isMaybe))
-            throw history.Wrong(
+            throw history.WrongAnswerFailure(
                 $"{this} puts \"{value}\" in \"{key}\" with version {version} and is told {result} instead of {expected}", checkId);
     }
 
@@ -53,7 +53,7 @@ public abstract class VersionedClient<TReply, TResult>(
             return;
         // The version may be too low because an earlier put was wrongly refused. If so, the message names that put.
         string refusal = history.WrongRefusal(key, answers.OfGet(reply).Version);
-        throw history.Wrong($"{this} gets \"{key}\" and is told {ValueText.Of(reply)} instead of \"{value}\" with version {version}{refusal}", "wrong-answer");
+        throw history.WrongAnswerFailure($"{this} gets \"{key}\" and is told {ValueText.Of(reply)} instead of \"{value}\" with version {version}{refusal}", "wrong-answer");
     }
 
     /// <summary>Gets a key, and fails the run if it exists.</summary>
@@ -61,7 +61,8 @@ public abstract class VersionedClient<TReply, TResult>(
     {
         var reply = await GetAsync(key);
         if (answers.OfGet(reply).IsFound)
-            throw history.Wrong($"{this} gets \"{key}\", which no client has put, but is told {ValueText.Of(reply)}", "wrong-answer");
+            throw history.WrongAnswerFailure($"{this} gets \"{key}\", which no client has put, but is told {ValueText.Of(reply)}",
+                "wrong-answer");
     }
 
     /// <summary>Gets a key with the student's clerk, and records and checks the result.</summary>
@@ -70,7 +71,7 @@ public abstract class VersionedClient<TReply, TResult>(
         where TProgram : class
     {
         var operation = history.BeginGet(this, key);
-        var callsBefore = ClerkRules.CallsOf(Node);
+        var callsBefore = ClerkChecker.CallsOf(Node);
         var pending = Node.InvokeAsync(get);
         await EnforceTimeLimitAsync(operation, pending);
         var reply = await pending;
@@ -78,7 +79,7 @@ public abstract class VersionedClient<TReply, TResult>(
         string status = isFound ? "" : "NoKey, ";
         // An empty text tells the history that the clerk has returned null instead of a reply.
         history.EndGet(operation, isFound, value, version, reply is null ? "" : $"{status}\"{value}\", version {version}");
-        history.Clerks?.Check(Node, callsBefore, operation, OperationResult.Ok);
+        history.ClerkChecker?.Check(Node, callsBefore, operation, OperationResult.Ok);
         return reply;
     }
 
@@ -89,7 +90,7 @@ public abstract class VersionedClient<TReply, TResult>(
         where TProgram : class
     {
         var operation = history.BeginPut(this, key, value, version);
-        var callsBefore = ClerkRules.CallsOf(Node);
+        var callsBefore = ClerkChecker.CallsOf(Node);
         var pending = Node.InvokeAsync(put);
         await EnforceTimeLimitAsync(operation, pending);
         var result = await pending;
@@ -98,13 +99,13 @@ public abstract class VersionedClient<TReply, TResult>(
         // clerk and the scenario get what the clerk itself has reported.
         bool isSure = IsMismatchSure && !history.WasDuplicatedDuring(operation);
         history.EndPut(operation, outcome == OperationResult.Version && !isSure ? OperationResult.Maybe : outcome, $"{result}");
-        history.Clerks?.Check(Node, callsBefore, operation, outcome);
+        history.ClerkChecker?.Check(Node, callsBefore, operation, outcome);
         return result;
     }
 
     private async Task EnforceTimeLimitAsync(ClientOperation operation, Task pending)
     {
         if (cluster.Patience is not null)
-            await cluster.AnswerAsync(operation, pending, history);
+            await cluster.AwaitAnswerAsync(operation, pending, history);
     }
 }

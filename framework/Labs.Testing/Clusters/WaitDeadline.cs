@@ -51,7 +51,7 @@ internal readonly struct WaitDeadline(Cluster cluster, TimeSpan usualLimit, Time
 
     /// <summary>Returns a copy of the wait's rule with the limit that actually applied and the reason for it, for the message of a timeout.
     /// The extension is rounded down to a tenth of a second.</summary>
-    public TimeRule Extend(TimeRule rule)
+    public TimeRule WithAppliedLimit(TimeRule rule)
     {
         var extension = TimeSpan.FromTicks(Extension().Ticks / TicksPerTenthSecond * TicksPerTenthSecond);
         var cause = extension == TimeSpan.Zero ? RestartCause.None : CauseOfLastRestart();
@@ -60,7 +60,7 @@ internal readonly struct WaitDeadline(Cluster cluster, TimeSpan usualLimit, Time
 
     /// <summary>Records the <i>margins</i> of a wait that has just succeeded: how near it came to its limits. They show a lab's author how
     /// much room the limits leave for correct solutions.</summary>
-    public void NoteMargins(string what)
+    public void RecordMargins(string what)
     {
         // A large trial has more time, so its waits say nothing about the usual limit.
         if (HasGrace)

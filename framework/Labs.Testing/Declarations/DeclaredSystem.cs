@@ -7,10 +7,10 @@ namespace Labs.Testing;
 /// nodes, the faults that they can suffer, and the settings.</summary>
 /// <remarks>
 /// <para>A <i>declaration</i> is a class in which the author describes a service (servers with clients) or a protocol (only servers), and
-/// from which Labs generates the lab's scenarios. Each trial has its own instance. <see cref="Ladder"/> lists the scenarios, from no faults
-/// to all. Each is a <i>search</i>, a scenario with random steps, and they differ mainly in the faults that they allow. So no scenario is
-/// written twice, and every failure is a readable list of steps, its <i>plan</i>, that can be shrunk.</para>
-/// <para><see cref="DeclaredMoves"/> chooses the steps. It picks an <see cref="IStrategy"/>, which combines the patterns of steps in
+/// from which Labs generates the lab's scenarios. Each trial has its own instance. <see cref="ScenarioLadder"/> lists the scenarios, from
+/// no faults to all. Each is a <i>search</i>, a scenario with random steps, and they differ mainly in the faults that they allow. So no
+/// scenario is written twice, and every failure is a readable list of steps, its <i>plan</i>, that can be shrunk.</para>
+/// <para><see cref="PlanGenerator"/> chooses the steps. It picks an <see cref="IStrategy"/>, which combines the patterns of steps in
 /// <see cref="Moves"/>. These know nothing about the solution's protocol, and aim most faults at the server that seems to be the
 /// leader.</para>
 /// <para>A change must keep this rule: existing labs work with their <c>lab.json</c> as it is, and that file lists each scenario with its
@@ -24,7 +24,7 @@ namespace Labs.Testing;
 internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
 {
     /// <summary>The faults that make a node unavailable for a while. Such a node is said to be <i>away</i>.</summary>
-    public const Harm Absences = Harm.Crash | Harm.Pause | Harm.Cut;
+    public const Harm OutageFaults = Harm.Crash | Harm.Pause | Harm.Cut;
 
     // The built-in commands of the interactive prompt of 'labs run', where the names of declared operations are commands too.
     private static readonly string[] PromptCommands =
@@ -41,12 +41,12 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
     /// <summary>"service" or "protocol", for use in messages and in the names of scenarios.</summary>
     public abstract string Noun { get; }
 
-    public IReadOnlyList<NodeKind> Kinds => _kinds;
+    public IReadOnlyList<NodeKind> NodeKinds => _kinds;
 
     public NodeKind Servers => _kinds.First(kind => kind.Name == "server");
 
     /// <summary>The extra nodes that are neither servers nor clients, such as a master whose code the lab provides.</summary>
-    public IEnumerable<NodeKind> Given => _kinds.Where(kind => kind.Name is not ("server" or "client"));
+    public IEnumerable<NodeKind> ExtraNodes => _kinds.Where(kind => kind.Name is not ("server" or "client"));
 
     /// <summary>The faults that clients can suffer; null if the system has no clients, so that the tests call the servers
     /// directly.</summary>
@@ -76,12 +76,12 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
     protected virtual int ServersMax => 9;
 
     public IReadOnlyList<NodeHandle> AddServers(Harm faults, Func<INode, object> start) =>
-        HandlesOf(Add("server", faults, start, () => cluster.World.AddGroup("server", size, (node, _) => start(node))));
+        HandlesOf(AddNodeKind("server", faults, start, () => cluster.World.AddGroup("server", size, (node, _) => start(node))));
 
     /// <summary>Configures a search for one scenario: each node may suffer the faults that both its declaration and the scenario
     /// allow.</summary>
     /// <exception cref="InconclusiveException">The system doesn't run on this number of servers.</exception>
-    public void Prepare(SearchParts search, Rung rung)
+    public void ConfigureSearch(SearchContext search, ScenarioProfile rung)
     {
         // A student can edit the number of servers in a plan.
         if (!GroupSizes.Contains(size))
@@ -93,33 +93,33 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
 
     /// <summary>Rejects a name that is not a single word, as plans require, or that is a built-in command of <c>labs run</c>.</summary>
     /// <param name="what">Describes the named thing for the error message.</param>
-    protected static void CheckCommand(string what, string name)
+    protected static void CheckCommandName(string what, string name)
     {
-        Demand(
+        Require(
             name is [>= 'a' and <= 'z' or >= 'A' and <= 'Z', ..]
                 && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_'),
             $"{what} can't be named '{name}'; write one word, such as enqueue");
-        Demand(!PromptCommands.Contains(name), $"'{name}' is a command of the prompt of 'labs run'; choose another name");
+        Require(!PromptCommands.Contains(name), $"'{name}' is a command of the prompt of 'labs run'; choose another name");
     }
 
     /// <summary>Validates the servers and the settings. Call it once the declaration is complete.</summary>
     protected void CheckSettings()
     {
-        Demand(_kinds.Exists(kind => kind.Name == "server"), $"the {Noun} has no servers; call AddServers");
-        Demand(
+        Require(_kinds.Exists(kind => kind.Name == "server"), $"the {Noun} has no servers; call AddServers");
+        Require(
             GroupSizes is [_, ..] && GroupSizes.All(servers => servers >= 1 && servers <= ServersMax),
             $"GroupSizes must list numbers from 1 to {ServersMax}");
-        Demand(
+        Require(
             Timeout >= 10.Milliseconds() && ProgressLimit >= 4 * Timeout && ProgressLimit <= 1000.Seconds(),
             $"Timeout is {TraceText.Seconds(Timeout)}, and ProgressLimit is {TraceText.Seconds(ProgressLimit)}; Timeout must be at least 10 ms, and ProgressLimit from four timeouts to 1,000 s");
-        Demand(
+        Require(
             Parts is ([>= 'A' and <= 'Z'], [>= 'A' and <= 'Z'], [>= 'A' and <= 'Z']),
             $"Parts is {Parts}; write one capital letter for each of the three parts");
     }
 
     /// <summary>Rejects the declaration, with a message for its author, unless a condition holds.</summary>
     /// <exception cref="DeclarationException">The condition doesn't hold.</exception>
-    public static void Demand(bool holds, string message)
+    public static void Require(bool holds, string message)
     {
         if (!holds)
             throw new DeclarationException(message);
@@ -130,9 +130,9 @@ internal abstract class DeclaredSystem(Cluster cluster, int size, string path)
 
     /// <summary>Declares a kind of node, and calls <paramref name="create"/> to add its nodes to the world.</summary>
     /// <remarks>Faults that generated scenarios don't support are silently dropped.</remarks>
-    protected NodeKind Add(string name, Harm faults, Func<INode, object> start, Func<IReadOnlyList<SimulatedNode>> create)
+    protected NodeKind AddNodeKind(string name, Harm faults, Func<INode, object> start, Func<IReadOnlyList<SimulatedNode>> create)
     {
-        Demand(!_kinds.Exists(kind => kind.Name == name), $"the nodes named '{name}' are declared twice; keep one declaration");
+        Require(!_kinds.Exists(kind => kind.Name == name), $"the nodes named '{name}' are declared twice; keep one declaration");
         _kinds.Add(new NodeKind(name, faults & (Harm.All | Harm.Stop), start, create()));
         return _kinds[^1];
     }

@@ -15,9 +15,9 @@ internal static class FaultText
         [(Harm.Lose, "lost"), (Harm.Hold, "late"), (Harm.Duplicate, "duplicated")];
 
     /// <summary>Returns the description. Every sentence ends with a space, so that the caller can append more text.</summary>
-    public static string Of(DeclaredSystem system)
+    public static string Describe(DeclaredSystem system)
     {
-        string faults = string.Concat(system.Kinds.GroupBy(kind => kind.Faults).SelectMany(Sentences));
+        string faults = string.Concat(system.NodeKinds.GroupBy(kind => kind.Faults).SelectMany(Sentences));
         return system.Recovery is { } time ? faults + DescribeCrashLimit(system, time) : faults;
     }
 

@@ -143,7 +143,7 @@ public abstract class Deployment
 
     /// <summary>Creates the deployment of a suite: its own subclass, or else a deployment derived from its declaration.</summary>
     /// <returns>The deployment; null if the suite has neither.</returns>
-    public static Deployment? Find(Assembly suite) => Find<Deployment>(suite) ?? DeclaredSuite.ClassIn(suite) switch
+    public static Deployment? Find(Assembly suite) => Find<Deployment>(suite) ?? DeclaredSuite.FindDeclarationClass(suite) switch
     {
         null => null,
         var type when type.IsAssignableTo(typeof(IDeclaredProtocol)) => new ProtocolDeployment(type),

@@ -10,7 +10,7 @@ namespace Labs.Testing;
 /// the servers print their <i>upcalls</i>, the notifications to their application, such as deliveries.</para>
 /// <para>For example, the user types <c>broadcast 1 7</c>. <see cref="StartCommands"/> runs in the client's process, and sends the unparsed
 /// input "7" to server 1 in a <see cref="TypedRequest"/>. In that server's process, <see cref="PerformAsync"/> parses the input and calls
-/// the student's code. Each parameter of a request is described by a <i>word</i> (<see cref="IStepWord"/>), which has its type and
+/// the student's code. Each parameter of a request is described by a <i>word</i> (<see cref="IStepParameter"/>), which has its type and
 /// parser.</para>
 /// </remarks>
 /// <param name="type">The lab's subclass of <see cref="Protocol{TServer}"/>.</param>
@@ -40,10 +40,10 @@ internal sealed class ProtocolDeployment(Type type) : Deployment
 
     public override int ServersDefault => _protocol.GroupSizes[0];
 
-    // Ladder.NameOf gives the name of the generated scenario that tests one fault in isolation.
+    // ScenarioLadder.NameOf gives the name of the generated scenario that tests one fault in isolation.
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults => SimulatedEquivalents
         .Where(fault => _protocol.Faults.HasFlag(fault.Harm))
-        .GroupBy(fault => fault.Kind, fault => Ladder.NameOf(_protocol, fault.Harm))
+        .GroupBy(fault => fault.Kind, fault => ScenarioLadder.NameOf(_protocol, fault.Harm))
         .ToDictionary(names => names.Key, IReadOnlyList<string> (names) => [.. names]);
 
     public override string Weakness => "its README doesn't allow this fault";

@@ -11,7 +11,7 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>The declaration is a subclass of <see cref="Service{TClerk, TState}"/>. It lists the operations, gives a model of their correct
 /// results, and says how to create the servers and the <i>clerk</i>, the student's client object. Each parameter of an operation is
-/// described by a <i>word</i> (<see cref="IStepWord"/>), which has its type and parser.</para>
+/// described by a <i>word</i> (<see cref="IStepParameter"/>), which has its type and parser.</para>
 /// <para>Operations are sent between processes and saved in history files, so <see cref="Encode"/> reduces each to its name and its
 /// arguments as JSON. Before such an operation can be checked, <see cref="InModel"/> must link it to the model again. Histories that
 /// earlier releases saved must stay readable.</para>
@@ -42,9 +42,9 @@ public sealed class ServiceDeployment : Deployment
     {
         (_declaringClass, _service) = (type, CreateDeclaration(type, Subject.None, servers: 3));
         _knownResults = new KnownResults(_service.Operations);
-        // Ladder.NameOf gives the name of the generated scenario that tests one fault in isolation.
+        // ScenarioLadder.NameOf gives the name of the generated scenario that tests one fault in isolation.
         Faults = SimulatedEquivalents.Where(one => _service.Servers.Faults.HasFlag(one.Harm))
-            .ToDictionary(one => one.Kind, IReadOnlyList<string> (one) => [Ladder.NameOf(_service, one.Harm)]);
+            .ToDictionary(one => one.Kind, IReadOnlyList<string> (one) => [ScenarioLadder.NameOf(_service, one.Harm)]);
     }
 
     /// <inheritdoc/>
@@ -57,7 +57,7 @@ public sealed class ServiceDeployment : Deployment
     public override int ServersDefault => _service.GroupSizes[0];
 
     /// <summary>The names of the declared nodes that are neither servers nor clients.</summary>
-    public override IReadOnlyList<string> Coordinators => [.. _service.Given.Select(given => given.Name)];
+    public override IReadOnlyList<string> Coordinators => [.. _service.ExtraNodes.Select(given => given.Name)];
 
     /// <inheritdoc/>
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; }
@@ -90,7 +90,7 @@ public sealed class ServiceDeployment : Deployment
     public override void StartCoordinator(Subject subject, INode node, string name, ServiceOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        CreateDeclaration(_declaringClass, subject, options.Servers).Given.First(given => given.Name == name).Start(node);
+        CreateDeclaration(_declaringClass, subject, options.Servers).ExtraNodes.First(given => given.Name == name).Start(node);
     }
 
     /// <inheritdoc/>
@@ -114,7 +114,7 @@ public sealed class ServiceDeployment : Deployment
     {
         var operation = _service.Operations.First(declared => declared.Name == call.Name);
         object?[] input = new object?[operation.Words.Count];
-        // The user doesn't type the parameters that stand for the calling client. CalledBy fills them in below.
+        // The user doesn't type the parameters that stand for the calling client. WithCaller fills them in below.
         foreach (var ((i, word), typed) in operation.Words.Index().Where(one => !one.Item.IsCaller).Zip(call.Arguments))
         {
             // The parser expects strings in quotation marks, but the user may omit them. So the second attempt adds them.
@@ -123,7 +123,7 @@ public sealed class ServiceDeployment : Deployment
         }
 
         long start = node.Clock.GetTimestamp();
-        var done = await perform(Encode(operation, operation.CalledBy(node.Id, input)));
+        var done = await perform(Encode(operation, operation.WithCaller(node.Id, input)));
         return new CommandReply(CommandOutcome.Done, FormattableString.Invariant($"{done.Value} ({node.Clock.GetElapsedTime(start).TotalMilliseconds:0.0} ms)"));
     };
 
@@ -147,18 +147,18 @@ public sealed class ServiceDeployment : Deployment
     /// <param name="readsPercent">The percentage of calls that are reads; null for about half.</param>
     public Task LoadAsync(INode node, Func<Operation, Task<Operation>> perform, string prefix, int? readsPercent, Func<bool> isOver) =>
         (_load ??= new ServiceLoad(_service, _knownResults, prefix, readsPercent))
-            .RunAsync(node, async (one, input) => (await perform(Encode(one, one.CalledBy(node.Id, input)))).Value, isOver);
+            .RunAsync(node, async (one, input) => (await perform(Encode(one, one.WithCaller(node.Id, input)))).Value, isOver);
 
     /// <summary>Turns an operation from another process, or from a file, into one that <see cref="Model"/> can check.</summary>
-    /// <remarks>It restores what <see cref="Encode"/> leaves out: the key, and the <c>Meaning</c>, which tells the checker the allowed
+    /// <remarks>It restores what <see cref="Encode"/> leaves out: the key, and the <c>ModelCall</c>, which tells the checker the allowed
     /// results.</remarks>
     /// <exception cref="FormatException">The service has no such operation, or the input doesn't fit.</exception>
     public Operation InModel(Operation operation)
     {
         var (declared, input) = Decode(operation);
         // Only the key and the meaning are needed, so the client's number and the start time can be 0.
-        var entry = declared.Begin(0, input, 0);
-        return operation with { Key = entry.Key, Meaning = entry.Meaning };
+        var entry = declared.CreateEntry(0, input, 0);
+        return operation with { Key = entry.Key, ModelCall = entry.ModelCall };
     }
 
     /// <summary>Like <see cref="InModel"/>, but also accepts a result in the format of the history files of release 1.4.0.</summary>
@@ -169,20 +169,20 @@ public sealed class ServiceDeployment : Deployment
     {
         var (declared, input) = Decode(operation);
         var entry = InModel(operation);
-        return entry with { Meaning = entry.Meaning! with { Outcomes = Outcomes } };
+        return entry with { ModelCall = entry.ModelCall! with { Outcomes = Outcomes } };
 
         IEnumerable<(string, object?)> Outcomes(object? state) =>
             declared.Outcomes(state, input).Select(outcome => (TextOf(outcome.Answer), outcome.Next));
 
         string TextOf(ServiceAnswer allowed) =>
-            ActualContentText.Matches(operation.Value, allowed.Value, declared.ResultType) ? operation.Value! : allowed.Text;
+            RuntimeContentText.Matches(operation.Value, allowed.Value, declared.ResultType) ? operation.Value! : allowed.Text;
     }
 
     // Returns a parameter's name for a command's usage line. The prompt splits that line at spaces, so the name must have none.
-    internal static string ParameterOf(IStepWord word) => word.Name.Trim('"').Replace(" ", "", StringComparison.Ordinal);
+    internal static string ParameterOf(IStepParameter word) => word.Name.Trim('"').Replace(" ", "", StringComparison.Ordinal);
 
     // The parameters that the user types: all except those for the calling client's number.
-    private static IStepWord[] TypedWordsOf(ServiceOperation operation) => [.. operation.Words.Where(word => !word.IsCaller)];
+    private static IStepParameter[] TypedWordsOf(ServiceOperation operation) => [.. operation.Words.Where(word => !word.IsCaller)];
 
     private static ServiceDeclaration CreateDeclaration(Type type, Subject subject, int servers) =>
         ((IDeclaredService)DeclaredSuite.Create(type, subject, servers)).Declaration;

@@ -60,7 +60,7 @@ internal sealed class ServiceLoad
     {
         var dice = new Dice(node.Random);
         // A string that is not a key (keyIndex is null) is the call's number, so each call writes a new value.
-        var argumentDice = new WordDice(dice, _service.Timeout, keyIndex => keyIndex is null ? $"{_callsBegun}" : NextKey(dice));
+        var argumentDice = new ArgumentGenerator(dice, _service.Timeout, keyIndex => keyIndex is null ? $"{_callsBegun}" : NextKey(dice));
         _runningClients++;
         while (!isOver())
         {

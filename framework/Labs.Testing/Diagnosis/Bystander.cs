@@ -8,14 +8,14 @@ internal static class Bystander
 {
     /// <summary>Whether a fact is about another key, another operation, or a client that merely forwards a server's reply.</summary>
     /// <remarks>A change of the failed operation's own key is not a bystander, whichever operation made the change.</remarks>
-    public static bool Is(FailureScene scene, Evidence fact)
+    public static bool IsUnrelated(FailureScene scene, Evidence fact)
     {
-        if (scene.Followed is not { } operation)
+        if (scene.FollowedOperation is not { } operation)
             return false;
         if (OnlyForwardsReply(scene.Index, operation, fact))
             return true;
         // The fields that the fact names, and all that enclose them: _table["k"].Version is about "k" because _table["k"] is.
-        var paths = fact.Paths.SelectMany(scene.Fields.AncestryOf).ToList();
+        var paths = fact.FieldPaths.SelectMany(scene.Fields.AncestryOf).ToList();
         if (scene.Key is { } key && paths.Exists(key.IsEntry))
             return false;
         bool isOfOtherKey = scene.Key is not null && paths.Exists(scene.Key.IsEntryOfOther);
@@ -36,7 +36,7 @@ internal static class Bystander
     {
         if (fact.Node != operation.Begin.Node || fact.Kind != FactKind.Result)
             return false;
-        var actions = new OperationActions(index).Of(operation).FindAll(action => action.Call is { IsWithinGroup: false });
+        var actions = new ActionExtractor(index).OfOperation(operation).FindAll(action => action.Call is { IsWithinGroup: false });
         if (actions.FindLast(action => action.Fate == CallFate.Answered) is not { } lastAnswered)
             return false;
         bool isResend = actions.Exists(action => action.Event.Type == lastAnswered.Event.Type && action.Fate != CallFate.Answered);

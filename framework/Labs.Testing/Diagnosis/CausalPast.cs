@@ -24,13 +24,13 @@ internal sealed class CausalPast
         // Go backwards, so that a horizon which a later message extends is known when the earlier arrivals are examined.
         foreach (var arrival in _index.Events.Reverse().Where(happened => happened.Event is EventKind.Receive or EventKind.Answer))
         {
-            if (Has(arrival.Node, arrival.At) && _index.CauseOf(arrival) is { } sent)
+            if (Includes(arrival.Node, arrival.At) && _index.CauseOf(arrival) is { } sent)
                 Extend(sent.Node, sent.At);
         }
     }
 
     /// <summary>Whether what a node did at a given time can have influenced the failure.</summary>
-    public bool Has(string node, TimeSpan time) => _horizons.TryGetValue(HorizonKeyOf(node), out var horizon) && time <= horizon;
+    public bool Includes(string node, TimeSpan time) => _horizons.TryGetValue(HorizonKeyOf(node), out var horizon) && time <= horizon;
 
     // A stall (a lack of progress) and an exceeded limit on messages have no single wrong event. So everything counts that the nodes of the
     // stall, or the senders of those messages, did until the run failed.
@@ -46,7 +46,7 @@ internal sealed class CausalPast
 
     private void Extend(string node, TimeSpan time)
     {
-        if (!Has(node, time))
+        if (!Includes(node, time))
             _horizons[HorizonKeyOf(node)] = time;
     }
 

@@ -23,7 +23,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     private static readonly Func<FailureScene, IEnumerable<Evidence>>[] Finders =
     [
         RemarkFinder.Find,
-        scene => (scene.Chain?.Clues ?? []).Select(new TurnText(scene).WithChanges),
+        scene => (scene.Chain?.Clues ?? []).Select(new TurnRows(scene).WithChanges),
         TimerFinder.Find,
         ExceptionFinder.Find,
         TrafficFinder.Find,
@@ -31,29 +31,30 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         SleepFinder.Find,
         scene => new ReplicaFinder(scene).Find(),
         scene => new KeyFinder(scene).Find(),
-        scene => new AnswerFinder(scene).Find(),
+        scene => new ResultOriginFinder(scene).Find(),
         scene => new ValueFinder(scene).Find(),
-        scene => new RoundFinder(scene).Find(),
-        scene => new StallTurnFinder(scene).Find(),
+        scene => new WrongVoteFinder(scene).Find(),
+        scene => new LastMessagesFinder(scene).Find(),
         scene => new DecisionFinder(scene).FindForRefusal(),
         scene => new SliceFinder(scene).Find(),
         scene => new ShardFinder(scene).Find(),
         DeliveryFinder.Find,
         scene => new EndStateFinder(scene).Find(),
-        TurningPointFinder.Find,
+        RecentFaultFinder.Find,
         scene => new DecisionFinder(scene).FindForCaller(),
-        ClockFinder.Drift,
+        ClockFinder.FindDrift,
     ];
 
     /// <summary>The type name of the last exception that a finder or the search for waits threw; null if none threw.</summary>
     public string? Error { get; private init; }
 
     /// <summary>The evidence that a report shows if it has room.</summary>
-    public IEnumerable<Evidence> Shown => Evidence.Where(evidence => evidence.Relevance != Relevance.Aside);
+    public IEnumerable<Evidence> ShownRows => Evidence.Where(evidence => evidence.Relevance != Relevance.Aside);
 
     /// <summary>The rows of a verbose report: all evidence, with folded rows of calls expanded. The lead stays as it is.</summary>
     /// <remarks>Equal calls stay folded, and a very long list of calls begins with a summary.</remarks>
-    public IEnumerable<Evidence> InFull => Evidence.SelectMany(evidence => evidence == Lead ? [evidence] : evidence.InFull ?? [evidence]);
+    public IEnumerable<Evidence> VerboseRows =>
+        Evidence.SelectMany(evidence => evidence == Lead ? [evidence] : evidence.VerboseRows ?? [evidence]);
 
     /// <summary>The most relevant of the known causes; null if there is none.</summary>
     public Evidence? Cause => Evidence.FirstOrDefault(evidence => evidence.IsCause);
@@ -62,7 +63,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
     /// enough, and otherwise null.</summary>
     public Evidence? Lead => Cause is { } cause && Ranking.TrustIn(cause) >= Trust.Turn ? cause : null;
 
-    // The rows that were chosen before OnlyAbout filtered the evidence, filtered in the same way; null in an unfiltered diagnosis.
+    // The rows that were chosen before RedactForeignCode filtered the evidence, filtered in the same way; null in an unfiltered diagnosis.
     private List<Evidence>? FilteredRows { get; init; }
 
     /// <summary>Explains a run. Returns null if the run has no trace.</summary>
@@ -84,7 +85,7 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
         List<Evidence> found = [];
         foreach (var find in finders)
             Guarded(() => found.AddRange(find(scene)));
-        return new Diagnosis(scene, RowMerge.Of(Ranking.Order(scene, found))) { Error = errorType };
+        return new Diagnosis(scene, RowMerge.MergeAll(Ranking.RankFacts(scene, found))) { Error = errorType };
 
         void Guarded(Action step)
         {
@@ -102,18 +103,18 @@ internal sealed record Diagnosis(FailureScene Scene, IReadOnlyList<Evidence> Evi
 
     /// <summary>Sorts evidence for a timeline. At the same event, the row about the whole turn comes first.</summary>
     public static List<Evidence> InOrderOfTime(IEnumerable<Evidence> evidence) =>
-        [.. evidence.OrderBy(one => one.At).ThenBy(one => one.Event.Id).ThenBy(one => !one.IsOfTurn)];
+        [.. evidence.OrderBy(one => one.At).ThenBy(one => one.Event.Id).ThenBy(one => !one.DescribesTurn)];
 
     /// <summary>Returns the facts for which a report has room. Reports, files and pictures all show this same selection.</summary>
-    public List<Evidence> ChooseRows() => FilteredRows ?? RowLimit.ForTimeline(Shown);
+    public List<Evidence> ChooseRows() => FilteredRows ?? RowLimit.ForTimeline(ShownRows);
 
     /// <summary>Returns a copy without the source lines and messages of code that isn't the student's, such as our secret solution of an
     /// earlier lab.</summary>
-    public Diagnosis OnlyAbout(Func<SourceLine, bool> isOwn)
+    public Diagnosis RedactForeignCode(Func<SourceLine, bool> isOwn)
     {
-        var own = new OwnEvidence(Scene.Index, isOwn);
+        var own = new EvidenceRedactor(Scene.Index, isOwn);
         return this with { Evidence = OwnOf(Evidence), FilteredRows = OwnOf(ChooseRows()) };
 
-        List<Evidence> OwnOf(IEnumerable<Evidence> facts) => [.. facts.Select(own.Of).OfType<Evidence>()];
+        List<Evidence> OwnOf(IEnumerable<Evidence> facts) => [.. facts.Select(own.Redact).OfType<Evidence>()];
     }
 }

@@ -6,8 +6,8 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>A fact must be true, but need not be a cause of the failure. For example, a row may say that server 0
 /// <c>gets Push(Number=7) from server 1</c>, and list the change <c>_highest: 3 -> 7</c> and a source line below that.</para>
-/// <para>Many facts describe a <see cref="Turn"/>: all that a node's code does at one instant because of one input, such as a message. A
-/// turn changes the student's fields in <i>steps</i>, each an uninterrupted stretch of code.</para>
+/// <para>Many facts describe a <see cref="InputTurn"/>: all that a node's code does at one instant because of one input, such as a message.
+/// A turn changes the student's fields in <i>steps</i>, each an uninterrupted stretch of code.</para>
 /// </remarks>
 /// <param name="Text">What the node does, in the present tense and without a subject, such as <c>restarts</c>.</param>
 /// <param name="Event">The trace event that shows the fact.</param>
@@ -23,7 +23,7 @@ internal sealed record Evidence(string Text, TraceEvent Event)
 
     /// <summary>A clause after the text, such as <c>; so do servers 1 and 2</c>. It can survive when <see cref="RowMerge"/> replaces the
     /// text with that of another fact.</summary>
-    public string Sequel { get; init; } = "";
+    public string TextSuffix { get; init; } = "";
 
     /// <summary>More about the same fact. Each text begins a new line.</summary>
     public IReadOnlyList<string> Details { get; init; } = [];
@@ -35,7 +35,7 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     public IReadOnlyList<FieldChange> Changes { get; init; } = [];
 
     /// <summary>The details, the reads and the changes, as the lines below the text.</summary>
-    public IReadOnlyList<string> Lines =>
+    public IReadOnlyList<string> DetailLines =>
         [.. Details.Append(Reads).Append(Changes.Count == 0 ? null : FieldChange.Describe(Changes)).OfType<string>()];
 
     /// <summary>The line of the submission that the row points to; null if none is known.</summary>
@@ -45,9 +45,9 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     public SourceLine? Caller { get; init; } = Event.Caller;
 
     /// <inheritdoc cref="TraceEvent.Outer"/>
-    public SourceLine? Outer { get; init; } = Event.Outer;
+    public SourceLine? OuterCaller { get; init; } = Event.Outer;
 
-    // What decides whether the row is shown, and whether it is marked as the likely cause. See Ranking and OwnEvidence.
+    // What decides whether the row is shown, and whether it is marked as the likely cause. See Ranking and EvidenceRedactor.
 
     public FactKind Kind { get; init; }
 
@@ -57,7 +57,7 @@ internal sealed record Evidence(string Text, TraceEvent Event)
 
     /// <summary>Whether the fact, a link in the explanation of a stall, only says what a handler replied, and names nothing that the
     /// handler waited for.</summary>
-    public bool IsPlainAnswer { get; init; }
+    public bool IsReplyOnly { get; init; }
 
     /// <summary>Whether the fact is known to be among the failure's causes. Only <see cref="Ranking"/> sets this.</summary>
     public bool IsCause { get; init; }
@@ -76,14 +76,14 @@ internal sealed record Evidence(string Text, TraceEvent Event)
     /// <summary>Whether the fact describes a whole turn, even one without an <see cref="Input"/>, such as a timer's callback.</summary>
     /// <remarks><see cref="Source"/> is then the line that made the first listed change or, without changes, just some line that
     /// ran.</remarks>
-    public bool IsOfTurn { get; init; }
+    public bool DescribesTurn { get; init; }
 
     /// <summary>Whether the fact says no more than that the node's code ran.</summary>
-    public bool IsBlankTurn => this is { IsOfTurn: true, Input: null, StepIndex: null, Lines.Count: 0 };
+    public bool IsBlankTurn => this is { DescribesTurn: true, Input: null, StepIndex: null, DetailLines.Count: 0 };
 
     /// <summary>The fields that the fact names, as indexes into <see cref="FieldHistory.Paths"/>. <see cref="RowMerge"/> uses them to avoid
     /// describing a field twice.</summary>
-    public IReadOnlyList<int> Paths { get; init; } = [];
+    public IReadOnlyList<int> FieldPaths { get; init; } = [];
 
     // How a report lays the row out.
 
@@ -95,17 +95,17 @@ internal sealed record Evidence(string Text, TraceEvent Event)
 
     /// <summary>For a row in the middle of a long list of calls, the summary row that replaces the whole middle if the report is too long;
     /// otherwise null. All rows of that middle share the same summary.</summary>
-    public Evidence? CountedIn { get; init; }
+    public Evidence? SummaryRow { get; init; }
 
     /// <summary>For a row that stands for one or more calls, the expanded rows that a verbose report shows instead; otherwise
     /// null.</summary>
-    public IEnumerable<Evidence>? InFull { get; init; }
+    public IEnumerable<Evidence>? VerboseRows { get; init; }
 
     /// <summary>Returns the same fact with one more detail.</summary>
-    public Evidence And(string detail) => this with { Details = [.. Details, detail] };
+    public Evidence WithDetail(string detail) => this with { Details = [.. Details, detail] };
 }
 
-/// <summary>Says whose code a row's text can reveal, so that <see cref="OwnEvidence"/> knows which rows it may have to hide.</summary>
+/// <summary>Says whose code a row's text can reveal, so that <see cref="EvidenceRedactor"/> knows which rows it may have to hide.</summary>
 /// <remarks>A student may run on top of our solution of an earlier lab, which must stay secret. Only the text is at risk, because details
 /// that name fields are always about the student's code.</remarks>
 internal enum EvidenceOrigin

@@ -3,7 +3,7 @@ namespace Labs.Testing;
 /// <summary>Classifies the facts in a failure report by the part that they may have played in the failure.</summary>
 /// <remarks>The kind decides how high a fact ranks, and whether it can be marked as the likely cause. The order of the members doesn't
 /// matter for that: <see cref="Ranking"/> lists the kinds that can explain each shape of failure, and an unlisted kind is never a cause. A
-/// <i>stall</i> is a failure for lack of progress. For <i>turn</i>, see <see cref="Turn"/>.</remarks>
+/// <i>stall</i> is a failure for lack of progress. For <i>turn</i>, see <see cref="InputTurn"/>.</remarks>
 internal enum FactKind
 {
     /// <summary>A fact of no special kind.</summary>

@@ -6,20 +6,20 @@ namespace Labs.Testing;
 /// which search the trace for evidence.</summary>
 /// <remarks>
 /// <para>The moment at which a check fails is rarely the interesting one. For example, a client's get returns a stale value.
-/// <see cref="Operation"/> and <see cref="Followed"/> are that get. The server's <see cref="Reply"/> is the <see cref="FocusEvent"/>, at
-/// which finders inspect the fields. The get's return is the <see cref="FirstSymptom"/>. The check of the history, at the end of the run,
-/// is the <see cref="FailureEvent"/>.</para>
+/// <see cref="Operation"/> and <see cref="FollowedOperation"/> are that get. The server's <see cref="Reply"/> is the
+/// <see cref="FocusEvent"/>, at which finders inspect the fields. The get's return is the <see cref="FirstSymptom"/>. The check of the
+/// history, at the end of the run, is the <see cref="FailureEvent"/>.</para>
 /// <para>A <i>stall</i>, a failure for lack of progress, has no wrong event. Its focus is the failure event, and its
 /// <see cref="OffendingEvent"/>, <see cref="Reply"/> and <see cref="WorkerTask"/> are null. The late work,
-/// <see cref="WaitChain.Operation"/>, is always <see cref="Followed"/>, but is the <see cref="Operation"/> only if a client invoked it.
-/// <see cref="FailureShape"/> says which members matter for other failures.</para>
+/// <see cref="WaitChain.Operation"/>, is always <see cref="FollowedOperation"/>, but is the <see cref="Operation"/> only if a client
+/// invoked it. <see cref="FailureShape"/> says which members matter for other failures.</para>
 /// </remarks>
 internal sealed class FailureScene
 {
     // How many events of a chain of causes are searched for the reply and for the nodes involved.
     private const int CausesSearchedMax = 12;
 
-    private readonly FailedCheck _check;
+    private readonly FailureLocator _check;
 
     /// <param name="chain">What the stalled run is waiting for; null if it didn't stall, or if that is unknown.</param>
     public FailureScene(RunResult run, WaitChain? chain)
@@ -27,24 +27,24 @@ internal sealed class FailureScene
         Run = run;
         Chain = chain;
         Index = RunIndex.Of(run);
-        Words = new Wording(Index) { HasTotals = run.Traffic is not null };
+        Formatter = new PhraseFormatter(Index) { HasTotals = run.Traffic is not null };
         Fields = FieldHistory.Of(run.Fields ?? new FieldLog([], []));
         Turns = new TurnIndex(Index, Fields);
-        _check = new FailedCheck(run);
+        _check = new FailureLocator(run);
 
         // IsStall, FailureEvent and Throw need only Run and _check, so they can be read from here on.
         if (IsStall)
         {
             Operation = chain?.Operation is { Begin.Event: EventKind.Invoke } ofClient ? ofClient : null;
-            Followed = chain?.Operation ?? FailedOperation.AwaitedJustBefore(Index, FailureEvent);
+            FollowedOperation = chain?.Operation ?? OperationLocator.AwaitedJustBefore(Index, FailureEvent);
             FocusEvent = FailureEvent;
             Nodes = NodesOfStall();
         }
         else
         {
             Operation = _check.WrongOperation;
-            WorkerTask = FailedOperation.CitedTask(Index, FailureEvent);
-            Followed = Operation ?? WorkerTask ?? FailedOperation.UpToException(Index, Throw) ?? WorkOverBudget();
+            WorkerTask = OperationLocator.CitedTask(Index, FailureEvent);
+            FollowedOperation = Operation ?? WorkerTask ?? OperationLocator.UpToException(Index, ThrowEvent) ?? WorkOverBudget();
             OffendingEvent = WorkerTask?.End ?? _check.FindOffendingEvent();
             (Reply, FocusEvent, Nodes) = LookBackFrom(Operation?.End ?? OffendingEvent ?? FailureEvent, Operation);
         }
@@ -55,7 +55,7 @@ internal sealed class FailureScene
     public RunIndex Index { get; }
 
     /// <summary>Formats the names, times and counts in this run's evidence.</summary>
-    public Wording Words { get; }
+    public PhraseFormatter Formatter { get; }
 
     /// <summary>How the student's fields changed during the run; empty if they were not recorded.</summary>
     public FieldHistory Fields { get; }
@@ -77,7 +77,7 @@ internal sealed class FailureScene
 
     public FailureShape Shape => Run.Failure?.Kind switch
     {
-        _ when IsStall => Demand is null ? FailureShape.Stall : FailureShape.UnmetDemand,
+        _ when IsStall => DemandEvent is null ? FailureShape.Stall : FailureShape.UnmetDemand,
         _ when IsFailedCheck => Operation is null ? FailureShape.WrongState : FailureShape.WrongResult,
         FailureKind.Budget => FailureShape.OverBudget,
         _ => FailureShape.FailedCode,
@@ -90,7 +90,7 @@ internal sealed class FailureScene
     /// <summary>Whether a check rejected a result or a state, or timed out, as opposed to an exception or an exceeded limit.</summary>
     public bool IsFailedCheck => Run.Failure?.Kind is FailureKind.Safety or FailureKind.Liveness;
 
-    /// <inheritdoc cref="FailedCheck.FailureEvent"/>
+    /// <inheritdoc cref="FailureLocator.FailureEvent"/>
     public TraceEvent FailureEvent => _check.FailureEvent;
 
     /// <summary>The first sign of trouble: a wrong state shown by a probe, or else a client's wrong result, or else the failure.</summary>
@@ -107,10 +107,10 @@ internal sealed class FailureScene
     public TraceEvent FocusEvent { get; }
 
     /// <summary>The event that threw the exception which failed the run; null if there is none.</summary>
-    public TraceEvent? Throw => _check.FindThrow();
+    public TraceEvent? ThrowEvent => _check.FindThrow();
 
     /// <summary>The protocol's event that obliged a server to do something which it never did; null if there is none.</summary>
-    public TraceEvent? Demand => Chain?.Run.Demand;
+    public TraceEvent? DemandEvent => Chain?.Run.DemandEvent;
 
     /// <summary>The events that the failed check pointed to (<i>cited</i>), the latest first.</summary>
     public IReadOnlyList<Citation> Citations => _check.Citations;
@@ -124,18 +124,18 @@ internal sealed class FailureScene
     /// <summary>The work whose calls the report lists; null if there is none.</summary>
     /// <remarks>This is usually <see cref="Operation"/> or <see cref="WorkerTask"/>. It can also be a call of the scenario that never
     /// returned, or the work during which a client threw an exception or exceeded a limit.</remarks>
-    public TracedOperation? Followed { get; }
+    public TracedOperation? FollowedOperation { get; }
 
     /// <summary>The nodes that took part, the most important one first.</summary>
     public IReadOnlyList<string> Nodes { get; }
 
     /// <summary>The key of <see cref="Operation"/>; null if there is no such operation, or if it has no key.</summary>
-    public FailureKey? Key => field ??= FailureKey.Of(Operation, Fields, Index);
+    public OperationKey? Key => field ??= OperationKey.Of(Operation, Fields, Index);
 
     public CausalPast Past => field ??= new CausalPast(this);
 
     /// <summary>The scenario's announced phase when the run went wrong; null if there is none, or if that time is unknown.</summary>
-    public Announcement? During
+    public Announcement? AnnouncedPhase
     {
         get
         {
@@ -153,7 +153,7 @@ internal sealed class FailureScene
     public bool MayBeFaultOfScenario => IsStall && QueuedCalls.Count > 0;
 
     /// <summary>Returns a node's fields at the focus event.</summary>
-    public NodeState StateOf(string node) => Fields.At(node, FocusEvent);
+    public NodeState StateOf(string node) => Fields.StateAt(node, FocusEvent);
 
     /// <summary>Whether a node is running, and has fields, at the focus event.</summary>
     public bool IsUp(string node)
@@ -167,11 +167,11 @@ internal sealed class FailureScene
 
     /// <summary>Returns the operations with wrong results, and the followed one. For a stall, returns only the followed operation or, if
     /// there is none, all that are still running.</summary>
-    public IEnumerable<TracedOperation> Suspects()
+    public IEnumerable<TracedOperation> SuspectOperations()
     {
         if (IsStall)
-            return Followed is null ? Index.Operations.Where(IsStillRunning) : [Followed];
-        return Index.Operations.Where(operation => operation.IsWrong).Append(Followed).OfType<TracedOperation>().Distinct();
+            return FollowedOperation is null ? Index.Operations.Where(IsStillRunning) : [FollowedOperation];
+        return Index.Operations.Where(operation => operation.IsWrong).Append(FollowedOperation).OfType<TracedOperation>().Distinct();
     }
 
     // An operation whose node crashed has no end either, but is no longer running.
@@ -210,8 +210,8 @@ internal sealed class FailureScene
     private TracedOperation? WorkOverBudget()
     {
         if (Run.Traffic is not null)
-            return FailedOperation.OfMessage(Index, TrafficFinder.Example(Run, Index));
-        return Run.Failure?.Kind == FailureKind.Budget ? FailedOperation.AwaitedJustBefore(Index, FailureEvent) : null;
+            return OperationLocator.OfMessage(Index, TrafficFinder.FindTypicalMessage(Run, Index));
+        return Run.Failure?.Kind == FailureKind.Budget ? OperationLocator.AwaitedJustBefore(Index, FailureEvent) : null;
     }
 
     // The event at which the run went wrong; null if that is unknown, in which case FirstSymptom would just be the failure event.

@@ -4,8 +4,8 @@ namespace Labs.Testing;
 /// <remarks>Each comment names the members of <see cref="FailureScene"/> from which that search starts.</remarks>
 internal enum FailureShape
 {
-    /// <summary>Something is late, such as an election. <c>Chain</c> says what it waits for, and <c>Followed</c> is the late work, if there
-    /// is any.</summary>
+    /// <summary>Something is late, such as an election. <c>Chain</c> says what it waits for, and <c>FollowedOperation</c> is the late work,
+    /// if there is any.</summary>
     Stall,
 
     /// <summary>A stall in which a node never does what an event of a protocol obliges it to do. <c>Demand</c> is that event.</summary>
@@ -17,7 +17,9 @@ internal enum FailureShape
     /// <summary>A check rejected something other than a result, such as a second leader. <c>OffendingEvent</c> led to it.</summary>
     WrongState,
 
-    /// <summary>The code has exceeded a limit, such as one on messages. <c>Followed</c> is the client's work that did so, if any.</summary>
+    /// <summary>
+    /// The code has exceeded a limit, such as one on messages. <c>FollowedOperation</c> is the client's work that did so, if any.
+    /// </summary>
     OverBudget,
 
     /// <summary>Anything else, such as an exception or an endless loop. After an exception, <c>Throw</c> is its event.</summary>

@@ -11,18 +11,18 @@ internal sealed record FaultPeriod(TraceEvent Begin, TraceEvent? End)
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(1);
 
     /// <summary>A clause for a report, such as <c>, until 2.500 s</c>; empty if the period has no end.</summary>
-    public string Until => End is null ? "" : $", until {Wording.When(End)}";
+    public string UntilClause => End is null ? "" : $", until {PhraseFormatter.FormatTime(End)}";
 
     /// <summary>Finds the last period of one kind of fault. Returns null if it was over well before the failing work began.</summary>
     /// <param name="changes">The events at which a node's fault begins, changes or ends, in order.</param>
     /// <param name="isFault">Whether the fault holds after such an event.</param>
-    public static FaultPeriod? Last(FailureScene scene, IEnumerable<TraceEvent> changes, Func<TraceEvent, bool> isFault)
+    public static FaultPeriod? FindLast(FailureScene scene, IEnumerable<TraceEvent> changes, Func<TraceEvent, bool> isFault)
     {
         var earlier = changes.Where(change => change.Id <= scene.FocusEvent.Id).ToList();
         var periods = earlier.Select((change, position) => new FaultPeriod(change, earlier.ElementAtOrDefault(position + 1)));
         // Skip periods of zero length. They arise when a scenario changes several links, one after the other, at the same instant.
         var last = periods.LastOrDefault(period => isFault(period.Begin) && period.End?.At != period.Begin.At);
-        var workStart = scene.Followed?.Begin ?? scene.Chain?.Run.Expected ?? scene.FocusEvent;
+        var workStart = scene.FollowedOperation?.Begin ?? scene.Chain?.Run.ScenarioWait ?? scene.FocusEvent;
         return last?.End?.At < workStart.At - Aftermath ? null : last;
     }
 

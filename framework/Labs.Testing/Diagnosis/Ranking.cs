@@ -30,7 +30,7 @@ internal static class Ranking
 
     /// <summary>Returns the informative facts, the most relevant first, with <see cref="Evidence.IsCause"/> set. Facts of equal rank keep
     /// their order.</summary>
-    public static List<Evidence> Order(FailureScene scene, IReadOnlyList<Evidence> facts)
+    public static List<Evidence> RankFacts(FailureScene scene, IReadOnlyList<Evidence> facts)
     {
         var kinds = KindsThatExplain(scene);
         // Drop rows that would say only that some code ran, without even naming a line.
@@ -47,7 +47,7 @@ internal static class Ranking
     public static Trust TrustIn(Evidence cause) => cause.Kind switch
     {
         // One class sent a request for another, as a clerk does for a lock. The run doesn't show which of the two is wrong.
-        _ when cause.Outer is not null => Trust.None,
+        _ when cause.OuterCaller is not null => Trust.None,
         // The node restarted with an empty disk, so no code could have kept the value.
         Loss when cause.Input?.Variant == EventVariant.WithEmptyDisk => Trust.None,
         Loss or LastTimer => Trust.Line,
@@ -82,12 +82,13 @@ internal static class Ranking
     {
         // If the chain of waits ends in a handler that simply replied, no wait counts as a cause. The run doesn't show whether the bug is
         // in that reply, in the request, or in the state from which the handler replied.
-        bool endsInPlainAnswer = CandidatesOf(Wait, facts).Any(end => end.IsPlainAnswer);
+        bool endsInPlainAnswer = CandidatesOf(Wait, facts).Any(end => end.IsReplyOnly);
         var causalKinds = endsInPlainAnswer ? kinds.Except([Wait]).ToArray() : kinds;
         return facts.ConvertAll(fact => fact with { IsCause = !scene.MayBeFaultOfScenario && IsCause(fact) });
 
         bool IsCause(Evidence fact) =>
-            causalKinds.Contains(fact.Kind) && CanBeCause(fact) && scene.Past.Has(fact.Node, fact.At) && !Bystander.Is(scene, fact);
+            causalKinds.Contains(fact.Kind) && CanBeCause(fact) && scene.Past.Includes(fact.Node, fact.At)
+                && !Bystander.IsUnrelated(scene, fact);
     }
 
     // Returns the facts of one kind that move to the front. From a chain of waits, only the last eligible link does, because it is nearest

@@ -5,7 +5,7 @@ namespace Labs.Testing;
 /// <summary>A node's restart after a crash, with the means to tell a real loss of state from one that correct code suffers, too.</summary>
 /// <remarks>A crash can come between a change and its save, so even correct code loses values at a restart. The code only has to save a
 /// value before anyone else can learn of it. A report must therefore not blame a restart for undoing what the node did after
-/// <see cref="LastRevealed"/>, or for losing what the node <see cref="CanRebuild"/>.</remarks>
+/// <see cref="LastRevealedState"/>, or for losing what the node <see cref="CanRebuild"/>.</remarks>
 /// <param name="StepIndex">The first recorded change of fields after the restart, as an index into
 /// <see cref="FieldHistory.Steps"/>.</param>
 internal sealed record Restart(FailureScene Scene, int StepIndex)
@@ -20,10 +20,10 @@ internal sealed record Restart(FailureScene Scene, int StepIndex)
 
     /// <summary>The node's fields at the last moment before the crash at which others could learn anything about them. If the trace doesn't
     /// show that moment, these are the fields at the crash.</summary>
-    public NodeState LastRevealed => field ??= FindLastRevealed();
+    public NodeState LastRevealedState => field ??= FindLastRevealed();
 
     /// <summary>Returns the restart that happens in a step; null for any other step, including a node's first start.</summary>
-    public static Restart? At(FailureScene scene, int stepIndex) =>
+    public static Restart? FindInStep(FailureScene scene, int stepIndex) =>
         scene.Fields.Steps[stepIndex] is { IsStart: true, Incarnation: > 1 } ? new Restart(scene, stepIndex) : null;
 
     /// <summary>Whether the node can recover a write that the restart removed from a field, by replaying its log.</summary>
@@ -37,10 +37,10 @@ internal sealed record Restart(FailureScene Scene, int StepIndex)
             return true;
         if (text is not [_, ..])
             return false;
-        var after = Fields.After(StepIndex);
+        var after = Fields.StateAfter(StepIndex);
         var elsewhere = Scene.Contents.HoldersOf(text).Where(holder => !IsInPathOrOtherKey(holder));
         // A log entry holds the value either as a member of its own, or as a quoted string inside JSON.
-        return elsewhere.Select(holder => Scene.Contents.Of(after, holder))
+        return elsewhere.Select(holder => Scene.Contents.ContentOf(after, holder))
             .Any(content => content == text || content?.Contains($"\"{text}\"", StringComparison.Ordinal) == true);
 
         // A copy doesn't count if it is inside the field that lost the write, or if it belongs to another key.
@@ -50,7 +50,7 @@ internal sealed record Restart(FailureScene Scene, int StepIndex)
 
     private NodeState FindLastRevealed()
     {
-        var atCrash = Fields.Before(StepIndex);
+        var atCrash = Fields.StateBefore(StepIndex);
         var cited = Scene.Citations.Select(citation => citation.Event.Id).ToHashSet();
         var lastRevealing = Scene.Index.Events.LastOrDefault(one => one.Node == Step.Node && one.Id < Crash?.Id && Reveals(one));
         if (lastRevealing is null || Scene.Index.HasGapBetween(lastRevealing, Crash!))
@@ -58,11 +58,11 @@ internal sealed record Restart(FailureScene Scene, int StepIndex)
         // Don't go back past the start of the crashed incarnation: the state that it loaded from disk may have been revealed by an earlier
         // incarnation.
         int start = Fields.StepIndexesOf(Step.Node).LastOrDefault(index => index < StepIndex && Fields.Steps[index].IsStart, -1);
-        return atCrash with { StepIndex = Math.Clamp(Fields.At(Step.Node, lastRevealing).StepIndex, start, atCrash.StepIndex) };
+        return atCrash with { StepIndex = Math.Clamp(Fields.StateAt(Step.Node, lastRevealing).StepIndex, start, atCrash.StepIndex) };
 
         // Any output reveals state, except for a save, which nobody else sees. The suite also sees the results of methods (Exit), and the
         // failed check has seen each event that it cites.
-        bool Reveals(TraceEvent one) => (one.Is(EventRoles.Output) && one.Event != EventKind.Save)
+        bool Reveals(TraceEvent one) => (one.HasRole(EventRoles.Output) && one.Event != EventKind.Save)
             || one.Event is EventKind.Exit or EventKind.Start || cited.Contains(one.Id);
     }
 }

@@ -24,12 +24,12 @@ internal static class RowLimit
     private static List<Evidence> Choose(IReadOnlyList<Evidence> facts, Predicate<List<Evidence>> fits)
     {
         List<Evidence> kept = [.. facts];
-        // The rows in the middle of a list all have the same summary in CountedIn. Collapse the longest middle first.
-        var middles = facts.Select(fact => fact.CountedIn).OfType<Evidence>().CountBy(summary => summary);
+        // The rows in the middle of a list all have the same summary in SummaryRow. Collapse the longest middle first.
+        var middles = facts.Select(fact => fact.SummaryRow).OfType<Evidence>().CountBy(summary => summary);
         foreach (var (summary, _) in middles.OrderByDescending(middle => middle.Value))
         {
             if (!fits(kept.FindAll(fact => !IsBackground(fact))))
-                kept = [.. kept.Select(fact => fact.CountedIn == summary ? summary : fact).Distinct()];
+                kept = [.. kept.Select(fact => fact.SummaryRow == summary ? summary : fact).Distinct()];
         }
 
         // Drop background from the end. The first fact always stays, so that no timeline is empty.
@@ -41,7 +41,7 @@ internal static class RowLimit
     // Counts each text after wrapping, and one more line for each distinct source location.
     private static int EstimatePrintedLines(List<Evidence> facts)
     {
-        var texts = facts.SelectMany(fact => fact.Lines.Append(fact.Text + fact.Sequel));
+        var texts = facts.SelectMany(fact => fact.DetailLines.Append(fact.Text + fact.TextSuffix));
         int linesOfCode = facts.Where(fact => fact.Source is not null).DistinctBy(fact => fact.Source).Count();
         return texts.Sum(text => 1 + (text.Length / RowLength)) + linesOfCode;
     }

@@ -2,7 +2,7 @@ namespace Labs.Testing;
 
 /// <summary>Merges the facts that describe the same occurrence, such as a message's arrival, so that a report shows it once.</summary>
 /// <remarks>
-/// <para>The finders of evidence work independently, and several may describe the same <see cref="Turn"/>, each because of different
+/// <para>The finders of evidence work independently, and several may describe the same <see cref="InputTurn"/>, each because of different
 /// fields. For example, one says <c>restarts after its crash at 1.000 s</c>. Another describes the whole turn, as <c>restarts</c> with the
 /// change <c>_votedFor: 1 -> null</c>. The merged row has the second text, and that change.</para>
 /// <para>A row takes its position, kind and relevance from its first, most relevant fact. It takes its text, event and source line from the
@@ -12,14 +12,14 @@ namespace Labs.Testing;
 internal static class RowMerge
 {
     /// <summary>Merges facts, which must be sorted with the most relevant first, and keeps that order.</summary>
-    public static List<Evidence> Of(IEnumerable<Evidence> facts) =>
+    public static List<Evidence> MergeAll(IEnumerable<Evidence> facts) =>
         [.. facts.GroupBy(SubjectOf, (_, sameSubject) => Merge([.. sameSubject]))];
 
     // The grouping key: facts with equal subjects become one row. The first matching case wins.
     private static Subject SubjectOf(Evidence fact) => fact switch
     {
         { StepIndex: { } stepIndex } => new StepSubject(stepIndex),
-        { IsOfTurn: true } or { Input: not null } => new TurnSubject(fact.Node, fact.At, fact.Input?.Id),
+        { DescribesTurn: true } or { Input: not null } => new TurnSubject(fact.Node, fact.At, fact.Input?.Id),
         { Kind: FactKind.Output } => new OutputSubject(fact.Event.Id),
         { Kind: FactKind.StallingException or FactKind.CaughtException } => new ExceptionSubject(fact.Event.Id),
         _ => new LoneSubject(fact),
@@ -29,7 +29,7 @@ internal static class RowMerge
     {
         var first = sameSubject[0];
         var facts = sameSubject.FindAll(fact => fact == first || fact.Relevance != Relevance.Aside);
-        var withBestText = facts.Find(fact => fact.IsOfTurn) ?? first;
+        var withBestText = facts.Find(fact => fact.DescribesTurn) ?? first;
         var (details, pathsInDetails) = DetailsOf(facts);
         // Don't list the change of a field that a detail already describes.
         var changes = facts.SelectMany(fact => fact.Changes).Where(change => !pathsInDetails.Contains(change.Path));
@@ -39,14 +39,14 @@ internal static class RowMerge
             Relevance = first.Relevance,
             IsCause = facts.Exists(fact => fact.IsCause),
             IsCited = facts.Exists(fact => fact.IsCited),
-            Sequel = facts.Find(fact => fact.Sequel.Length > 0)?.Sequel ?? "",
+            TextSuffix = facts.Find(fact => fact.TextSuffix.Length > 0)?.TextSuffix ?? "",
             Details = [.. details.Distinct()],
             Reads = facts.Find(fact => fact.Reads is not null)?.Reads,
             Changes = [.. changes.DistinctBy(change => change.Path)],
-            Paths = [.. facts.SelectMany(fact => fact.Paths).Distinct()],
+            FieldPaths = [.. facts.SelectMany(fact => fact.FieldPaths).Distinct()],
         };
         // A reader takes the source line below a list of changes for the line that made them, so show the line of the first change.
-        bool listsChanges = row is { IsOfTurn: true, Source: not null, Details: [], Changes: [_, ..] };
+        bool listsChanges = row is { DescribesTurn: true, Source: not null, Details: [], Changes: [_, ..] };
         return listsChanges ? row with { Source = row.Changes[0].Line } : row;
     }
 
@@ -58,7 +58,7 @@ internal static class RowMerge
         HashSet<int> pathsInDetails = [];
         foreach (var fact in facts.Where(fact => fact.Details.Count > 0))
         {
-            var paths = fact.Paths.Except(fact.Changes.Select(change => change.Path)).ToList();
+            var paths = fact.FieldPaths.Except(fact.Changes.Select(change => change.Path)).ToList();
             bool isRepetition = paths.Count > 0 && pathsInDetails.IsSupersetOf(paths);
             if (!isRepetition)
                 details.AddRange(fact.Details);

@@ -28,7 +28,7 @@ internal static class LastChange
 {
     /// <summary>Returns the release, such as "1.7.0"; null if no mark applies to the scenario.</summary>
     /// <param name="changedIn">The <see cref="ScenarioAttribute.ChangedIn"/> of the scenario's attribute, if any.</param>
-    public static string? Of(Lab lab, Scenario scenario, string? changedIn, bool isDeclaredLab)
+    public static string? FindRelease(Lab lab, Scenario scenario, string? changedIn, bool isDeclaredLab)
     {
         string? codeChange = changedIn;
         if (scenario is { IsHidden: true, ParsedPlan: { } plan } && EqualClocks.IsIn(plan.Attempt.Schedule))

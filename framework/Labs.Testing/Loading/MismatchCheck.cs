@@ -36,7 +36,7 @@ internal sealed class MismatchCheck(Assembly assembly, ScenarioCatalog catalog, 
         [
             .. EntriesWithoutScenario().Select(DescribeEntryWithoutScenario),
             // Handwritten scenarios without an entry.
-            .. catalog.Unlisted.Forgotten(assembly, catalog.Generated),
+            .. catalog.Unlisted.MissingEntryErrors(assembly, catalog.Generated),
             // Both kinds of error, for the scenarios that the framework generates from a description of the lab's service or protocol.
             .. catalog.Generated.MismatchesWith(lab),
         ];
@@ -52,7 +52,7 @@ internal sealed class MismatchCheck(Assembly assembly, ScenarioCatalog catalog, 
 
         // Absent has the scenarios that the framework can generate, but doesn't for this lab. MismatchesWith reports their entries with the
         // reason, so don't report them twice.
-        var reportedElsewhere = catalog.Generated.Absent.Keys;
+        var reportedElsewhere = catalog.Generated.AbsenceReasons.Keys;
         return lab.Scenarios.ExceptBy(scenarioNames.Concat(reportedElsewhere), entry => entry.Name);
     }
 

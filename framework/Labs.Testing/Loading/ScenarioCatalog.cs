@@ -22,7 +22,7 @@ internal sealed class ScenarioCatalog
     /// <exception cref="LabException">The declaration or a plan is wrong, or two scenarios have the same name.</exception>
     public ScenarioCatalog(Assembly assembly, Lab lab, string labPath)
     {
-        Generated = DeclaredSuite.In(assembly);
+        Generated = DeclaredSuite.Generate(assembly);
         var withCode = ScenarioDefinition.FindAll(assembly, Generated.Scenarios);
         Dropped = withCode.Where(named => IsDropped(named.Value.Attribute.Part, lab)).ToDictionary();
         Kept = withCode.Where(named => !Dropped.ContainsKey(named.Key)).ToDictionary();
@@ -32,7 +32,7 @@ internal sealed class ScenarioCatalog
 
     /// <summary>What the framework generates from the declaration; empty if there is none.</summary>
     /// <remarks>Its scenarios are also in <see cref="Kept"/> or <see cref="Dropped"/>.</remarks>
-    public OwnScenarios Generated { get; }
+    public GeneratedScenarios Generated { get; }
 
     public bool IsDeclaredLab => Generated.Scenarios.Count > 0;
 

@@ -40,7 +40,7 @@ internal sealed class SuiteLoader
         var scenarios = CreateScenarios();
 
         // A rule is a requirement of the lab's README, which the scenarios check.
-        Rule[] rules = [.. _catalog.Generated.Rules, .. RuleList.In(_assembly)];
+        Rule[] rules = [.. _catalog.Generated.Rules, .. RuleList.FindIn(_assembly)];
         SuiteRules.Check(rules, _lab, _path);
 
         var suite = CreateSuite(scenarios, rules);
@@ -90,7 +90,7 @@ internal sealed class SuiteLoader
             // A plan has no attribute, so its changedIn is null. Despite its name, DrawnSince holds the release of the last change. The
             // name is public, so it must stay.
             string? changedIn = _catalog.Kept.GetValueOrDefault(scenario.Name)?.Attribute.ChangedIn;
-            scenario.DrawnSince = LastChange.Of(_lab, scenario, changedIn, _catalog.IsDeclaredLab);
+            scenario.DrawnSince = LastChange.FindRelease(_lab, scenario, changedIn, _catalog.IsDeclaredLab);
         }
     }
 }

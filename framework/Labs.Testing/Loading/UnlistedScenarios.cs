@@ -18,8 +18,8 @@ internal sealed class UnlistedScenarios(Lab lab, IEnumerable<(string Name, Scena
 
     /// <summary>Returns an error message for each handwritten scenario whose entry the author has forgotten.</summary>
     /// <param name="declared">The scenarios that Labs generates for this lab. They are skipped, because
-    /// <see cref="OwnScenarios.MismatchesWith"/> reports them.</param>
-    public IEnumerable<string> Forgotten(Assembly suite, OwnScenarios declared)
+    /// <see cref="GeneratedScenarios.MismatchesWith"/> reports them.</param>
+    public IEnumerable<string> MissingEntryErrors(Assembly suite, GeneratedScenarios declared)
     {
         foreach (var (name, attribute) in _unlisted.ExceptBy(declared.Scenarios.Select(item => item.Name), item => item.Name))
         {
@@ -36,7 +36,7 @@ internal sealed class UnlistedScenarios(Lab lab, IEnumerable<(string Name, Scena
     }
 
     /// <summary>Returns a single warning with the JSON entries to add, or nothing if every scenario is listed.</summary>
-    /// <remarks>Call this only if <see cref="Forgotten"/> has found no error. The text assumes that releases added all unlisted
+    /// <remarks>Call this only if <see cref="MissingEntryErrors"/> has found no error. The text assumes that releases added all unlisted
     /// scenarios.</remarks>
     public IEnumerable<string> Warnings()
     {

@@ -27,10 +27,11 @@ public abstract class DebugEntryAttribute : Attribute
             // A debugger needs the code as it was compiled, so nothing is instrumented here.
             var tested = new TestedSuite(suite);
             var (loaded, place) = (tested.Load(weave: false), tested.Place);
-            var last = place.Root is null ? null : new ShownTrials(place.Root).Last();
+            var last = place.Root is null ? null : new ShownTrialStore(place.Root).Last();
             if (last?.Lab != loaded.Lab.Name || loaded.Find(last.Scenario) is not { } scenario)
-                throw new LabException($"The last trial shown doesn't belong to these tests; run {place.Command("watch", loaded.Lab.Name)} first.");
-            var report = new DebugSession(place, loaded.Lab.Name, Of(suite), output).Run(scenario, place.Load(weave: false), seed: null);
+                throw new LabException($"The last trial shown doesn't belong to these tests; run {place.LabsCommand("watch", loaded.Lab.Name)} first.");
+            var report =
+                new DebugSession(place, loaded.Lab.Name, Of(suite), output).Run(scenario, place.LoadSubmission(weave: false), seed: null);
             output.WriteLine(report?.ToString() ?? "The trial passes.");
             return report is null ? 0 : 1;
         }

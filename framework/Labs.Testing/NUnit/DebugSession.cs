@@ -2,8 +2,8 @@ namespace Labs.Testing;
 
 /// <summary>Runs a single trial of a scenario under a debugger, normally the failed trial whose report the student has just read.</summary>
 /// <remarks>
-/// <para>Reports save their trials in <see cref="ShownTrials"/>. With <c>labs debug --event N</c>, the student can also choose an event of
-/// that trial, before which the debugger then stops.</para>
+/// <para>Reports save their trials in <see cref="ShownTrialStore"/>. With <c>labs debug --event N</c>, the student can also choose an event
+/// of that trial, before which the debugger then stops.</para>
 /// <para>Labs normally reruns a failed trial, to trace its events or to inspect (<i>probe</i>) its servers. That would hit each breakpoint
 /// several times, so both are turned off here. The trial is rerun only after an exception in the suite, or if a saved list of steps has
 /// passed with a step cut short.</para>
@@ -11,7 +11,7 @@ namespace Labs.Testing;
 /// lines.</para>
 /// </remarks>
 /// <param name="entry">The hook that breaks into the debugger; null if the test assembly has none.</param>
-internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttribute? entry, TextWriter output)
+internal sealed class DebugSession(SubmissionLocation place, string lab, DebugEntryAttribute? entry, TextWriter output)
 {
     /// <summary>Chooses the trial and runs it.</summary>
     /// <param name="subject">The submission, loaded without instrumentation.</param>
@@ -42,7 +42,7 @@ internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttri
 
         if (result.Verdict == Verdict.Passed)
             return null;
-        var report = ReportPlace.WithPaths(FailureReport.Of(scenario, result), lab, scenario, place.PathFor);
+        var report = ReportDestination.WithPaths(FailureReport.Of(scenario, result), lab, scenario, place.PathFor);
         return report with { Picture = isSameRun ? trial.Picture : null };
 
         void BreakIntoDebugger(string node)
@@ -67,7 +67,7 @@ internal sealed class DebugSession(SuitePlace place, string lab, DebugEntryAttri
     {
         if (seed is null && place.Root is { } root)
         {
-            if (new ShownTrials(root).ToDebug(lab, scenario.Name) is { } shown)
+            if (new ShownTrialStore(root).FindTrialToDebug(lab, scenario.Name) is { } shown)
                 return shown;
             if (new RememberedSeeds(root).Of(lab, scenario.SeedName) is [var failed, ..])
                 seed = failed;

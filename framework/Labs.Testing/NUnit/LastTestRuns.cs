@@ -17,7 +17,7 @@ internal sealed partial class LastTestRuns(string root, string lab)
     /// <summary>Merges the results of a run into the files of the parts in which it ran a scenario.</summary>
     /// <param name="scenarios">All scenarios of the lab, including those that didn't run.</param>
     /// <param name="isSeedChosen">Whether the student set a base seed, instead of using the lab's default.</param>
-    public void Keep(
+    public void Save(
         TestedSources sources, IReadOnlyList<Scenario> scenarios, IReadOnlyDictionary<Scenario, TestOutcome> outcomes, bool isSeedChosen)
     {
         string[] requiredParts = [.. scenarios.Where(scenario => scenario.Points > 0).Select(scenario => scenario.Part).Distinct()];
@@ -32,7 +32,7 @@ internal sealed partial class LastTestRuns(string root, string lab)
             }
 
             var run = new LastTestRun(Schema, sources, scenarios.Count(scenario => scenario.Part == part.Key), known, requiredParts);
-            IgnoreFileErrors(() => WholeFile.Write(PathOf(part.Key), JsonSerializer.Serialize(run, TestRunJson.Default.LastTestRun)));
+            IgnoreFileErrors(() => AtomicFile.Write(PathOf(part.Key), JsonSerializer.Serialize(run, TestRunJson.Default.LastTestRun)));
         }
     }
 

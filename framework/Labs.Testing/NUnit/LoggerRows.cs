@@ -12,7 +12,7 @@ internal static class LoggerRows
     private const int Indent = 4;
 
     /// <summary>Wraps one line. A single word or a link is never split, so its row may exceed <see cref="Width"/>.</summary>
-    public static List<string> Of(ReportLine line)
+    public static List<string> WrapLine(ReportLine line)
     {
         if (!line.StaysWhole || line.ToString().Length <= Width)
             return line.Wrap(Width);

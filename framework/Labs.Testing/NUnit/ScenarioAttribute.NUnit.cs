@@ -14,7 +14,7 @@ public sealed partial class ScenarioAttribute : ITestBuilder, IWrapTestMethod, I
     {
         var test = new TestMethod(method, suite);
         test.Properties.Add(PropertyNames.Category, Part);
-        int position = HandoutOrder.Of(method.MethodInfo);
+        int position = HandoutOrder.PositionOf(method.MethodInfo);
         // Here "suite" is NUnit's fixture for the method's class. The fixture takes the position of its earliest scenario.
         if (suite is not null && (suite.Properties.Get(PropertyNames.Order) is not int earliest || earliest > position))
             suite.Properties.Set(PropertyNames.Order, position);
@@ -26,7 +26,7 @@ public sealed partial class ScenarioAttribute : ITestBuilder, IWrapTestMethod, I
     {
         ArgumentNullException.ThrowIfNull(test);
         if (test.Method is { } method)
-            test.Properties.Set(PropertyNames.Order, HandoutOrder.Of(method.MethodInfo));
+            test.Properties.Set(PropertyNames.Order, HandoutOrder.PositionOf(method.MethodInfo));
     }
 
     /// <summary>Discards NUnit's command, which would call the method directly, in favor of a command that runs the trials.</summary>

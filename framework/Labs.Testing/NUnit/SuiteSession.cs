@@ -31,7 +31,7 @@ internal sealed class SuiteSession
     private readonly SuiteSettings _settings;
 
     // Where the submission and its repository are, and the loaded submission.
-    private readonly SuitePlace _place;
+    private readonly SubmissionLocation _place;
     private readonly Subject _subject;
 
     // Null outside a repository.
@@ -66,9 +66,9 @@ internal sealed class SuiteSession
         _settings.CheckPart(_suite);
         _place = tested.Place;
         PrintHeading();
-        _subject = _place.Load(weave: !isDebugging);
+        _subject = _place.LoadSubmission(weave: !isDebugging);
         _rememberedSeeds = _place.Root is null ? null : new RememberedSeeds(_place.Root);
-        _debug = isDebugging ? new DebugSession(_place, _suite.Lab.Name, entry, RunNotes.Writer) : null;
+        _debug = isDebugging ? new DebugSession(_place, _suite.Lab.Name, entry, TestRunOutput.Writer) : null;
         _replay = new LimitedReplay(_subject, _settings.TimeLimit);
         _failures = new TestFailures(_place.ForReports(_suite.Lab), _replay);
         _summary = new TestSummary(_suite, _place, _settings, tested.IsMine);
@@ -118,19 +118,19 @@ internal sealed class SuiteSession
     private void PrintHeading()
     {
         string models = string.Concat(_place.Models.Select(lab => $", on the model of {lab}"));
-        RunNotes.Writer.WriteLine($"Testing the submission in {_place.Submission} ({Path.GetFileName(_place.Subject)}){models}");
+        TestRunOutput.Writer.WriteLine($"Testing the submission in {_place.Submission} ({Path.GetFileName(_place.Subject)}){models}");
         if (_place.ReferenceNotice(_suite.Lab.Name) is { } notice)
-            RunNotes.Writer.WriteLine(string.Join('\n', _suite.Warnings.Prepend(notice)));
+            TestRunOutput.Writer.WriteLine(string.Join('\n', _suite.Warnings.Prepend(notice)));
     }
 
     private void End()
     {
         if (_sources is not null)
-            _lastRuns?.Keep(_sources, _suite.Scenarios, _outcomes, isSeedChosen: _settings.Seed is not null);
+            _lastRuns?.Save(_sources, _suite.Scenarios, _outcomes, isSeedChosen: _settings.Seed is not null);
         var lines = _summary.Lines(_outcomes, _failures, _advice);
         if (_isHeapExhausted)
             lines = lines.Append(HeapExhaustedMessage);
-        RunNotes.WriteLast(string.Join('\n', lines), HasFailed);
+        TestRunOutput.WriteLast(string.Join('\n', lines), HasFailed);
     }
 
     private TestOutcome Run(Scenario scenario, TestResult test)
@@ -176,7 +176,7 @@ internal sealed class SuiteSession
             return SkipForLackOfMemory(test);
 
         UpdateRememberedSeeds(scenario, results);
-        _advice.AddRange(Advice.In(scenario, results));
+        _advice.AddRange(Advice.FindAll(scenario, results));
         if (hasPassed)
         {
             Pass(results, test);
@@ -223,7 +223,7 @@ internal sealed class SuiteSession
         // An endless loop in a crashed node can use up memory without failing any scenario. But a run that couldn't finish must not be
         // green, so if nothing has failed yet, the first skipped test fails.
         if (!HasFailed && !_isHeapExhausted)
-            test.SetResult(ResultState.Failure, $"{HeapExhaustedMessage} Run them with: {_place.Command("grade", _suite.Lab.Name)}");
+            test.SetResult(ResultState.Failure, $"{HeapExhaustedMessage} Run them with: {_place.LabsCommand("grade", _suite.Lab.Name)}");
         else
             test.SetResult(ResultState.Ignored, "Not run.");
         _isHeapExhausted = true;

@@ -17,11 +17,11 @@ internal sealed record SuiteSettings(int? Trials, ulong? Seed, TimeSpan TimeLimi
     public string? Part { get; private init; }
 
     /// <summary>Where <see cref="Trials"/> came from, for messages, such as <c>LABS_TRIALS</c>; null if it isn't set.</summary>
-    public string? TrialsName { get; private init; }
+    public string? TrialsSource { get; private init; }
 
     /// <summary>A sentence such as <c>LABS_TRIALS is 5</c> for each setting that is in effect, to remind the student that the run differs
     /// from grading.</summary>
-    public IReadOnlyList<string> Given { get; private init; } = [];
+    public IReadOnlyList<string> Reminders { get; private init; } = [];
 
     /// <exception cref="FormatException">A setting has an invalid value.</exception>
     public static SuiteSettings FromEnvironment()
@@ -34,8 +34,8 @@ internal sealed record SuiteSettings(int? Trials, ulong? Seed, TimeSpan TimeLimi
         return new SuiteSettings(trials?.AsCount(), seed?.AsSeed(), timeLimit)
         {
             Part = part?.AsPart(),
-            TrialsName = trials?.Name,
-            Given = [.. new[] { part, trials, seed, seconds }.OfType<Setting>().Select(setting => $"{setting.Name} is {setting.Text}")],
+            TrialsSource = trials?.Name,
+            Reminders = [.. new[] { part, trials, seed, seconds }.OfType<Setting>().Select(setting => $"{setting.Name} is {setting.Text}")],
         };
     }
 

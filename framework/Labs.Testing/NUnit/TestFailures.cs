@@ -14,7 +14,7 @@ namespace Labs.Testing;
 /// report is <i>unwritten</i> if it only shows that the student hasn't written some code yet.</para>
 /// </remarks>
 /// <param name="place">Says how reports write paths and commands, and where they save their files.</param>
-internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
+internal sealed class TestFailures(ReportDestination place, LimitedReplay replay)
 {
     // One bug can look like many causes, because it breaks many of the lab's rules, and each rerun makes the student wait. The limit
     // doesn't apply to unwritten code, which needs no rerun, or to the failure that the student should fix first.
@@ -36,7 +36,7 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
         test.SetResult(ResultState.Failure, MessageOf(new ReportLayout(report).Lines()), StackTraceOf(report, clue: null));
 
     /// <summary>Returns a few lines for the summary about the failures other than <see cref="First"/>.</summary>
-    public List<ReportLine> Others() => First is null
+    public List<ReportLine> DescribeOthers() => First is null
         ? []
         : new FailureOverview(_allFailures) { First = _allFailures.First(brief => brief.Scenario == First.Scenario) }.OtherLines();
 
@@ -70,7 +70,7 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
 
     // In a terminal, any message takes a row or two, and dozens of them would push the full report off the screen. So the message is empty
     // there. The summary still counts these tests.
-    private static string ReferenceTo(FailureReport sameCause) => RunNotes.IsOnlyPrinted ? "" : $"Fails like {sameCause.Scenario}.";
+    private static string ReferenceTo(FailureReport sameCause) => TestRunOutput.IsOnlyPrinted ? "" : $"Fails like {sameCause.Scenario}.";
 
     private static bool HaveSameCause(FailureReport one, FailureReport other) =>
         one.IsUnwritten ? one.Reason == other.Reason : FailureOverview.AreAlike(one, other);
@@ -78,8 +78,8 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     private static string MessageOf(List<ReportLine> lines)
     {
         // The terminal logger has already used most of the first row for the test's name, so begin on a new row.
-        if (RunNotes.HasTerminalLogger)
-            return string.Join('\n', lines.SelectMany(LoggerRows.Of).Prepend(""));
+        if (TestRunOutput.HasTerminalLogger)
+            return string.Join('\n', lines.SelectMany(LoggerRows.WrapLine).Prepend(""));
         // Don't wrap the failure's reason, because editors show that line in their lists of tests. The reason is recognized by its head
         // (the text before it), which is two spaces, whereas a label or a time is longer.
         return string.Join('\n', lines.SelectMany(line => line.Head.Length > 2 ? line.Wrap(LoggerRows.Width) : [line.ToString()]));
@@ -90,7 +90,7 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     private static string? StackTraceOf(FailureReport report, SourceLine? clue)
     {
         if (CodePlace.In(report.Details) is not null)
-            return string.Join('\n', report.Details.Split('\n').Where(StudentFrames.Has));
+            return string.Join('\n', report.Details.Split('\n').Where(StudentFrames.IsStudentFrame));
         return clue is null ? null : $"   at Clue.WasSeenHere() in {clue.File}:line {clue.Line}";
     }
 
@@ -102,7 +102,7 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     private void ReportInShort(FailedTest failed, FailureReport brief, FailureReport? sameCause, TestResult test)
     {
         // Save the trial even without a full report, so that the student can debug this test.
-        ShownFailure.Of(failed.Scenario, brief, replay: null, place).Keep(picture: null, isLast: false);
+        ShownFailure.Of(failed.Scenario, brief, replay: null, place).SaveForDebugger(picture: null, isLast: false);
         if (sameCause is null)
             test.SetResult(ResultState.Failure, MessageOf([new("", brief.Headline), new("", "Run this test alone for its whole report.")]));
         else if (brief.IsUnwritten)
@@ -115,11 +115,11 @@ internal sealed class TestFailures(ReportPlace place, LimitedReplay replay)
     {
         var shown = ShownFailure.Of(failed.Scenario, brief, () => replay.Run(failed.Scenario, failed.Shown), place);
         bool isFirstToFix = IsFirstToFix(brief);
-        string? picture = shown.Draw();
+        string? picture = shown.SavePicture();
         // Commands that are given no scenario act on the "last" failure, which should be the failure to fix first.
-        shown.Keep(picture, isLast: isFirstToFix);
+        shown.SaveForDebugger(picture, isLast: isFirstToFix);
         if (picture is not null)
-            TestContext.AddTestAttachment(Path.Combine(place.Root!, picture), "The run as a picture");
+            TestContext.AddTestAttachment(Path.Combine(place.RepositoryRoot!, picture), "The run as a picture");
         test.SetResult(ResultState.Failure, MessageOf(shown.Lines()), StackTraceOf(shown.Report, shown.ClueLine()));
         _reportedInFull.Add(brief);
         if (isFirstToFix)

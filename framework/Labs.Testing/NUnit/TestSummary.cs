@@ -8,7 +8,7 @@ namespace Labs.Testing;
 /// or the next step if nothing has failed.</remarks>
 /// <param name="place">Knows the tested submission, and writes the paths and commands that refer to it.</param>
 /// <param name="isMine">Whether the run was of the student's own tests, instead of the lab's.</param>
-internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings settings, bool isMine)
+internal sealed class TestSummary(Suite suite, SubmissionLocation place, SuiteSettings settings, bool isMine)
 {
     private static readonly ReportLine Blank = new("", "");
 
@@ -20,7 +20,7 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
     public IEnumerable<string> Lines(IReadOnlyDictionary<Scenario, TestOutcome> outcomes, TestFailures failures, List<Advice> advice)
     {
         List<ReportLine> lines = [.. AdviceLines(advice, failures)];
-        if (failures.Others() is [_, ..] others)
+        if (failures.DescribeOthers() is [_, ..] others)
             lines.AddRange([Sentence("For later:"), .. others, Blank]);
 
         var parts = outcomes.GroupBy(pair => pair.Key.Part, pair => pair.Value)
@@ -29,7 +29,7 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
             .ToList();
         lines.Add(Sentence(isMine ? $"Your scenarios for {suite.Lab.Name}:" : $"Results of {suite.Lab.Name}:"));
         lines.AddRange(parts.Select(part => Detail($"part {part.Name}: {part.Describe()}")));
-        lines.AddRange(settings.Given.Select(setting => Detail($"{setting}.")));
+        lines.AddRange(settings.Reminders.Select(setting => Detail($"{setting}.")));
         if (parts.Exists(part => part.HasFewTrials))
             lines.Add(Detail("These are too few trials to find rare failures; a grade runs more."));
 
@@ -37,7 +37,7 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
             lines.AddRange(StartHereLines(first).Prepend(Blank));
         else if (!isMine && !place.IsReference)
             lines.AddRange([.. NextStepLines(parts.FindAll(part => part.HasRun)), .. OtherLabReminder()]);
-        return RunNotes.HasTerminalLogger ? lines.SelectMany(LoggerRows.Of) : lines.Select(line => line.ToString());
+        return TestRunOutput.HasTerminalLogger ? lines.SelectMany(LoggerRows.WrapLine) : lines.Select(line => line.ToString());
     }
 
     private static ReportLine Sentence(string text) => new("", text);
@@ -49,7 +49,7 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
     private IEnumerable<ReportLine> AdviceLines(List<Advice> advice, TestFailures failures) =>
         new AdviceLayout(suite.Rules) { PathFor = place.PathFor }
             .Blocks(advice, failures.All)
-            .SelectMany(block => block.With((scenario, seed) => place.ReplayCommand(suite.Lab, scenario, seed)).Append(Blank));
+            .SelectMany(block => block.WithReplayCommand((scenario, seed) => place.ReplayCommand(suite.Lab, scenario, seed)).Append(Blank));
 
     // Describes the failure to fix first. If it only means that some code isn't written yet, there is no run worth examining.
     private IEnumerable<ReportLine> StartHereLines(FailureReport first)
@@ -72,7 +72,7 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
             yield return Command(shrink, "To find a shorter run: ");
         if (first.Picture is not { } picture)
             yield break;
-        yield return Command(place.Command("replay", suite.Lab.Name), "To list its events: ");
+        yield return Command(place.LabsCommand("replay", suite.Lab.Name), "To list its events: ");
         yield return Sentence("To see it as a picture, open:");
         yield return Command(picture);
     }
@@ -81,7 +81,8 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
     // failure. If the most recently shown failure belongs to another lab, and its saved result is still a failure, point back to it.
     private ReportLine[] OtherLabReminder()
     {
-        if (place is not { IsOwnWork: true, Root: { } root } || new ShownTrials(root).Last() is not { } last || last.Lab == suite.Lab.Name)
+        if (place is not { IsOwnWork: true, Root: { } root } || new ShownTrialStore(root).Last() is not { } last
+            || last.Lab == suite.Lab.Name)
             return [];
         try
         {
@@ -108,14 +109,14 @@ internal sealed class TestSummary(Suite suite, SuitePlace place, SuiteSettings s
         if (partsRun.Find(part => !part.HasPassed && !part.HasFailed) is { } partlyRun)
             return [Sentence($"Next, run all of part {partlyRun.Name}:"), Command(_commands.ForPart(partlyRun.Name))];
         if (partsRun.Exists(part => part.HasFewTrials))
-            return [Sentence($"Next, run the tests without {settings.TrialsName}.")];
+            return [Sentence($"Next, run the tests without {settings.TrialsSource}.")];
 
         // A part that gives no points is optional, so don't suggest going on with it.
         string lastPart = partsRun[^1].Name;
         var later =
             suite.Scenarios.FirstOrDefault(scenario => scenario.Points > 0 && string.CompareOrdinal(scenario.Part, lastPart) > 0);
         if (later is null)
-            return [Command(place.Command("grade", suite.Lab.Name), "Next, get your points: ")];
+            return [Command(place.LabsCommand("grade", suite.Lab.Name), "Next, get your points: ")];
         if (settings.Part is not null)
             return [Sentence($"Next, go on with part {later.Part}: set Part to {later.Part} in .runsettings.")];
         return [Sentence($"Next, go on with part {later.Part}:"), Command(_commands.ForPart(later.Part))];

@@ -123,7 +123,7 @@ internal static class TestTree
     {
         if (Array.TrueForAll(scenarios, scenario => scenario.Needs is null))
             return [];
-        var subject = tested.Place.Load(weave: false);
+        var subject = tested.Place.LoadSubmission(weave: false);
         return scenarios.Where(scenario => OptionalPart.IsMissing(scenario, subject));
     }
 

@@ -25,7 +25,7 @@ internal sealed class TestedSuite
 
     /// <summary>The folders of the submission and the repository.</summary>
     /// <exception cref="SubjectException">The suite was built without a submission.</exception>
-    public SuitePlace Place => field ??= SuitePlace.Of(_labAssembly);
+    public SubmissionLocation Place => field ??= SubmissionLocation.Of(_labAssembly);
 
     /// <summary>Reads the student's plans, which are files with the steps of one trial. Outside a repository, there are none.</summary>
     /// <exception cref="LabException">A file can't be read.</exception>
@@ -50,7 +50,7 @@ internal sealed class TestedSuite
             return MyTests.Load(suite, _testedAssembly, ReadPlans());
         // The instrumented scenarios are loaded afresh, in isolation. If they refer to the student's classes, those must be loaded, too.
         bool usesSubmission = _testedAssembly.GetReferencedAssemblies().Any(name => name.Name == suite.Lab.Assembly);
-        var submission = usesSubmission ? SuitePlace.Read(Place.Subject) : null;
-        return new MyTests(SuitePlace.Read(_testedAssembly.Location), ReadPlans()) { Submission = submission }.Load(suite);
+        var submission = usesSubmission ? SubmissionLocation.ReadAssembly(Place.Subject) : null;
+        return new MyTests(SubmissionLocation.ReadAssembly(_testedAssembly.Location), ReadPlans()) { Submission = submission }.Load(suite);
     }
 }

@@ -4,7 +4,7 @@ namespace Labs.Testing;
 internal static class BudgetChecks
 {
     /// <summary>Checks the average cost per request, rounded up. Call it at the end of a trial without faults.</summary>
-    public static void PerRequest(ProtocolDeclaration protocol)
+    public static void CheckPerRequest(ProtocolDeclaration protocol)
     {
         // The failure names the requests, as in "for each 'broadcast'", because a student would take the word "request" to mean a message.
         string requests = TraceText.List([.. protocol.Requests.Select(request => $"'{request.Name}'")], "or");
@@ -13,7 +13,7 @@ internal static class BudgetChecks
     }
 
     /// <summary>Checks a per-second budget, given the amount that idle servers have used during <paramref name="time"/>.</summary>
-    public static void WhileIdle(ProtocolDeclaration protocol, Budget budget, long used, TimeSpan time)
+    public static void CheckIdleRate(ProtocolDeclaration protocol, Budget budget, long used, TimeSpan time)
     {
         // The rate is rounded down, because the measured interval may happen to contain one extra periodic message. A budget of zero must
         // allow nothing at all, so it is compared with the total instead of the rate.
@@ -25,7 +25,7 @@ internal static class BudgetChecks
 
     private static void Check(ProtocolDeclaration protocol, Budget budget, long used, string per)
     {
-        protocol.Properties.Applied.Add(budget.Rule.Id);
+        protocol.Properties.AppliedRuleIds.Add(budget.Rule.Id);
         budget.Rule.Check(protocol.Cluster.World, used, $"{budget.Unit} {per}");
     }
 }

@@ -63,9 +63,9 @@ internal sealed class EventRecorder(World world)
         {
             // Inspect returns null if the node is down, or if its constructor has not returned yet.
             byte[]? bytes = node.Inspect((object server) => MessageCodec.Encode(new Reported<T>(read(server))));
-            if (bytes is null || bytes.AsSpan().SequenceEqual(lastEncoded.GetValueOrDefault(node.Live!)))
+            if (bytes is null || bytes.AsSpan().SequenceEqual(lastEncoded.GetValueOrDefault(node.LiveIncarnation!)))
                 return;
-            lastEncoded[node.Live!] = bytes;
+            lastEncoded[node.LiveIncarnation!] = bytes;
             var change = Add(log, node, MessageCodec.Decode<Reported<T>>(bytes).Value);
             LastChanges[node.Id] = change;
             _pendingViewChecks.Enqueue(() => log.Check?.Invoke(change));
@@ -91,7 +91,7 @@ internal sealed class EventRecorder(World world)
         _nodesWithStableViews.Remove(node);
         // A check may compare the views of all servers that are up, so wait until their constructors have run (Service is null until then).
         // Don't wait for a server that was paused before its constructor ran.
-        if (_viewReaders.Count == 0 || world.Nodes.Any(other => other.Live is { Service: null } && !other.IsPausedAtStart))
+        if (_viewReaders.Count == 0 || world.Nodes.Any(other => other.LiveIncarnation is { Service: null } && !other.IsPausedAtStart))
             return;
         ReadViewsOf(node);
         if (_pendingViewChecks.Count == 0)
@@ -108,9 +108,9 @@ internal sealed class EventRecorder(World world)
     // clock. So if reading the views didn't read the clock, they stay the same until the server's code runs again.
     private void ReadViewsOf(SimulatedNode node)
     {
-        long clockReadsBefore = node.Clock.Readings;
+        long clockReadsBefore = node.Clock.ReadCount;
         _viewReaders.ForEach(read => read(node));
-        if (world.Nodes.Count > SmallGroupMax && node.Clock.Readings == clockReadsBefore)
+        if (world.Nodes.Count > SmallGroupMax && node.Clock.ReadCount == clockReadsBefore)
             _nodesWithStableViews.Add(node);
     }
 
@@ -141,7 +141,7 @@ internal sealed class EventRecorder(World world)
         if (!server.BeginEffect(EffectKind.Callback))
             return;
         world.Kernel.Trace.AddToHash(HashedAction.Callback, server.Node.Index, MessageCodec.Hash(bytes));
-        Record(log, server.Node, MessageCodec.Decode<Reported<T>>(bytes).Value, world.Kernel.Lines?.Sources.TakeActing());
+        Record(log, server.Node, MessageCodec.Decode<Reported<T>>(bytes).Value, world.Kernel.LineRecorders?.Sources.TakeEffectOrigin());
         server.EndEffect(EffectKind.Callback);
     }
 
@@ -157,13 +157,13 @@ internal sealed class EventRecorder(World world)
         };
         log.Add(happened);
         if (world.Kernel.IsTraced)
-            happened.Traced = Note(node, happened.TextBeside(null), Show(value), origin);
+            happened.TraceEventNumber = Note(node, happened.TextBeside(null), Show(value), origin);
         return happened;
     }
 
     // Returns the number of the new trace event. Its Type holds the text of the value, which the diagnosis of a failure reads.
     private static int Note(SimulatedNode node, string text, string value, Origin? origin) =>
-        node.Live!.Record(EventKind.Call, text, origin, call => call with { Variant = EventVariant.Declared, Type = value });
+        node.LiveIncarnation!.Record(EventKind.Call, text, origin, call => call with { Variant = EventVariant.Declared, Type = value });
 
     // MessageCodec can decode only records, so a value of any other type needs this wrapper.
     private sealed record Reported<T>(T Value);

@@ -29,7 +29,7 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
         var copy = MessageCodec.Decode<TMessage>(MessageCodec.Encode(message));
         _lastSentNumbers[receiver]++;
         var queue = _queues[receiver] ??= [];
-        var origin = SourceMarks.Kernel?.Lines?.Sources.TakeActing();
+        var origin = SourceMarks.Kernel?.LineRecorders?.Sources.TakeEffectOrigin();
         queue.Enqueue(new QueuedPacket(Pack(_lastSentNumbers[receiver], copy), origin));
         // TransmitAsync runs for as long as the queue has packets, so it needs starting only if the queue was empty.
         if (queue.Count == 1)
@@ -75,7 +75,7 @@ internal sealed class FifoLinks(INode node, TimeSpan timeout) : IFifoLinks
         while (queue.Count > 0)
         {
             var next = queue.Peek();
-            SourceMarks.Kernel?.Lines?.Sources.SetActing(next.Origin);
+            SourceMarks.Kernel?.LineRecorders?.Sources.SetEffectOrigin(next.Origin);
             var ack = await peer.CallAsync(next.Packet, timeout);
             if (ack is null)
                 await node.Delay(timeout / 2);

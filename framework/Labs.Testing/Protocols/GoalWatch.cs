@@ -87,7 +87,7 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
         foreach (var server in protocol.Servers.Nodes.Where(server => !server.HasStopped))
         {
             var lastChange = protocol.Recorder.LastChanges.GetValueOrDefault(server.Id);
-            if (protocol.Properties.Run(goal.Rule, lastChange, () => goal.Check(server.Id)) is not { } breach)
+            if (protocol.Properties.FindBreach(goal.Rule, lastChange, () => goal.Check(server.Id)) is not { } breach)
                 continue;
             if (Elapsed >= goal.Rule.Limit + protocol.Cluster.Grace)
                 throw Failure(goal, server, breach);
@@ -98,7 +98,7 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
 
         // The goal holds at all servers. If it has just become true, record how much of the limit that took, so the lab's author can see
         // how tight the limit is. A large trial has extra time, so its figure would mislead.
-        if (_unmet.Contains(goal) && !protocol.HasGrown)
+        if (_unmet.Contains(goal) && !protocol.HasGracePeriod)
             _world.NoteMargin(goal.Rule.Id, Elapsed, goal.Rule.ApplyIn(_world));
         _unmet.Remove(goal);
     }
@@ -110,8 +110,8 @@ internal sealed class GoalWatch(ProtocolDeclaration protocol, Reachability? cut,
             return new InconclusiveException("the failure may depend on a fault that was left out");
         // Point the failure report at the server that lags, and at the event behind the demand. 0 stands for no event.
         var cause = breach.Because ?? protocol.Recorder.LastChanges.GetValueOrDefault(server.Id);
-        _world.Kernel.Waits?.Lagging.NoteDemand(server, cause?.Traced ?? 0);
-        _world.Kernel.Trace.Causes.BeginSegment(cause?.Traced ?? 0);
+        _world.Kernel.WaitRecorders?.Lagging.BlameUnmetDemand(server, cause?.TraceEventNumber ?? 0);
+        _world.Kernel.Trace.Causes.BeginSegment(cause?.TraceEventNumber ?? 0);
         string time = TraceText.Seconds(TimeSpan.FromMilliseconds(Elapsed.Ticks / TimeSpan.TicksPerMillisecond));
         string problem = _unmet.Contains(goal) ? breach.Message : $"the rule no longer holds: {breach.Message}";
         string lasted = followsLateRequests ? $"{time} since the last request" : time;

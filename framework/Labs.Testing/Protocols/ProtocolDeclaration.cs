@@ -29,8 +29,8 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
 
     public List<ProtocolRequest> Requests { get; } = [];
 
-    // A StepWord generates an input of a request. ProtocolSteps recognizes these two by reference and supplies their values. NewNumber is
-    // only a placeholder in a plan, so editing or repeating a step can never produce the same number twice.
+    // A StepWord generates an input of a request. ProtocolCallGenerator recognizes these two by reference and supplies their values.
+    // NewNumber is only a placeholder in a plan, so editing or repeating a step can never produce the same number twice.
     public StepWord<int> NewNumber { get; } = StepWord.Choice("NUMBER", [0], _ => "a new number");
 
     public StepWord<int> OtherServer { get; }
@@ -53,11 +53,11 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
         FaultModelRule() is TimeRule rule ? [new Goal(rule, RequireReturns), .. Properties.Goals] : Properties.Goals;
 
     /// <summary>Whether the steps of a large trial (a stress test) have added a grace period to the time limits.</summary>
-    public bool HasGrown => Cluster.Grace > TimeSpan.Zero;
+    public bool HasGracePeriod => Cluster.Grace > TimeSpan.Zero;
 
     protected override int ServersMax => 50;
 
-    public int StopsOf(int servers) => MayStop?.Invoke(servers) ?? (servers - 1) / 2;
+    public int StopsMaxFor(int servers) => MayStop?.Invoke(servers) ?? (servers - 1) / 2;
 
     /// <summary>Creates another handle for each server. A search allows one request at a time per handle, so concurrent requests at a
     /// server need several handles.</summary>
@@ -66,11 +66,11 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     /// <summary>Declares a kind of request, and returns its log. <see cref="ProtocolRequest"/> explains the parameters.</summary>
     /// <param name="when">Whether the server with the given number may get the request now; null means always.</param>
     public EventLog<T> AddRequest<T>(
-        string name, IStepWord[] words, Func<object?[], T> join, Func<object, T, Task> call, Func<int, bool>? when)
+        string name, IStepParameter[] words, Func<object?[], T> join, Func<object, T, Task> call, Func<int, bool>? when)
     {
-        CheckCommand("a request", name);
-        Demand(!Requests.Exists(other => other.Name == name), $"two requests are named '{name}'; rename one");
-        Demand(!words.Any(word => word.IsCaller), "StepWord.Caller is only for a service; each event of a protocol has its Server");
+        CheckCommandName("a request", name);
+        Require(!Requests.Exists(other => other.Name == name), $"two requests are named '{name}'; rename one");
+        Require(!words.Any(word => word.IsCaller), "StepWord.Caller is only for a service; each event of a protocol has its Server");
         // Several inputs form a tuple, whose text already has parentheses.
         var log = new EventLog<T>(shown => words.Length switch
         {
@@ -91,7 +91,8 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
 
     /// <summary>Records a request and makes it on the server's node. The task completes when the request has returned.</summary>
     /// <remarks>The request is skipped if its condition is false by the time that the node gets to run it.</remarks>
-    public Task BeginAsync(NodeHandle server, ProtocolRequest request, object? value) => server.Node.InvokeAsync(async (object program) =>
+    public Task MakeRequestAsync(NodeHandle server, ProtocolRequest request, object? value) =>
+        server.Node.InvokeAsync(async (object program) =>
     {
         bool isAllowed = false;
         Cluster.World.SuiteCode.Run(() => isAllowed = request.IsAllowed(server.Id));
@@ -100,33 +101,35 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
         RequestCount++;
         var asked = request.Record(server.Node, value);
         // Make the trace show the request as the cause of what the server does next.
-        Cluster.World.Kernel.Trace.Causes.BeginSegment(asked.Traced);
+        Cluster.World.Kernel.Trace.Causes.BeginSegment(asked.TraceEventNumber);
         _unreturnedRequests.Add(asked);
-        await SimulatedNode.NotNull(request.CallAsync(program, value));
+        await SimulatedNode.RequireTask(request.CallAsync(program, value));
         _unreturnedRequests.Remove(asked);
     });
 
     /// <summary>Checks the declaration, and returns its scenarios and rules.</summary>
     /// <exception cref="DeclarationException">The declaration has a mistake.</exception>
-    public OwnScenarios Describe()
+    public GeneratedScenarios Describe()
     {
         CheckSettings();
-        Demand(Properties.Rules.Count > 0, "the protocol has no property, so any solution would pass; call Always or Eventually");
-        Demand(RequestsAtOnce is >= 1 and <= 10, $"RequestsAtOnce is {RequestsAtOnce}; write a number from 1 to 10");
-        Demand(MayStop is null || Faults.HasFlag(Harm.Stop), "MayStop is set, but no server may stop; allow Harm.Stop in AddServers");
-        Demand(GroupSizes.All(size => StopsOf(size) >= 0 && StopsOf(size) < size), "MayStop must return 0 or more, and leave one server");
-        Demand(
-            !Faults.HasFlag(Harm.Stop) || StopsOf(GroupSizes[0]) > 0,
+        Require(Properties.Rules.Count > 0, "the protocol has no property, so any solution would pass; call Always or Eventually");
+        Require(RequestsAtOnce is >= 1 and <= 10, $"RequestsAtOnce is {RequestsAtOnce}; write a number from 1 to 10");
+        Require(MayStop is null || Faults.HasFlag(Harm.Stop), "MayStop is set, but no server may stop; allow Harm.Stop in AddServers");
+        Require(GroupSizes.All(size => StopsMaxFor(size) >= 0 && StopsMaxFor(size) < size),
+            "MayStop must return 0 or more, and leave one server");
+        Require(
+            !Faults.HasFlag(Harm.Stop) || StopsMaxFor(GroupSizes[0]) > 0,
             $"Harm.Stop is allowed, but none of {GroupSizes[0]} servers may stop; set MayStop, or begin GroupSizes with a larger number");
-        Demand(
+        Require(
             !Properties.HasCutRules || (Faults.HasFlag(Harm.Cut) && GroupSizes.Max() > 1),
             "WhileCut needs a link that can be cut; allow Harm.Cut in AddServers, and have at least two servers");
         // The ladder is the list of generated scenarios, from no faults to all. Each trial must use its own declaration, not this one.
-        var ladder = new Ladder(this, (declared, rung) => new ProtocolSearch(((IDeclaredProtocol)declared).Declaration, rung).RunAsync());
+        var ladder =
+            new ScenarioLadder(this, (declared, rung) => new ProtocolSearch(((IDeclaredProtocol)declared).Declaration, rung).RunAsync());
         ladder.AddWithoutFaults("The_protocol_works_without_faults", clients: 1);
         if (Requests.Count > 0)
             ladder.AddWithoutFaults("The_protocol_works_with_concurrent_requests");
-        return ladder.Complete([FaultModelRule(), .. Properties.Rules]);
+        return ladder.Build([FaultModelRule(), .. Properties.Rules]);
     }
 
     // The lab's README must state the fault model, and is generated from rules, so the fault model is written as a rule. If requests return
@@ -134,10 +137,11 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
     private Rule FaultModelRule()
     {
         int[] sizes = [.. GroupSizes.Distinct().Order()];
-        string text = $"A group has {TraceText.List([.. sizes.Select(size => $"{size}")], "or")} servers. {FaultText.Of(this)}";
+        string text = $"A group has {TraceText.List([.. sizes.Select(size => $"{size}")], "or")} servers. {FaultText.Describe(this)}";
         if (HasFifoLinks)
             text += "Over the FIFO links, faults of the network only delay a message. ";
-        string stops = TraceText.List([.. sizes.Where(size => StopsOf(size) > 0).Select(size => $"{StopsOf(size)} of {size}")], "or");
+        string stops =
+            TraceText.List([.. sizes.Where(size => StopsMaxFor(size) > 0).Select(size => $"{StopsMaxFor(size)} of {size}")], "or");
         if (Faults.HasFlag(Harm.Stop))
             text += $"Up to {stops} servers can stop for good, and their last messages can be lost. The others are *correct*. ";
         if (Properties.Rules.OfType<TimeRule>().Any())
@@ -168,7 +172,7 @@ internal sealed class ProtocolDeclaration : DeclaredSystem
 /// <param name="CallAsync">Calls the student's server, which is the first argument.</param>
 internal sealed record ProtocolRequest(
     string Name,
-    IStepWord[] Words,
+    IStepParameter[] Words,
     object Log,
     Func<int, bool> IsAllowed,
     Func<object?[], object?> Join,

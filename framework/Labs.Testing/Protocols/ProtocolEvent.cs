@@ -22,7 +22,7 @@ public abstract class ProtocolEvent
     public int Order { get; internal init; }
 
     /// <summary>The number of the corresponding event in the trace; 0 if the run is not traced.</summary>
-    internal int Traced { get; set; }
+    internal int TraceEventNumber { get; set; }
 
     /// <summary>The event's value as text, not shortened.</summary>
     internal abstract string Content { get; }

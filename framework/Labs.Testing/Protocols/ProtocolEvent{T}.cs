@@ -15,5 +15,5 @@ public sealed class ProtocolEvent<T> : ProtocolEvent
 
     internal override string Content => ContentText.Of(Value);
 
-    internal override string TextBeside(ProtocolEvent? other) => _log.Describe(Shortening.Beside(Content, other?.Content));
+    internal override string TextBeside(ProtocolEvent? other) => _log.Describe(Shortening.KeepingDifference(Content, other?.Content));
 }

@@ -8,8 +8,8 @@ namespace Labs.Testing;
 /// <para>A safety property is attached to an event log, and checked at each new event. Liveness properties (<i>goals</i>) and limits on
 /// costs (<i>budgets</i>) are only stored here, and are checked at the end of the trial.</para>
 /// <para>A check is the author's code, and calls <see cref="Require"/> for each condition. A false condition throws a
-/// <see cref="BreachException"/>, which <see cref="Run"/> catches and returns. The caller decides whether that fails the trial, since a
-/// goal may be false until its time limit.</para>
+/// <see cref="BreachException"/>, which <see cref="FindBreach"/> catches and returns. The caller decides whether that fails the trial,
+/// since a goal may be false until its time limit.</para>
 /// </remarks>
 /// <param name="part">The part of the lab, such as "B", to which the running scenario belongs. Properties of later parts are not checked.
 /// With null, all properties are checked.</param>
@@ -37,10 +37,10 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     public List<Budget> Budgets { get; } = [];
 
     /// <summary>The ids of the rules that have tested a condition in this trial. A rule that no trial lists is vacuous.</summary>
-    public HashSet<string> Applied { get; } = [];
+    public HashSet<string> AppliedRuleIds { get; } = [];
 
     /// <summary>The rule whose check is running; null between checks.</summary>
-    public Rule? Current { get; private set; }
+    public Rule? CurrentRule { get; private set; }
 
     /// <summary>The first part to which the properties that are declared from now on apply; null for all parts.</summary>
     public string? FirstPart { get; set; }
@@ -65,7 +65,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     /// <param name="despite">Null to check under any faults. Otherwise, check only while <see cref="IsHealthy"/> holds for it.</param>
     public void AddSafety<T>(string id, string sentence, EventLog<T> events, Action<ProtocolEvent<T>> check, Harm? despite)
     {
-        DeclaredSystem.Demand(events is not null, $"the log of '{id}' is null; declare its request, upcall or view first");
+        DeclaredSystem.Require(events is not null, $"the log of '{id}' is null; declare its request, upcall or view first");
         var rule = Add(Rule.Safety(id, Table, sentence, path: protocol.Path), SafetyHints);
         if (!AppliesToThisPart)
             return;
@@ -73,14 +73,14 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
         {
             if (despite is { } harmless && !IsHealthy(harmless))
                 return;
-            var breach = Run(rule, happened, () => check(happened));
+            var breach = FindBreach(rule, happened, () => check(happened));
             if (breach is null)
                 return;
             // Point the failure report at the offending event, and at the event that the check has given as the reason.
             var world = protocol.Cluster.World;
-            world.Kernel.Trace.Causes.BeginSegment(happened.Traced);
+            world.Kernel.Trace.Causes.BeginSegment(happened.TraceEventNumber);
             foreach (var cited in new[] { happened, breach.Because }.OfType<ProtocolEvent>())
-                world.Nodes[cited.Server].Cite(cited.Traced);
+                world.Nodes[cited.Server].Cite(cited.TraceEventNumber);
             throw rule.Fail(world, $"{happened.DescribeBeside(breach.Because)}, but {breach.Message}{Cite(breach.Because, happened)}");
         };
     }
@@ -110,9 +110,9 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
     /// <summary>Runs a check, and returns its first failed <see cref="Require"/>, or null if the check passes.</summary>
     /// <param name="last">The event being checked, or the last view change of the server being checked, or null. It serves only to locate
     /// the error if the check itself throws.</param>
-    public BreachException? Run(Rule rule, ProtocolEvent? last, Action check)
+    public BreachException? FindBreach(Rule rule, ProtocolEvent? last, Action check)
     {
-        Current = rule;
+        CurrentRule = rule;
         try
         {
             check();
@@ -125,19 +125,19 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
         catch (Exception error)
         {
             string when = last is null ? "" : $", when {last}";
-            SuiteErrors.NotePlace(error, $"the check of '{rule.Id}'{when}");
+            SuiteErrors.AttachContext(error, $"the check of '{rule.Id}'{when}");
             throw;
         }
         finally
         {
-            Current = null;
+            CurrentRule = null;
         }
     }
 
     public void Require(bool holds, string otherwise, ProtocolEvent? because)
     {
-        var rule = Current ?? throw new InvalidOperationException("Require works only in the check of Always, WhileHealthy, Eventually or WhileCut");
-        Applied.Add(rule.Id);
+        var rule = CurrentRule ?? throw new InvalidOperationException("Require works only in the check of Always, WhileHealthy, Eventually or WhileCut");
+        AppliedRuleIds.Add(rule.Id);
         if (!holds)
             throw new BreachException(otherwise, because);
     }
@@ -150,7 +150,7 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
 
     private TimeRule AddTimeRule(string id, string sentence, TimeSpan limit, string hints)
     {
-        DeclaredSystem.Demand(limit > TimeSpan.Zero && limit <= 1000.Seconds(), $"the limit of '{id}' must be above 0, and at most 1,000 s");
+        DeclaredSystem.Require(limit > TimeSpan.Zero && limit <= 1000.Seconds(), $"the limit of '{id}' must be above 0, and at most 1,000 s");
         return Add(Rule.Within(id, Table, sentence, limit, path: protocol.Path), hints);
     }
 
@@ -158,11 +158,11 @@ internal sealed class ProtocolProperties(ProtocolDeclaration protocol, string? p
         where TRule : Rule
     {
         string id = rule.Id;
-        DeclaredSystem.Demand(
+        DeclaredSystem.Require(
             id is [>= 'a' and <= 'z', ..] && id.All(letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-'),
             $"a property can't be named '{id}'; write lower-case words with hyphens, such as no-duplication");
         // The id "faults" is taken by the generated rule that states the fault model.
-        DeclaredSystem.Demand(id != "faults" && !Rules.Exists(other => other.Id == id), $"two rules are named '{id}'; rename one");
+        DeclaredSystem.Require(id != "faults" && !Rules.Exists(other => other.Id == id), $"two rules are named '{id}'; rename one");
         var property = rule with { GeneralHints = hints, IsProperty = true };
         Rules.Add(property);
         return property;

@@ -2,9 +2,10 @@ namespace Labs.Testing;
 
 /// <summary>Runs one trial of a scenario that Labs has generated from a <see cref="Protocol{TServer}"/>: random requests and faults, then a
 /// repair, and then the checks of what must hold eventually.</summary>
-/// <remarks>All generated scenarios of a protocol use this class, and differ in their <see cref="Rung"/>, which lists the allowed faults.
-/// <see cref="DeclaredMoves"/> draws (chooses at random) most of the trial's steps, and this class adds what is specific to protocols. A
-/// replayed or shrunk trial skips <see cref="Draw"/>, so <see cref="FinishAsync"/> may rely only on what the steps did.</remarks>
+/// <remarks>All generated scenarios of a protocol use this class, and differ in their <see cref="ScenarioProfile"/>, which lists the
+/// allowed faults. <see cref="PlanGenerator"/> draws (chooses at random) most of the trial's steps, and this class adds what is specific to
+/// protocols. A replayed or shrunk trial skips <see cref="Draw"/>, so <see cref="FinishAsync"/> may rely only on what the steps
+/// did.</remarks>
 internal sealed class ProtocolSearch : PlanSearch
 {
     // A large trial repeats steps at most this often. The limit is low because the check of each event often reads all earlier events.
@@ -23,32 +24,32 @@ internal sealed class ProtocolSearch : PlanSearch
     private const int LastingCutPercentWithOnlyCuts = 95;
 
     private readonly ProtocolDeclaration _protocol;
-    private readonly ProtocolSteps _requests;
-    private readonly DeclaredMoves _moves;
+    private readonly ProtocolCallGenerator _requests;
+    private readonly PlanGenerator _moves;
     private readonly PeerMoves _peers;
-    private readonly LastingCut? _lastingCut;
-    private ProtocolEnd? _end;
+    private readonly PartitionEnding? _lastingCut;
+    private ProtocolFinalChecks? _end;
 
-    public ProtocolSearch(ProtocolDeclaration protocol, Rung rung)
+    public ProtocolSearch(ProtocolDeclaration protocol, ScenarioProfile rung)
         : base(protocol.Cluster)
     {
         _protocol = protocol;
-        protocol.Prepare(Parts, rung);
+        protocol.ConfigureSearch(Parts, rung);
         protocol.Properties.Faults = Faults;
-        Faults.StopsMax = protocol.StopsOf(protocol.Size);
+        Faults.StopsMax = protocol.StopsMaxFor(protocol.Size);
         // A search rarely aims faults at repeated messages, such as heartbeats. Without requests, those are all the traffic, so they must
         // count as new.
         Parts.Interceptor.IsEveryMessageNew = protocol.Requests.Count == 0;
-        _requests = new ProtocolSteps(Parts, Dice, protocol, IsReady, Operate);
+        _requests = new ProtocolCallGenerator(Parts, Dice, protocol, IsReady, Operate);
         var context = new MoveContext(Parts, Dice, protocol, rung, _requests, Scale);
-        _moves = new DeclaredMoves(context);
+        _moves = new PlanGenerator(context);
         _peers = new PeerMoves(context);
         if (Faults.Allowed.HasFlag(Harm.Cut) && protocol.Properties.HasCutRules)
-            _lastingCut = new LastingCut(context, protocol, _requests);
+            _lastingCut = new PartitionEnding(context, protocol, _requests);
         // An exhaustive search starts from this small run, and tries faults at each of its points.
-        DefineStart("a short run, with each kind of request", _requests.Example);
+        DefineStart("a short run, with each kind of request", _requests.RunExample);
         // Every trial without faults, and some of the others, also check the idle servers. This runs after FinishAsync, which sets _end.
-        Endings.HealthyAgain(Faults.Allowed == Harm.None ? 100 : DeclaredOdds.HealthyAgain, () => _end!.StayHealthyAsync());
+        Endings.HealthyAgain(Faults.Allowed == Harm.None ? 100 : GeneratorTuning.HealthyAgainPercent, () => _end!.StayHealthyAsync());
         Scale.RepetitionsMax = RepetitionsMax;
         _moves.AllowLargeSteps();
     }
@@ -60,9 +61,9 @@ internal sealed class ProtocolSearch : PlanSearch
             RandomFaults.Stop(Dice.Pick(_protocol.Servers.Nodes));
         _moves.Draw();
         if (Faults.Allowed.HasFlag(Harm.Stop) && Dice.Chance(StopAtEndPercent))
-            _peers.Stop();
+            _peers.StopServer();
         if (Dice.Chance(LastRequestPercent))
-            _requests.Draw(_requests.AnyReady());
+            _requests.DrawCall(_requests.PickReadyClient());
         int cutPercent = Faults.Allowed == Harm.Cut ? LastingCutPercentWithOnlyCuts : LastingCutPercent;
         if (_lastingCut is not null && _protocol.Properties.CutGoals.Count > 0 && Dice.Chance(cutPercent))
             _lastingCut.Draw();
@@ -72,21 +73,21 @@ internal sealed class ProtocolSearch : PlanSearch
 
     protected override async Task FinishAsync()
     {
-        _moves.NotePairs();
+        _moves.RecordPairCoverage();
         Repair();
         // The notes keep a reference to the set, so they also include the rules that are first applied below.
-        World.UpdateSearch(notes => notes with { AppliedRules = _protocol.Properties.Applied });
+        World.UpdateSearch(notes => notes with { AppliedRules = _protocol.Properties.AppliedRuleIds });
         if (_lastingCut is { IsPlanned: true })
         {
             // First wait out all time limits, so that nothing during the cut can be a late effect of the earlier faults.
-            await new ProtocolEnd(_protocol).OutlastLimitsAsync();
+            await new ProtocolFinalChecks(_protocol).OutlastLimitsAsync();
             await _lastingCut.RunAsync();
             Repair();
         }
 
-        _end = new ProtocolEnd(_protocol);
+        _end = new ProtocolFinalChecks(_protocol);
         await _end.SettleAsync();
         if (Faults.Allowed == Harm.None)
-            BudgetChecks.PerRequest(_protocol);
+            BudgetChecks.CheckPerRequest(_protocol);
     }
 }

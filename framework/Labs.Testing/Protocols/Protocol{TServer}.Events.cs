@@ -60,7 +60,8 @@ public abstract partial class Protocol<TServer>
     private static (T1 First, T2 Second) Pair<T1, T2>(object?[] inputs) => ((T1)inputs[0]!, (T2)inputs[1]!);
 
     // In these helpers, "words" generate the request's inputs, and "join" combines the inputs into the single value that is logged.
-    private EventLog<T> AddPlain<T>(string name, IStepWord[] words, Func<object?[], T> join, Action<TServer, T> call, Func<int, bool>? when)
+    private EventLog<T> AddPlain<T>(string name, IStepParameter[] words, Func<object?[], T> join, Action<TServer, T> call,
+        Func<int, bool>? when)
     {
         return AddRequest(name, words, join, CallAsync, when);
 
@@ -72,14 +73,14 @@ public abstract partial class Protocol<TServer>
     }
 
     private EventLog<T> AddAwaited<T>(
-        string name, IStepWord[] words, Func<object?[], T> join, Func<TServer, T, Task> call, Func<int, bool>? when)
+        string name, IStepParameter[] words, Func<object?[], T> join, Func<TServer, T, Task> call, Func<int, bool>? when)
     {
         _declared.AwaitsRequests = true;
         return AddRequest(name, words, join, call, when);
     }
 
     private EventLog<T> AddRequest<T>(
-        string name, IStepWord[] words, Func<object?[], T> join, Func<TServer, T, Task> call, Func<int, bool>? when)
+        string name, IStepParameter[] words, Func<object?[], T> join, Func<TServer, T, Task> call, Func<int, bool>? when)
     {
         return _declared.AddRequest(name, words, join, CallAsync, when);
 

@@ -17,18 +17,18 @@ public abstract partial class Protocol<TServer>
     /// <summary>The numbers of the servers that never stop for good.</summary>
     /// <remarks>Only the checks of <see cref="Eventually"/> and <see cref="WhileCut"/> may read it. They run after the last fault, so the
     /// servers that are still up count as the correct ones.</remarks>
-    protected IReadOnlyList<int> Correct => _declared.Properties.Current is TimeRule
+    protected IReadOnlyList<int> Correct => _declared.Properties.CurrentRule is TimeRule
         ? Up
         : throw new InvalidOperationException("it is not yet known which servers are correct; use Correct only in Eventually, and Up elsewhere");
 
     /// <summary>Checks the <see cref="WhileCut"/> properties in a staged scenario. Call it right after cutting the links.</summary>
-    public Task KeepCutAsync() => new ProtocolEnd(_declared, new Reachability(World, _declared.Servers.Nodes)).OutlastLimitsAsync();
+    public Task KeepCutAsync() => new ProtocolFinalChecks(_declared, new Reachability(World, _declared.Servers.Nodes)).OutlastLimitsAsync();
 
     /// <summary>Restricts the properties that are declared after this call to the scenarios of the given part of the lab, and of later
     /// parts. The README lists these properties in a table with the part's name.</summary>
     protected void FromPart(string part)
     {
-        DeclaredSystem.Demand(part is [>= 'A' and <= 'Z'], $"FromPart was given \"{part}\"; write one capital letter");
+        DeclaredSystem.Require(part is [>= 'A' and <= 'Z'], $"FromPart was given \"{part}\"; write one capital letter");
         _declared.Properties.FirstPart = part;
     }
 

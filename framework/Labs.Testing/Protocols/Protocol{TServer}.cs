@@ -34,7 +34,7 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
     {
         _declared = new ProtocolDeclaration(this, trial, path);
         // The lab's lambdas run on the servers' nodes. If one of them throws, the student must not be blamed.
-        World.SuiteCode.IsLabError = error => LabErrors.Has(error, GetType().Assembly, typeof(TServer).Assembly);
+        World.SuiteCode.IsLabError = error => LabErrors.IsLabBug(error, GetType().Assembly, typeof(TServer).Assembly);
     }
 
     /// <summary>The numbers of servers to test with. The ladder and <c>labs run</c> use the first size, and each trial of the search picks
@@ -63,7 +63,7 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
 
     /// <summary>Runs random requests, and random faults of the given kinds as far as they are declared. Use it as the whole body of a
     /// scenario whose name begins with <c>Search_</c>.</summary>
-    public Task SearchAsync(Harm faults) => new ProtocolSearch(_declared, new Rung(faults)).RunAsync();
+    public Task SearchAsync(Harm faults) => new ProtocolSearch(_declared, new ScenarioProfile(faults)).RunAsync();
 
     /// <summary>Gives a server a request in a staged scenario.</summary>
     /// <param name="server">The server, which must be up.</param>
@@ -74,7 +74,7 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
         ArgumentNullException.ThrowIfNull(server);
         var declared = _declared.Requests.Find(one => one.Log == request)
             ?? throw new ArgumentException("This log belongs to an upcall or a view; pass the log of a request.", nameof(request));
-        return _declared.BeginAsync(server, declared, value);
+        return _declared.MakeRequestAsync(server, declared, value);
     }
 
     /// <summary>Ends a staged scenario: repairs all faults except stopped servers, and checks what must hold eventually.</summary>
@@ -82,10 +82,10 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
     {
         var story = World.Announce("all faults end, except for stopped servers; what must hold eventually is checked", line: 0);
         EndFaults();
-        return new ProtocolEnd(_declared) { Story = story }.SettleAsync();
+        return new ProtocolFinalChecks(_declared) { Announcement = story }.SettleAsync();
     }
 
-    OwnScenarios IDeclaresScenarios.Describe() => _declared.Describe();
+    GeneratedScenarios IDeclaresScenarios.Describe() => _declared.Describe();
 
     /// <summary>Declares the servers.</summary>
     /// <param name="faults">The faults that a server and its calls can suffer.</param>
@@ -97,7 +97,7 @@ public abstract partial class Protocol<TServer> : Cluster<NodeHandle>, IDeclared
     /// <param name="start">Creates the student's server on its node.</param>
     protected void AddServers(Harm faults, Func<INode, IFifoLinks, TServer> start)
     {
-        DeclaredSystem.Demand(!faults.HasFlag(Harm.Crash), "FIFO links don't survive a restart; allow Harm.Stop instead of Harm.Crash");
+        DeclaredSystem.Require(!faults.HasFlag(Harm.Crash), "FIFO links don't survive a restart; allow Harm.Stop instead of Harm.Crash");
         _declared.HasFifoLinks = true;
         AddServers(faults, node => start(node, new FifoLinks(node, Timeout / 2)));
     }

@@ -10,20 +10,22 @@ internal sealed record Advice(Scenario Scenario, ulong Seed, Violation Finding, 
 {
     /// <summary>Returns the first wrong state that a probe showed in a passed trial, worded for a report; otherwise null.</summary>
     /// <remarks>In a failed trial, the wrong state is instead part of the failure's reason.</remarks>
-    public static Violation? StateIn(TrialResult trial) =>
-        trial is { Verdict: Verdict.Passed, Run.Explanation: { } state } ? ReasonWords.Of(state.Violation, trial) : null;
+    public static Violation? FindWrongState(TrialResult trial) =>
+        trial is { Verdict: Verdict.Passed, Run.Explanation: { } state } ? ReasonPhrasing.Reword(state.Violation, trial) : null;
 
     /// <summary>Returns a trial's violation of an advisory rule, worded for a report; null if there is none.</summary>
-    public static Violation? RuleIn(TrialResult trial) => trial.Run.Advice is { } broken ? ReasonWords.Of(broken, trial) : null;
+    public static Violation? FindBrokenRule(TrialResult trial) => trial.Run.Advice is { } broken
+        ? ReasonPhrasing.Reword(broken, trial)
+        : null;
 
     /// <summary>Lists all advice from some trials of a scenario, without removing duplicates.</summary>
-    public static IEnumerable<Advice> In(Scenario scenario, IEnumerable<TrialResult> trials)
+    public static IEnumerable<Advice> FindAll(Scenario scenario, IEnumerable<TrialResult> trials)
     {
         foreach (var trial in trials)
         {
-            if (StateIn(trial) is { } state)
+            if (FindWrongState(trial) is { } state)
                 yield return new Advice(scenario, trial.Seed, state, IsOfProbe: true);
-            if (RuleIn(trial) is { } broken)
+            if (FindBrokenRule(trial) is { } broken)
                 yield return new Advice(scenario, trial.Seed, broken, IsOfProbe: false);
         }
     }

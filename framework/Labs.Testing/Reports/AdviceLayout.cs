@@ -33,7 +33,7 @@ internal sealed class AdviceLayout(IReadOnlyList<Rule> rules)
 
     // Identifies a finding regardless of its names and numbers. A failure that followed a wrong state has that state as its Cause. The kind
     // is a dummy, so that failures of any kind can be compared with advice.
-    private static FailureMark MarkOf(Violation found) => FailureMark.Of("advice", found.Cause ?? found);
+    private static FailureSignature MarkOf(Violation found) => FailureSignature.Of("advice", found.Cause ?? found);
 
     private AdviceBlock WrongStateBlock(Advice[] alike)
     {
@@ -67,6 +67,6 @@ internal sealed class AdviceLayout(IReadOnlyList<Rule> rules)
 internal sealed record AdviceBlock(Advice Advice, IReadOnlyList<ReportLine> Lines)
 {
     /// <summary>Returns the lines, followed by the command that replays the trial, which is built from its scenario and seed.</summary>
-    public IEnumerable<ReportLine> With(Func<Scenario, ulong, string> replayOf) =>
+    public IEnumerable<ReportLine> WithReplayCommand(Func<Scenario, ulong, string> replayOf) =>
         Lines.Append(Labelled("run", replayOf(Advice.Scenario, Advice.Seed), LineStyle.Command));
 }

@@ -9,23 +9,23 @@ namespace Labs.Testing;
 /// <param name="Rule">The kind of failure, and the broken rule.</param>
 /// <param name="Words">The reason without its names and numbers.</param>
 /// <param name="Code">The file name and line that threw or looped; empty if there is none.</param>
-internal sealed record BugKey(FailureMark Rule, FailureMark Words, string Code)
+internal sealed record BugKey(FailureSignature Rule, FailureSignature Words, string Code)
 {
     /// <summary>Returns the key of a failure, given its kind as a word, its reason, and the submission's stack frames, innermost
     /// first.</summary>
     public static BugKey Of(string kind, Violation violation, IEnumerable<CodePlace> frames)
     {
         string line = frames.FirstOrDefault() is { } frame ? $"{Path.GetFileName(frame.File)}:{frame.Line}" : "";
-        if (line.Length > 0 && kind == FailureReport.Word(FailureKind.Exception))
+        if (line.Length > 0 && kind == FailureReport.KindName(FailureKind.Exception))
         {
             // Ignore the reason, because it names the call from which the exception escaped, and so differs between callers.
-            var anyReason = new FailureMark(kind, "");
+            var anyReason = new FailureSignature(kind, "");
             return new BugKey(anyReason, anyReason, line);
         }
 
         // If a wrong state (the Cause) preceded the failure, it identifies the bug, whichever check failed later. Copy only the text,
-        // because FailureMark would otherwise use the link to the handout instead of the wording.
+        // because FailureSignature would otherwise use the link to the handout instead of the wording.
         var words = new Violation((violation.Cause ?? violation).Text);
-        return new BugKey(FailureMark.Of(kind, violation), FailureMark.Of(kind, words), line);
+        return new BugKey(FailureSignature.Of(kind, violation), FailureSignature.Of(kind, words), line);
     }
 }

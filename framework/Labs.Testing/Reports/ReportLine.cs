@@ -17,10 +17,10 @@ internal sealed record ReportLine(string Head, string Text, LineStyle Style = Li
     public static ReportLine Labelled(string label, string text, LineStyle style = LineStyle.Plain) => new($"  {label,-7}  ", text, style);
 
     /// <summary>Wraps prose for a small terminal. The text must contain no path and no command, because these could be split.</summary>
-    public static List<string> Prose(string text) => WordWrap.Rows("", text, indent: 0, ScreenWidth);
+    public static List<string> WrapProse(string text) => WordWrap.Rows("", text, indent: 0, ScreenWidth);
 
     /// <summary>Counts the rows that lines take up in a small terminal, including those that the terminal adds for overlong rows.</summary>
-    public static int RowsOf(IEnumerable<ReportLine> lines) =>
+    public static int CountRows(IEnumerable<ReportLine> lines) =>
         lines.SelectMany(line => line.Wrap(ScreenWidth)).Sum(row => ((row.Length - 1) / ScreenWidth) + 1);
 
     /// <summary>Breaks the line between its words, unless it must stay whole.</summary>

@@ -11,7 +11,7 @@ internal static partial class SectionLinks
     /// <summary>Adds the line number of the linked heading to each link in a text. A link to an unreadable page stays as it is.</summary>
     /// <param name="text">The text, whose paths are relative to the course's folder.</param>
     /// <param name="course">The course's folder; null if it is unknown, which leaves the text unchanged.</param>
-    public static string WithLines(string text, string? course) =>
+    public static string AddLineNumbers(string text, string? course) =>
         course is null ? text : Link().Replace(text, link => WithLine(link, course));
 
     private static string WithLine(Match link, string course)
@@ -20,7 +20,7 @@ internal static partial class SectionLinks
         string anchor = link.Groups["anchor"].Value;
         try
         {
-            int index = Array.FindIndex(File.ReadAllLines(Path.Combine(course, page)), line => Handout.AnchorOf(line) == anchor);
+            int index = Array.FindIndex(File.ReadAllLines(Path.Combine(course, page)), line => HandoutLinks.AnchorOf(line) == anchor);
             // If a course has removed the section, the page opens at its top.
             return $"{page}:{Math.Max(index, 0) + 1} #{anchor}";
         }

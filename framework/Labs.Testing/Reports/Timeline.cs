@@ -16,7 +16,7 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
     private readonly Evidence? _lead = diagnosis.Lead;
 
     // The best known cause, even if it isn't reliable enough to be the lead; without a cause, the most relevant fact.
-    private readonly Evidence? _mainFact = diagnosis.Cause ?? diagnosis.Shown.FirstOrDefault();
+    private readonly Evidence? _mainFact = diagnosis.Cause ?? diagnosis.ShownRows.FirstOrDefault();
 
     /// <summary>Whether every fact also shows its event's number, its line of code, and that line's caller.</summary>
     public bool IsVerbose { get; init; }
@@ -25,23 +25,23 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
     {
         if (facts.Count == 0)
             return [];
-        int timeWidth = facts.Max(fact => Wording.When(fact.At).Length);
+        int timeWidth = facts.Max(fact => PhraseFormatter.FormatTime(fact.At).Length);
         int nodeWidth = facts.Max(fact => NameOf(fact).Length);
         List<ReportLine> lines = [];
         HashSet<(SourceLine?, SourceLine?)> shownLocations = [];
         foreach (var fact in Diagnosis.InOrderOfTime(facts))
         {
             bool isLead = fact == _lead;
-            string head = $"{(isLead ? '>' : ' ')} {Wording.When(fact.At).PadLeft(timeWidth)}  ";
+            string head = $"{(isLead ? '>' : ' ')} {PhraseFormatter.FormatTime(fact.At).PadLeft(timeWidth)}  ";
             // A fact about several nodes has no node column. A fact inside nested request handlers is indented by its depth.
             if (fact.Node.Length > 0)
                 head += $"{NameOf(fact).PadRight(nodeWidth + (2 * fact.Depth))}  ";
             string eventNumber = IsVerbose ? $" (event {fact.Event.Id})" : "";
-            string sentence = TraceText.Plain(fact.Text + fact.Sequel);
+            string sentence = TraceText.Plain(fact.Text + fact.TextSuffix);
             lines.Add(new ReportLine(head, sentence + eventNumber, isLead ? LineStyle.Lead : LineStyle.Plain));
             string indent = new(' ', head.Length);
-            lines.AddRange(fact.Lines.Select(text => new ReportLine(indent, TraceText.Plain(text))));
-            bool isNewLocation = shownLocations.Add((fact.Source, fact.Outer));
+            lines.AddRange(fact.DetailLines.Select(text => new ReportLine(indent, TraceText.Plain(text))));
+            bool isNewLocation = shownLocations.Add((fact.Source, fact.OuterCaller));
             // A "blank turn" says only that the node's code ran, so it would be useless without its location.
             if (isNewLocation || fact.IsBlankTurn || ShouldQuoteCode(fact) || isLead)
                 lines.AddRange(CodeOf(fact).Select(text => new ReportLine(indent, TraceText.Plain(text), LineStyle.Code)));
@@ -52,7 +52,7 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
 
     // Quotes the main fact, and the facts that the failure's message refers to (IsCited). A fact about a whole turn (all that a node did in
     // response to one input) is not quoted, because its line shows little more than which method ran.
-    private bool ShouldQuoteCode(Evidence fact) => IsVerbose || (!fact.IsOfTurn && (fact == _mainFact || fact.IsCited));
+    private bool ShouldQuoteCode(Evidence fact) => IsVerbose || (!fact.DescribesTurn && (fact == _mainFact || fact.IsCited));
 
     private IEnumerable<string> CodeOf(Evidence fact)
     {
@@ -62,10 +62,10 @@ internal sealed class Timeline(Diagnosis diagnosis, CodeQuote code)
         if (ShouldQuoteCode(fact) && code.Quote(line) is { } quote)
             yield return $"| {quote}";
         // Outer is set if one class sent a request on behalf of another, as a client stub does for a lock. It is the line in the lock.
-        SourceLine?[] callers = [IsVerbose ? fact.Caller : null, fact.Outer];
+        SourceLine?[] callers = [IsVerbose ? fact.Caller : null, fact.OuterCaller];
         foreach (var caller in callers.OfType<SourceLine>().Except([line]))
             yield return $"called from {code.Place(caller)}";
     }
 
-    private string NameOf(Evidence fact) => diagnosis.Scene.Words.Name(fact.Node);
+    private string NameOf(Evidence fact) => diagnosis.Scene.Formatter.NameNode(fact.Node);
 }

@@ -24,7 +24,7 @@ public record Rule
 
     private protected Rule(FailureKind kind, string id, string table, string sentence, string hints, string path)
     {
-        (Kind, Id, Table, Sentence, Hints, _lab) = (kind, id, table, sentence, hints, Handout.LabOf(path));
+        (Kind, Id, Table, Sentence, Hints, _lab) = (kind, id, table, sentence, hints, HandoutLinks.LabOf(path));
     }
 
     /// <summary>The name in reports and result files, such as <c>one-leader</c>.</summary>
@@ -88,7 +88,7 @@ public record Rule
     /// <remarks>The sentence must contain <c>{}</c>, which is replaced with the limit.</remarks>
     public static TimeRule Within(
         string id, string table, string sentence, TimeSpan limit, string? hints = null, [CallerFilePath] string path = "") =>
-        new(id, table, WithLimit(id, sentence, TraceText.Seconds(limit)), hints ?? id, path) { Limit = limit, Stated = limit };
+        new(id, table, WithLimit(id, sentence, TraceText.Seconds(limit)), hints ?? id, path) { Limit = limit, StatedLimit = limit };
 
     /// <summary>Creates a budget, such as a number of requests or bytes. <c>{}</c> in the sentence stands for the limit.</summary>
     public static AmountRule AtMost(
@@ -96,7 +96,7 @@ public record Rule
         new(FailureKind.Budget, id, table, WithLimit(id, sentence, AmountRule.Write(limit)), hints ?? id, path)
         {
             Limit = limit,
-            Stated = limit,
+            StatedLimit = limit,
         };
 
     /// <summary>Creates a rule about the least work that must be done. <c>{}</c> in the sentence stands for the limit.</summary>
@@ -105,7 +105,7 @@ public record Rule
         new(FailureKind.Liveness, id, table, WithLimit(id, sentence, AmountRule.Write(limit)), hints ?? id, path)
         {
             Limit = limit,
-            Stated = limit,
+            StatedLimit = limit,
         };
 
     /// <summary>Returns the same rule with another section of hints, for a check that knows more about the cause.</summary>

@@ -27,7 +27,7 @@ public sealed record TimeRule : Rule
     internal TimeSpan Grace { get; init; }
 
     /// <summary>The time in the rule's sentence.</summary>
-    internal TimeSpan Stated { get; init; }
+    internal TimeSpan StatedLimit { get; init; }
 
     private protected override string LimitRemark =>
         Reason is null ? "" : $" Here the limit is {TraceText.Seconds(Limit + Grace)}, because {Reason}.";
@@ -41,8 +41,8 @@ public sealed record TimeRule : Rule
         { Grace.Ticks: > 0 } => "a large trial gets more time",
         // A zero limit means that the scenario has already let the stated time pass, and only checks the result.
         { Limit.Ticks: 0 } => null,
-        _ when Limit > Stated => "this test adds time for its other steps or faults",
-        _ when Limit < Stated => "this test sets a shorter one",
+        _ when Limit > StatedLimit => "this test adds time for its other steps or faults",
+        _ when Limit < StatedLimit => "this test sets a shorter one",
         _ => null,
     };
 

@@ -8,14 +8,15 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>To <i>draw</i> is to choose steps at random and run them at once, and a <i>move</i> is one recipe for doing so. Most methods are
 /// moves that the search calls between steps. <see cref="DrawAt"/> instead acts in the middle of a step, at a <see cref="SearchPoint"/>.
-/// Its probabilities, the <i>style</i>, are themselves drawn from <see cref="ClientOdds"/>, and hold for one <i>round</i>, which lasts
+/// Its probabilities, the <i>style</i>, are themselves drawn from <see cref="ClientTuning"/>, and hold for one <i>round</i>, which lasts
 /// until the next style is drawn.</para>
 /// <para>A replay runs only the recorded steps, and never this code, so a move must change the world only by calling steps. The moves
 /// assume running clocks, so don't use them after <see cref="PlanSearch.StopClocks"/>.</para>
 /// </remarks>
 /// <param name="servers">The nodes that answer the clients' operations.</param>
 internal sealed class ClientMoves<TClient>(
-    SearchParts search, Dice dice, IReadOnlyList<SimulatedNode> servers, IReadOnlyList<TClient> clients, OperationDraw<TClient> operations)
+    SearchContext search, Dice dice, IReadOnlyList<SimulatedNode> servers, IReadOnlyList<TClient> clients,
+    OperationCallbacks<TClient> operations)
     where TClient : NodeHandle
 {
     private const int RecentMessagesSearched = 500;
@@ -32,27 +33,27 @@ internal sealed class ClientMoves<TClient>(
     public TClient? NextToBeCutOff { get; set; }
 
     /// <summary>Draws a new style for <see cref="RandomFaults"/>, but takes the rate and the number of its faults from
-    /// <see cref="ClientOdds"/>.</summary>
+    /// <see cref="ClientTuning"/>.</summary>
     public void DrawFaultStyle()
     {
         _randomFaults.DrawStyle();
-        (_randomFaults.PerMille, _randomFaults.Left) = (dice.Pick(ClientOdds.FaultsPerMille), dice.Pick(ClientOdds.FaultCounts));
+        (_randomFaults.PerMille, _randomFaults.Left) = (dice.Pick(ClientTuning.FaultsPerMille), dice.Pick(ClientTuning.FaultCounts));
     }
 
     /// <summary>Begins a round: draws the probability of each move of <see cref="DrawAt"/>, and resets the limits per round.</summary>
     public void DrawPointStyle()
     {
         _percents = new MovePercents(
-            dice.Pick(ClientOdds.Race),
-            dice.Pick(ClientOdds.LostAnswer),
-            dice.Pick(ClientOdds.EarlierRequest),
-            dice.Pick(ClientOdds.ReplyToCopy));
-        (_racesLeft, _slowLink) = (ClientOdds.RacesMax, default);
+            dice.Pick(ClientTuning.Race),
+            dice.Pick(ClientTuning.LostAnswer),
+            dice.Pick(ClientTuning.EarlierRequest),
+            dice.Pick(ClientTuning.ReplyToCopy));
+        (_racesLeft, _slowLink) = (ClientTuning.RacesMax, default);
         _redeliveredTypes.Clear();
     }
 
     /// <summary>Switches off new random faults and random moves at points, until the next style is drawn.</summary>
-    public void DrawNothingAtPoints() => (_randomFaults.Left, _percents, _slowLink) = (0, default, default);
+    public void DisableFaultsAtPoints() => (_randomFaults.Left, _percents, _slowLink) = (0, default, default);
 
     /// <summary>Decides what happens just before a message arrives. Only the slow link affects idle ones, such as heartbeats.</summary>
     public void DrawAt(SearchPoint point)
@@ -63,7 +64,7 @@ internal sealed class ClientMoves<TClient>(
         if (point.IsIdle)
             return;
 
-        // At most one of these moves happens at a point. ClientOdds explains which bugs each of them finds.
+        // At most one of these moves happens at a point. ClientTuning explains which bugs each of them finds.
         if (IsAnswerToClient(message) && (message.To == NextToBeCutOff?.Node || dice.Chance(_percents.LostAnswer)))
         {
             LoseAnswerAndCutOff(message.To);
@@ -86,7 +87,7 @@ internal sealed class ClientMoves<TClient>(
 
     /// <summary>Delays some of the next messages from one node to another, to reorder them. Replaces any earlier slow link.</summary>
     public void DrawSlowLink(SimulatedNode from, SimulatedNode to) => _slowLink = new SlowLink(
-        from, to, dice.Pick(ClientOdds.SlowLinkMilliseconds).Milliseconds(), dice.Pick(ClientOdds.SlowLinkMessages));
+        from, to, dice.Pick(ClientTuning.SlowLinkMilliseconds).Milliseconds(), dice.Pick(ClientTuning.SlowLinkMessages));
 
     /// <summary>Tests the detection of duplicates: a client loses the reply to an operation and is cut off, so that its retry arrives only
     /// after the service has moved on.</summary>
@@ -96,8 +97,8 @@ internal sealed class ClientMoves<TClient>(
         if (operations.AnyReady() is not { } client)
             return;
         NextToBeCutOff = client;
-        Draw(client, isWrite: dice.Chance(ClientOdds.RetryOfWrite));
-        if (dice.Chance(ClientOdds.OperationBeforeRetry))
+        Draw(client, isWrite: dice.Chance(ClientTuning.RetryOfWrite));
+        if (dice.Chance(ClientTuning.OperationBeforeRetry))
             Draw(operations.AnyReady());
         meanwhile();
         DrawEndOfRetry(client);
@@ -115,15 +116,15 @@ internal sealed class ClientMoves<TClient>(
 
     /// <summary>Draws a wait that may be below, around or above <see cref="RandomFaults.Timeout"/>.</summary>
     public void DrawWait() => search.Time.Wait(
-        dice.Between(1.Milliseconds(), TimeSpan.FromTicks(_randomFaults.Timeout.Ticks * dice.Pick(ClientOdds.WaitPercents) / 100)));
+        dice.Between(1.Milliseconds(), TimeSpan.FromTicks(_randomFaults.Timeout.Ticks * dice.Pick(ClientTuning.WaitPercents) / 100)));
 
     public void DrawClientFault()
     {
         var node = dice.Pick(clients).Node;
-        if (dice.Chance(ClientOdds.ClientRestarts))
+        if (dice.Chance(ClientTuning.ClientRestarts))
             _faults.Crash(node, TimeSpan.Zero);
-        else if (dice.Chance(ClientOdds.ClientClockJumps))
-            _faults.Jump(node, dice.Pick(ClientOdds.JumpSeconds));
+        else if (dice.Chance(ClientTuning.ClientClockJumps))
+            _faults.Jump(node, dice.Pick(ClientTuning.JumpSeconds));
         else
             _randomFaults.HarmNode(node);
     }
@@ -131,8 +132,8 @@ internal sealed class ClientMoves<TClient>(
     /// <summary>Delivers a few old messages to a node: duplicates of earlier requests, or messages that are still being held.</summary>
     public void DrawOldMessages(SimulatedNode node)
     {
-        int messagesLeft = dice.Pick(ClientOdds.OldMessageCounts);
-        for (; messagesLeft > 0 && _randomFaults.OldMessage(node, dice.Pick(ClientOdds.OldMessageAges)) is { } old; messagesLeft--)
+        int messagesLeft = dice.Pick(ClientTuning.OldMessageCounts);
+        for (; messagesLeft > 0 && _randomFaults.OldMessage(node, dice.Pick(ClientTuning.OldMessageAges)) is { } old; messagesLeft--)
             _messages.Deliver(old);
     }
 
@@ -148,7 +149,7 @@ internal sealed class ClientMoves<TClient>(
     private void DrawDelayOnSlowLink(SearchMessage message)
     {
         bool isOnSlowLink = _slowLink.MessagesLeft > 0 && (message.From, message.To) == (_slowLink.From, _slowLink.To);
-        if (!isOnSlowLink || !dice.Chance(ClientOdds.LateOnSlowLink))
+        if (!isOnSlowLink || !dice.Chance(ClientTuning.LateOnSlowLink))
             return;
         _slowLink.MessagesLeft--;
         _messages.Hold(dice.Between(_slowLink.DelayMax / 4, _slowLink.DelayMax));
@@ -189,6 +190,6 @@ internal sealed class ClientMoves<TClient>(
 /// <param name="Draw">Begins a random operation, unless the client is null or not ready. The other arguments say whether it is a write
 /// (null for either kind), and how long the plan then waits for the answer.</param>
 /// <param name="Await">Waits until the client's operation has finished, for at most the given time.</param>
-internal sealed record OperationDraw<TClient>(
+internal sealed record OperationCallbacks<TClient>(
     Func<TClient?> AnyReady, Action<TClient?, bool?, TimeSpan> Draw, Action<TClient, TimeSpan> Await)
     where TClient : NodeHandle;

@@ -15,7 +15,7 @@ internal sealed class CrashLimit(SearchFaults faults, IReadOnlyList<SimulatedNod
     private TimeSpan _lastDisturbance;
 
     /// <summary>Records that a fault begins or ends now. Both must be reported, because the period counts from the fault's end.</summary>
-    public void Note(Harm harm, SimulatedNode node)
+    public void RecordFault(Harm harm, SimulatedNode node)
     {
         if (Disturbs(harm, node))
             _lastDisturbance = node.World.Now;

@@ -41,7 +41,7 @@ public abstract class PlanSearch
     private readonly Cluster _cluster;
     private readonly PlanRun _run;
     private readonly SearchInterceptor _interceptor;
-    private readonly SearchTies _ties;
+    private readonly ClockTies _ties;
     private readonly List<(NodeHandle Client, Task Done)> _operations = [];
     private readonly List<(string Name, Func<SearchPoint?, bool> Holds)> _unreachedSituations = [];
     private readonly Dictionary<string, bool> _wasReached = [];
@@ -54,7 +54,7 @@ public abstract class PlanSearch
         ArgumentNullException.ThrowIfNull(cluster);
         (_cluster, World) = (cluster, cluster.World);
         // Make shrinking remove whole steps, and not single faults or operations within a step.
-        World.Kernel.Deviations?.IsPlanned = true;
+        World.Kernel.DeviationFilter?.IsPlanned = true;
         _run = new PlanRun(World, DrawAllAt, World.Kernel.Checks.IsProbed ? CheckCoverage : null);
         _interceptor = new SearchInterceptor(World, _run);
         Dice = new Dice(World.RandomFor("plan"));
@@ -67,10 +67,10 @@ public abstract class PlanSearch
         Faults = new SearchFaults(World, _interceptor, Steps, Time);
         Messages = new SearchMessages(World, _run, _interceptor, Steps, Faults, Time);
         RandomFaults = new RandomFaults(World, Dice, Faults, Messages, Time);
-        Parts = new SearchParts(cluster, _run, _interceptor, Steps, Time, Faults, Messages, RandomFaults, () => PendingOperations);
+        Parts = new SearchContext(cluster, _run, _interceptor, Steps, Time, Faults, Messages, RandomFaults, () => PendingOperations);
         Scale = new SearchScale(Parts);
         Endings = new SearchEndings(Parts);
-        _ties = new SearchTies(Parts);
+        _ties = new ClockTies(Parts);
     }
 
     /// <summary>The world that the nodes run in.</summary>
@@ -105,18 +105,18 @@ public abstract class PlanSearch
 
     /// <summary>Whether the plan begins with a step from <see cref="DefineStart"/>, as in an exhaustive search. Any input that the lab
     /// derives from the seed should then be small.</summary>
-    protected bool HasStart => PlanStep.In(World.Kernel.Deviations?.Keys ?? []) is [var first, ..]
+    protected bool HasStart => PlanStep.In(World.Kernel.DeviationFilter?.Keys ?? []) is [var first, ..]
         && first.Text.StartsWith(StartStepPrefix, StringComparison.Ordinal);
 
     /// <summary>The operations that <see cref="Operate"/> has begun, as one task.</summary>
     protected Task Operations => Task.WhenAll(_operations.Select(operation => operation.Done));
 
-    private protected SearchParts Parts { get; }
+    private protected SearchContext Parts { get; }
 
     // The schedule that holds the plan to replay, or null if this trial draws its own plan. A schedule lists what may happen in a run, so
     // one that allows all steps dictates no plan.
     private Schedule? ReplayedSchedule =>
-        World.Kernel.Deviations?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind) ? schedule : null;
+        World.Kernel.DeviationFilter?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind) ? schedule : null;
 
     /// <summary>Runs the trial: replays the plan that it was given, or else draws one, and then runs the final checks.</summary>
     public Task RunAsync()
@@ -132,10 +132,10 @@ public abstract class PlanSearch
         {
             RunPlan();
         }
-        catch (FailureException failure) when (!kernel.Judge.Counts(failure))
+        catch (FailureException failure) when (!kernel.Judge.CountsAsFailure(failure))
         {
             // The failed check costs no points, as with an advisory rule. It cuts the plan short, but the final checks still run.
-            kernel.Judge.NoteAdvice(failure.Violation);
+            kernel.Judge.KeepIfAdvice(failure.Violation);
         }
 
         _run.End();
@@ -191,7 +191,7 @@ public abstract class PlanSearch
         if (!_isRepaired || Faults.InForce.Any())
             World.FaultRecorder.RecordEndOfAllFaults();
         _isRepaired = true;
-        Time.Repair();
+        Time.ResumeClocks();
         Messages.LoseAllWaiting();
         Faults.Repair();
     }
@@ -206,7 +206,7 @@ public abstract class PlanSearch
     /// <param name="steps">Calls its steps, without random choices.</param>
     protected void DefineStart(string name, Action steps) => _starts.Add(Steps.Define(StartStepPrefix + name, () =>
     {
-        _run.TellsParts = true;
+        _run.TracesSubsteps = true;
         steps();
     }));
 
@@ -233,7 +233,7 @@ public abstract class PlanSearch
     protected void Reach(SimulatedNode node, string what)
     {
         if (World.Kernel.Interceptor is not null && node is { IsRunning: true })
-            _interceptor.Reach(node, what, isIdle: false);
+            _interceptor.ReachPoint(node, what, isIdle: false);
     }
 
     /// <summary>Whether a client can begin an operation: it is up, not paused, and has none under way.</summary>
@@ -289,7 +289,7 @@ public abstract class PlanSearch
         for (int i = 0; i < _unreachedSituations.Count;)
         {
             var (name, holds) = _unreachedSituations[i];
-            _wasReached[name] = World.Kernel.Checks.Observe(() => holds(point));
+            _wasReached[name] = World.Kernel.Checks.EvaluateSafely(() => holds(point));
             if (_wasReached[name])
                 _unreachedSituations.RemoveAt(i);
             else

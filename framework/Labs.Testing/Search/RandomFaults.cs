@@ -83,8 +83,8 @@ public sealed class RandomFaults
         Harms = allowed.Length == 0 ? [] : _dice.SomeOf(allowed);
         _lengths = _dice.SomeOf(
             Length.Moment, Length.Short, Length.Timeout, Length.Long, Length.UntilPoint, Length.UntilPoint, Length.Forever);
-        (PerMille, Left) = (_dice.Pick(FaultOdds.FaultsPerMille), _dice.Pick(FaultOdds.FaultCounts));
-        _chainPercent = _dice.Pick(FaultOdds.SameNodeAgain);
+        (PerMille, Left) = (_dice.Pick(FaultTuning.FaultsPerMille), _dice.Pick(FaultTuning.FaultCounts));
+        _chainPercent = _dice.Pick(FaultTuning.SameNodeAgain);
         _weightByPointKind.Clear();
         _ambush = default;
     }
@@ -93,9 +93,9 @@ public sealed class RandomFaults
     public void At(SearchPoint point)
     {
         ArgumentNullException.ThrowIfNull(point);
-        if (point.Message is { IsTaken: false } message && message.To == _ambush.To)
+        if (point.Message is { IsLostOrHeld: false } message && message.To == _ambush.To)
             ContinueAmbush(message, point.IsIdle);
-        if (point.IsIdle && !_dice.Chance(FaultOdds.AtIdlePoint))
+        if (point.IsIdle && !_dice.Chance(FaultTuning.AtIdlePoint))
             return;
         EndDueFault();
         if (Left <= 0 || PerMille == 0 || Harms.Count == 0)
@@ -114,14 +114,14 @@ public sealed class RandomFaults
     {
         node ??= _dice.Pick(_world.Nodes);
         var harmsOfStyle = Harms.Where(IsFaultOfNode).ToList();
-        var harm = _dice.Chance(FaultOdds.HarmOfStyle) && harmsOfStyle.Count > 0
+        var harm = _dice.Chance(FaultTuning.HarmOfStyle) && harmsOfStyle.Count > 0
             ? _dice.Pick(harmsOfStyle)
             : _dice.OneOf(Harm.Crash, Harm.Pause, Harm.Cut, Harm.Drift, Harm.Jump);
-        const int DriftMax = FaultOdds.DriftPercentMax;
+        const int DriftMax = FaultTuning.DriftPercentMax;
         if (harm == Harm.Drift && _faults.Allows(harm, node))
             _faults.Drift(node, _dice.OneOf(-DriftMax, DriftMax, _dice.Between(-DriftMax, DriftMax)));
         else if (harm == Harm.Jump && _faults.Allows(harm, node))
-            _faults.Jump(node, _dice.Pick(FaultOdds.JumpSeconds));
+            _faults.Jump(node, _dice.Pick(FaultTuning.JumpSeconds));
         else if (harm is Harm.Crash or Harm.Pause or Harm.Cut or Harm.Stop)
             InjectAtNode(harm, node, message: null);
     }
@@ -130,7 +130,7 @@ public sealed class RandomFaults
     /// node.</summary>
     /// <remarks>The receiver thus learns something in the middle of handling that request, which finds state that changes during an
     /// <c>await</c>.</remarks>
-    public void Ambush(SimulatedNode from, SimulatedNode to) => (_ambush, _ambushMessagesLeft) = ((from, to), FaultOdds.AmbushedMax);
+    public void Ambush(SimulatedNode from, SimulatedNode to) => (_ambush, _ambushMessagesLeft) = ((from, to), FaultTuning.AmbushedMax);
 
     /// <summary>Holds the reply at the current point and delivers its request again, so that the caller gets the reply to the duplicate
     /// first.</summary>
@@ -138,7 +138,7 @@ public sealed class RandomFaults
     public bool ReplyToCopy(SearchMessage reply)
     {
         ArgumentNullException.ThrowIfNull(reply);
-        if (reply is not { IsReply: true, IsTaken: false } || !_faults.Allows(Harm.Duplicate, reply.Caller))
+        if (reply is not { IsReply: true, IsLostOrHeld: false } || !_faults.Allows(Harm.Duplicate, reply.Caller))
             return false;
 
         // Usually the call's previous message is its request. If it is another reply, this reply already belongs to a duplicate.
@@ -183,7 +183,7 @@ public sealed class RandomFaults
     internal void Stop(SimulatedNode node)
     {
         if (_faults.Allows(Harm.Stop, node, SearchFaults.Forever))
-            _faults.Stop(node, _dice.Chance(FaultOdds.SilentStop));
+            _faults.Stop(node, _dice.Chance(FaultTuning.SilentStop));
     }
 
     private static bool IsFaultOfNode(Harm harm) => (harm & Harm.Messages) == Harm.None;
@@ -211,11 +211,11 @@ public sealed class RandomFaults
         var kind = (point.What, point.Message is { IsReply: true });
         if (!_weightByPointKind.TryGetValue(kind, out int weight))
         {
-            weight = _dice.Pick(FaultOdds.WeightsOfPoint);
+            weight = _dice.Pick(FaultTuning.WeightsOfPoint);
             _weightByPointKind[kind] = weight;
         }
 
-        int perMille = PerMille * weight * (Involves(point, Pivot) ? FaultOdds.PivotFactor : 1) / NeutralWeight;
+        int perMille = PerMille * weight * (Involves(point, Pivot) ? FaultTuning.PivotFactor : 1) / NeutralWeight;
         if (_chainPointsLeft <= 0 || !Involves(point, _chainNode))
             return perMille;
         _chainPointsLeft--;
@@ -253,7 +253,7 @@ public sealed class RandomFaults
     {
         if (IsFaultOfNode(harm))
             return InjectAtNode(harm, DrawVictim(point), point.Message);
-        if (point.Message is not { IsTaken: false } message)
+        if (point.Message is not { IsLostOrHeld: false } message)
             return false;
         if (harm == Harm.Duplicate && message.IsReply)
             return ReplyToCopy(message);
@@ -266,7 +266,7 @@ public sealed class RandomFaults
             _messages.Hold(duration);
         else
             _messages.Duplicate(duration);
-        if (harm == Harm.Hold && !_time.AreClocksStopped && _dice.Chance(FaultOdds.AmbushAfterHold))
+        if (harm == Harm.Hold && !_time.AreClocksStopped && _dice.Chance(FaultTuning.AmbushAfterHold))
             Ambush(message.From, message.To);
         BeginChain(message.Caller);
         if (length == Length.UntilPoint)
@@ -276,9 +276,9 @@ public sealed class RandomFaults
 
     private SimulatedNode DrawVictim(SearchPoint point)
     {
-        if (_dice.Chance(FaultOdds.HitsAnyNode))
+        if (_dice.Chance(FaultTuning.HitsAnyNode))
             return _dice.Pick(_world.Nodes);
-        return point.Message is { } sent && _dice.Chance(FaultOdds.HitsSender) ? sent.From : point.Node;
+        return point.Message is { } sent && _dice.Chance(FaultTuning.HitsSender) ? sent.From : point.Node;
     }
 
     private bool InjectAtNode(Harm harm, SimulatedNode node, SearchMessage? message)
@@ -303,11 +303,11 @@ public sealed class RandomFaults
 
     private void DrawCut(SimulatedNode node, SimulatedNode other, TimeSpan duration)
     {
-        if (other == node || _dice.Chance(FaultOdds.CutOfAllLinks))
+        if (other == node || _dice.Chance(FaultTuning.CutOfAllLinks))
             _faults.CutOff(node, duration);
-        else if (_dice.Chance(FaultOdds.CutOfBothDirections))
-            _faults.Separate([node], _dice.Chance(FaultOdds.CutFromOneNode) ? [other] : [.. PeersOf(node)], duration);
-        else if (_dice.Chance(FaultOdds.CutOfOwnMessages))
+        else if (_dice.Chance(FaultTuning.CutOfBothDirections))
+            _faults.Separate([node], _dice.Chance(FaultTuning.CutFromOneNode) ? [other] : [.. PeersOf(node)], duration);
+        else if (_dice.Chance(FaultTuning.CutOfOwnMessages))
             _faults.CutLink(node, other, duration);
         else
             _faults.CutLink(other, node, duration);
@@ -331,20 +331,20 @@ public sealed class RandomFaults
     {
         Length.Moment => TimeSpan.Zero,
         Length.Short => _dice.Between(
-            1.Milliseconds(), TimeSpan.FromTicks(Timeout.Ticks / _dice.Pick(FaultOdds.ShortFaultsPerTimeout)) + 1.Milliseconds()),
+            1.Milliseconds(), TimeSpan.FromTicks(Timeout.Ticks / _dice.Pick(FaultTuning.ShortFaultsPerTimeout)) + 1.Milliseconds()),
         Length.Timeout => _dice.Between(Timeout / 2, Timeout + (Timeout / 2)),
         Length.Long => _dice.Between(Timeout + (Timeout / 2), 3 * Timeout),
         Length.UntilPoint => 4 * Timeout,
         _ => SearchFaults.Forever,
     };
 
-    private void BeginChain(SimulatedNode victim) => (_chainNode, _chainPointsLeft) = (victim, _dice.Pick(FaultOdds.PointsOfSameNode));
+    private void BeginChain(SimulatedNode victim) => (_chainNode, _chainPointsLeft) = (victim, _dice.Pick(FaultTuning.PointsOfSameNode));
 
     // Arranges for a fault to end a random number of points later, and so in the middle of other work.
     private void PlanEndAtPoint(Func<bool> lasts, Action end)
     {
-        var earliest = _time.AreClocksStopped || _dice.Chance(FaultOdds.EndsSoon) ? TimeSpan.Zero : _dice.Between(Timeout / 4, Timeout);
-        int points = _dice.Between(1, _dice.Pick(FaultOdds.PointsUntilEndMax));
+        var earliest = _time.AreClocksStopped || _dice.Chance(FaultTuning.EndsSoon) ? TimeSpan.Zero : _dice.Between(Timeout / 4, Timeout);
+        int points = _dice.Between(1, _dice.Pick(FaultTuning.PointsUntilEndMax));
         _plannedEnds.Add(new PlannedEnd(_world.Now + earliest, lasts, end) { PointsLeft = points });
     }
 

@@ -10,13 +10,13 @@ namespace Labs.Testing;
 /// changes the meaning of those plans.</para>
 /// <para>Most messages are heartbeats and polls, at which a fault changes little. So a message counts as <i>idle</i> if it repeats an
 /// earlier one: it has the same sender, receiver and content, and a reply also answers an equal request. The points of an idle message
-/// rarely get faults, and don't count as <see cref="Activity"/>.</para>
+/// rarely get faults, and don't count as <see cref="EffectCount"/>.</para>
 /// </remarks>
 internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
 {
     /// <summary>The names of the effects in plans: one for each <see cref="EffectKind"/>, in the order of that enum, and last a read of the
     /// shared folder.</summary>
-    public static readonly string[] Effects = ["request", "reply", "save", "callback", "start", "write", "rename", "read"];
+    public static readonly string[] EffectNames = ["request", "reply", "save", "callback", "start", "write", "rename", "read"];
 
     private readonly HashSet<ulong> _sentHashes = [];
 
@@ -35,17 +35,17 @@ internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
     public bool IsEveryMessageNew { get; set; }
 
     /// <summary>The number of effects so far, not counting idle ones.</summary>
-    public int Activity { get; private set; }
+    public int EffectCount { get; private set; }
 
     /// <summary>Makes the next messages from and to a node count as new, even if they repeat earlier ones.</summary>
     public void ResetRepeats(SimulatedNode node) => _resetCounts[node] = _resetCounts.GetValueOrDefault(node) + 1;
 
-    public void Sent(Transit message)
+    public void Sent(InFlightMessage message)
     {
         if (IsEveryMessageNew)
             return;
         ulong endpoints = KeyedRandom.Combine(HashEndpoint(message.From), HashEndpoint(message.To));
-        ulong hash = KeyedRandom.Combine(KeyedRandom.Combine(endpoints, message.Request.Content), message.Content);
+        ulong hash = KeyedRandom.Combine(KeyedRandom.Combine(endpoints, message.Request.PayloadHash), message.Content);
         _isLastSentIdle = !_sentHashes.Add(hash);
         message.IsIdle = _isLastSentIdle;
 
@@ -54,24 +54,24 @@ internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
 
     /// <summary>Reaches the point before a message arrives. Returns true if the network should deliver the message as usual, and false if
     /// the search takes over its delivery.</summary>
-    public bool Admits(Transit message)
+    public bool Admits(InFlightMessage message)
     {
         // A message that nobody can use gets no point: its receiver is down, or the caller no longer waits for this reply.
         if (!message.To.IsRunning || (message.IsReply && !message.IsAwaited))
             return true;
-        var name = run.Count(new(message.Request.Type.Name, message.To, message.From, message.IsReply));
+        var name = run.CountPoint(new(message.Request.Type.Name, message.To, message.From, message.IsReply));
         var searchMessage = new SearchMessage(message, name, run.StepNumber)
         {
-            NameWithoutType = run.ReplayAt is null ? null : run.Count(name with { What = PointName.AnyType, Ordinal = 0 }),
+            NameWithoutType = run.ReplayAt is null ? null : run.CountPoint(name with { What = PointName.AnyType, Ordinal = 0 }),
         };
         if (!TryAdmit(searchMessage))
             return false;
-        bool hasDoneSteps = run.Reach(new SearchPoint(name, message.IsIdle, searchMessage));
+        bool hasDoneSteps = run.RunStepsAt(new SearchPoint(name, message.IsIdle, searchMessage));
         if (!hasDoneSteps)
             return true;
         // The steps may have restarted the receiver, whose constructor must run first. So unless a step has lost or held the message, queue
         // it again. It then arrives without a second point.
-        if (!searchMessage.IsTaken)
+        if (!searchMessage.IsLostOrHeld)
             world.Network.Deliver(message);
         return false;
     }
@@ -80,13 +80,13 @@ internal sealed class SearchInterceptor(World world, PlanRun run) : IInterceptor
     public void AfterEffect(SimulatedNode node, EffectKind? effect)
     {
         bool hasSentIdleMessage = effect is EffectKind.Send or EffectKind.Reply && _isLastSentIdle;
-        Reach(node, effect is { } kind ? Effects[(int)kind] : Effects[^1], hasSentIdleMessage);
+        ReachPoint(node, effect is { } kind ? EffectNames[(int)kind] : EffectNames[^1], hasSentIdleMessage);
     }
 
     /// <summary>Reaches a point in a node's running code. Plans call it by the name <paramref name="what"/>, such as <c>save</c>.</summary>
-    public void Reach(SimulatedNode node, string what, bool isIdle)
+    public void ReachPoint(SimulatedNode node, string what, bool isIdle)
     {
-        Activity += isIdle ? 0 : 1;
-        run.Reach(new SearchPoint(run.Count(new(what, node, null, IsReply: false)), isIdle, null));
+        EffectCount += isIdle ? 0 : 1;
+        run.RunStepsAt(new SearchPoint(run.CountPoint(new(what, node, null, IsReply: false)), isIdle, null));
     }
 }

@@ -8,7 +8,7 @@ namespace Labs.Testing;
 /// with any solution's protocol.</remarks>
 public sealed class SearchMessage
 {
-    internal SearchMessage(Transit transit, PointName name, int step) => (Transit, Name, Step) = (transit, name, step);
+    internal SearchMessage(InFlightMessage transit, PointName name, int step) => (Transit, Name, Step) = (transit, name, step);
 
     /// <summary>The sender.</summary>
     public SimulatedNode From => Transit.From;
@@ -35,7 +35,7 @@ public sealed class SearchMessage
     public int Step { get; }
 
     /// <summary>The network's own object for the message, which is needed to deliver or lose it.</summary>
-    internal Transit Transit { get; }
+    internal InFlightMessage Transit { get; }
 
     /// <summary>The name that identifies the message within its step, as in 'the 2nd Put from client/0 to server/1'.</summary>
     internal PointName Name { get; }
@@ -49,7 +49,7 @@ public sealed class SearchMessage
     /// <summary>Whether a step at the message's point has lost or held it, so that it doesn't arrive when the point is over.</summary>
     /// <remarks>This is independent of <see cref="Holding"/>. A duplicated request is not taken, because it arrives as usual, but it counts
     /// as held until its copy arrives.</remarks>
-    internal bool IsTaken { get; set; }
+    internal bool IsLostOrHeld { get; set; }
 
     internal bool IsNamed(PointName name) => name == Name || name == NameWithoutType;
 

@@ -84,7 +84,7 @@ public sealed class SearchMessages
     internal StoppedClockExchange Exchanges { get; }
 
     // The message of the current point; null if there is none, or if a step has already lost, held or duplicated it.
-    private SearchMessage? UntouchedMessage => _run.Point?.Message is { IsTaken: false, IsHeld: false } message ? message : null;
+    private SearchMessage? UntouchedMessage => _run.Point?.Message is { IsLostOrHeld: false, IsHeld: false } message ? message : null;
 
     /// <summary>Delivers a held message, or duplicates a request that is not held. This is the step <c>deliver MESSAGE</c>.</summary>
     public void Deliver(SearchMessage message)
@@ -133,7 +133,7 @@ public sealed class SearchMessages
     // the fault runs the effect.
     private void DoInstantFault(Harm harm, SearchMessage message, Action effect)
     {
-        var end = _faults.Begin(harm, message.Caller, SearchFaults.Forever, effect);
+        var end = _faults.RegisterFault(harm, message.Caller, SearchFaults.Forever, effect);
         end();
     }
 
@@ -146,7 +146,7 @@ public sealed class SearchMessages
 
     private void DoLose()
     {
-        if (_run.Point?.Message is not { IsTaken: false } message || !_faults.Allows(Harm.Lose, message.Caller))
+        if (_run.Point?.Message is not { IsLostOrHeld: false } message || !_faults.Allows(Harm.Lose, message.Caller))
             return;
         Exchanges.Take(message);
         LoseNow(message);
@@ -171,7 +171,7 @@ public sealed class SearchMessages
     {
         // Make the caller's next messages, such as a retry, count as new activity, and not as idle repeats like heartbeats.
         _interceptor.ResetRepeats(message.Caller);
-        var endFault = _faults.Begin(harm, message.Caller, duration, () => _held.Release(message));
+        var endFault = _faults.RegisterFault(harm, message.Caller, duration, () => _held.Release(message));
         _held.AddDelayed(message, endFault);
     }
 

@@ -78,9 +78,9 @@ public sealed class SearchTime
         int quietRounds = 0;
         for (int round = 0; round < SettleRoundsMax && _run.Point is null; round++)
         {
-            int activity = _interceptor.Activity;
+            int activity = _interceptor.EffectCount;
             Pass(MessageDelayMax, null);
-            quietRounds = _interceptor.Activity == activity ? quietRounds + 1 : 0;
+            quietRounds = _interceptor.EffectCount == activity ? quietRounds + 1 : 0;
             if (quietRounds == 0)
                 continue;
             if (quietRounds > QuietRoundsMax)
@@ -104,9 +104,9 @@ public sealed class SearchTime
         var (calls, incarnation, ticksLeft) = (node.CallsSent, node.Incarnation, atMost.Ticks);
         for (int timers = 0; timers < TimersMax && ticksLeft > 0 && (node.CallsSent, node.Incarnation) == (calls, incarnation); timers++)
         {
-            if (node.Clock.Stopped is not { Next: not null } clock || node.IsPaused)
+            if (node.Clock.StoppedClock is not { TicksToNextTimer: not null } clock || node.IsPaused)
                 return;
-            ticksLeft -= clock.Advance(ticksLeft);
+            ticksLeft -= clock.AdvanceToNextTimer(ticksLeft);
             if (IsAfterEffect)
                 return;
             Pass(TimeSpan.Zero, null);
@@ -118,12 +118,12 @@ public sealed class SearchTime
     public void Age(SimulatedNode node)
     {
         ArgumentNullException.ThrowIfNull(node);
-        if (AreClocksStopped && node.Clock.Stopped is { Next: > 1 and long next } clock)
-            clock.Advance(next - 1);
+        if (AreClocksStopped && node.Clock.StoppedClock is { TicksToNextTimer: > 1 and long next } clock)
+            clock.AdvanceToNextTimer(next - 1);
     }
 
     /// <summary>Whether a node is in the middle of a wait of up to 30 ms, while the clocks stand still.</summary>
-    public bool IsWorking(SimulatedNode node) => AreClocksStopped && node?.Clock.Stopped is { ShortWaitsLeft: > 0 };
+    public bool IsWorking(SimulatedNode node) => AreClocksStopped && node?.Clock.StoppedClock is { ShortWaitsLeft: > 0 };
 
     /// <summary>Keeps <see cref="Settle"/> from ending a node's short waits until the next step is over, so that the node is stuck in the
     /// middle of its work. This is the step <c>stall NODE</c>, which exists only if the clocks were stopped.</summary>
@@ -152,25 +152,25 @@ public sealed class SearchTime
     }
 
     /// <summary>Lets stopped clocks run again, for the last phase of the trial.</summary>
-    internal void Repair()
+    internal void ResumeClocks()
     {
         foreach (var node in _world.Nodes.Where(_ => AreClocksStopped))
-            node.Clock.Run();
+            node.Clock.Resume();
         AreClocksStopped = false;
     }
 
     /// <summary>Moves the stopped clocks of some nodes ahead in one jump, firing all timers that become due. It skips paused nodes, and
     /// does nothing at a point.</summary>
-    internal void Skip(IReadOnlyList<SimulatedNode> nodes, TimeSpan time)
+    internal void AdvanceClocks(IReadOnlyList<SimulatedNode> nodes, TimeSpan time)
     {
         if (_run.Point is not null || nodes.All(node => node.IsPaused))
             return;
         foreach (var node in nodes.Where(node => !node.IsPaused))
-            node.Clock.Stopped?.Skip(time.Ticks);
+            node.Clock.StoppedClock?.AdvanceBy(time.Ticks);
         Settle();
     }
 
-    private void DoSleep(SimulatedNode node, int minutes) => Skip([node], TimeSpan.FromMinutes(minutes));
+    private void DoSleep(SimulatedNode node, int minutes) => AdvanceClocks([node], TimeSpan.FromMinutes(minutes));
 
     private bool IsStalled(SimulatedNode node) => _lastStalledStep.TryGetValue(node, out int last) && _run.MainStepCount <= last;
 
@@ -181,8 +181,8 @@ public sealed class SearchTime
         for (int i = 0; AreClocksStopped && i < _world.Nodes.Count; i++)
         {
             var node = _world.Nodes[i];
-            if (node.Clock.Stopped is { ShortWaitsLeft: > 0 } clock && !IsStalled(node))
-                hasMovedClock |= clock.Advance(clock.ShortWaitsLeft) > 0;
+            if (node.Clock.StoppedClock is { ShortWaitsLeft: > 0 } clock && !IsStalled(node))
+                hasMovedClock |= clock.AdvanceToNextTimer(clock.ShortWaitsLeft) > 0;
         }
 
         _shortWaitsEnded += hasMovedClock ? 1 : 0;
@@ -213,6 +213,6 @@ public sealed class SearchTime
     }
 
     /// <summary>Notes that a limit has made a step do less than its text says. Such a run must not count as a pass of a saved plan (see
-    /// <see cref="SavedPlan"/>).</summary>
+    /// <see cref="SavedPlanRunner"/>).</summary>
     internal void NoteCutShort() => _world.UpdateSearch(notes => notes with { IsCutShort = true });
 }

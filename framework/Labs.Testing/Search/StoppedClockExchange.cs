@@ -61,9 +61,9 @@ internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime 
         // Each round moves all clocks to the earliest next timer of any of them.
         for (long left = duration.Ticks; left > 0 && mayGoOn();)
         {
-            var clocks = group.Where(node => !node.IsPaused).Select(node => node.Clock.Stopped).OfType<StoppedClock>().ToList();
-            long ticks = Math.Max(1, clocks.Select(clock => clock.Next ?? left).Append(left).Min());
-            Run(group, () => clocks.ForEach(clock => clock.Skip(ticks)));
+            var clocks = group.Where(node => !node.IsPaused).Select(node => node.Clock.StoppedClock).OfType<StoppedClock>().ToList();
+            long ticks = Math.Max(1, clocks.Select(clock => clock.TicksToNextTimer ?? left).Append(left).Min());
+            Run(group, () => clocks.ForEach(clock => clock.AdvanceBy(ticks)));
             left -= ticks;
         }
 
@@ -85,7 +85,7 @@ internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime 
     /// <summary>Keeps the message of the current point from arriving when that point is over. The caller must lose or hold it.</summary>
     public void Take(SearchMessage message)
     {
-        message.IsTaken = true;
+        message.IsLostOrHeld = true;
         WasCutShort = true;
     }
 
@@ -97,7 +97,7 @@ internal sealed class StoppedClockExchange(World world, PlanRun run, SearchTime 
         _tryJoinExchange = message => goesOn(message) && previousTryJoin(message);
         WasCutShort = true;
         // The message of the current point was admitted before the restriction, so it must be held here.
-        if (run.Point?.Message is { IsTaken: false, IsHeld: false } current && !goesOn(current))
+        if (run.Point?.Message is { IsLostOrHeld: false, IsHeld: false } current && !goesOn(current))
         {
             Take(current);
             held.AddWaiting(current);

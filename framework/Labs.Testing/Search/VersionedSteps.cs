@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// <remarks>
 /// <para>Each operation is a step of the search's replayable plan. Shrinking removes steps, which changes the keys' versions. So a step
 /// names its version relative to the newest one that any client has seen, as in "the previous version". The only fixed version is 0.</para>
-/// <para><see cref="VersionedHistory"/> checks each result. <see cref="ClerkRules"/> also checks that the clerk, the submission's client
+/// <para><see cref="VersionedHistory"/> checks each result. <see cref="ClerkChecker"/> also checks that the clerk, the submission's client
 /// library, claims neither more nor less than it can know.</para>
 /// <para>A put must name either a version that the key has had, or one that it never reaches. That way, a late copy of a refused put can't
 /// succeed.</para>
@@ -46,7 +46,7 @@ public sealed class VersionedSteps<TReply, TResult>
 
     private readonly Dice _dice;
     private readonly VersionedHistory _history;
-    private readonly ClerkRules _rules;
+    private readonly ClerkChecker _rules;
     private readonly Action<VersionedClient<TReply, TResult>, string> _get;
     private readonly Action<VersionedClient<TReply, TResult>, string, string, PutVersion> _put;
     private (int Get, int EqualValue, int UnusualValue, int WrongVersion) _percent;
@@ -67,7 +67,7 @@ public sealed class VersionedSteps<TReply, TResult>
     {
         ArgumentNullException.ThrowIfNull(steps);
         ArgumentNullException.ThrowIfNull(faults);
-        (_dice, _history, _rules) = (dice, history, new ClerkRules(history));
+        (_dice, _history, _rules) = (dice, history, new ClerkChecker(history));
         var clientWord = StepWord.OneOf(clients);
         faults.Changed += (harm, _, begins) =>
         {
@@ -81,7 +81,7 @@ public sealed class VersionedSteps<TReply, TResult>
             StepWord.Text,
             StepWord.Text,
             StepWord.Choice("VERSION", Versions, version => version.Name),
-            (client, value, key, version) => operate(client, () => _rules.WatchAsync(
+            (client, value, key, version) => operate(client, () => _rules.RunAndCheckAsync(
                 client, async () => client.Answers.OfPut(await client.PutAsync(key, value, version.From(history.NewestVersion(key)))))));
     }
 
@@ -131,7 +131,7 @@ public sealed class VersionedSteps<TReply, TResult>
             await GetAsync(client, key);
     }
 
-    private Task GetAsync(VersionedClient<TReply, TResult> client, string key) => _rules.WatchAsync(client, async () =>
+    private Task GetAsync(VersionedClient<TReply, TResult> client, string key) => _rules.RunAndCheckAsync(client, async () =>
     {
         await client.GetAsync(key);
         return OperationResult.Ok;

@@ -110,7 +110,7 @@ internal sealed class FinalReads(
 
     private List<object?[]> ChooseInputs(ServiceOperation operation)
     {
-        var inputs = new ReadInputs(earlier).Of(operation);
+        var inputs = new ReadInputs(earlier).ListFor(operation);
         int limit = operation.Role == OperationRole.Update && HasMatchingRead(operation) ? InputsMaxIfReadExists : InputsMax;
         return inputs.Count <= limit ? inputs : [.. dice.Shuffled(inputs)[..limit]];
     }

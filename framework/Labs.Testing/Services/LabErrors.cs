@@ -14,7 +14,7 @@ internal static class LabErrors
     /// stack.</summary>
     /// <param name="error">An exception that has escaped from a node.</param>
     /// <param name="lab">The assemblies of the lab's test suite and of the interfaces that the student implements.</param>
-    public static bool Has(Exception error, params Assembly[] lab)
+    public static bool IsLabBug(Exception error, params Assembly[] lab)
     {
         var frameTypes = new StackTrace(error).GetFrames().Select(frame => frame.GetMethod()?.DeclaringType).OfType<Type>().ToList();
         if (frameTypes.Exists(type => TypeOrigin.IsSubmission(type.Assembly)))
@@ -23,7 +23,7 @@ internal static class LabErrors
         // someone, perhaps the submission, returned a faulted task, so the lab's code that awaited the task is not to blame.
         var thrower = frameTypes.Find(type => !TypeOrigin.IsLibrary(type) || type == typeof(TaskAwaiter));
         // Results are compared as text, and these two classes write that text.
-        bool isComparison = thrower == typeof(ContentText) || thrower == typeof(ActualContentText);
+        bool isComparison = thrower == typeof(ContentText) || thrower == typeof(RuntimeContentText);
         return thrower is not null && (lab.Contains(thrower.Assembly) || isComparison);
     }
 }

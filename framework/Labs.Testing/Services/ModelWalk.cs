@@ -31,7 +31,7 @@ internal static class ModelWalk
             var result = new LinearizabilityChecker(service.Model).Check(new History(history), new CheckLimit { StatesMax = 100_000 });
             if (result.Contradictions is [var contradiction, ..])
             {
-                string cause = contradiction.Blocked.Meaning!.Keys.Length > 0
+                string cause = contradiction.Blocked.ModelCall!.Keys.Length > 0
                     ? "the earlier calls with its keys; declare each input that names a piece of the state as a key, or declare no keys at all"
                     : "the content of the state; if the order of a set or a dictionary matters, declare a list or an OrderedDictionary; leave nothing that matters out of CompareBy";
                 throw new DeclarationException(
@@ -46,23 +46,23 @@ internal static class ModelWalk
     public static IEnumerable<string> Warnings(ServiceDeclaration service) =>
         SearchModelOf(service).Equality.Warnings(service.Operations.Select(operation => (operation.Name, operation.ResultType)));
 
-    private static CustomSearchModel SearchModelOf(ServiceDeclaration service) => (CustomSearchModel)service.Model.Orders!;
+    private static CustomSearchModel SearchModelOf(ServiceDeclaration service) => (CustomSearchModel)service.Model.SearchModel!;
 
     private static List<Operation> Walk(ServiceDeclaration service, Dice dice, ModelFacts facts)
     {
         var (inputs, known, fingerprints) =
-            (new InputDraw(dice, service.Timeout), new KnownResults(service.Operations), SearchModelOf(service).NewFingerprints());
+            (new InputGenerator(dice, service.Timeout), new KnownResults(service.Operations), SearchModelOf(service).CreateStateHasher());
         inputs.DrawStyle();
         List<Operation> history = [];
         object? state = service.Initial;
         foreach (var (step, (operation, input)) in Calls(service, dice, inputs, known).Index())
         {
             // Each call begins at an even time and returns at the next odd one, so no calls overlap.
-            var entry = operation.Begin(0, input, 2 * step);
+            var entry = operation.CreateEntry(0, input, 2 * step);
             try
             {
                 // Called only for its checks: it throws if the model throws or mutates the state.
-                entry.Meaning!.CheckedOutcomes(state, fingerprints.Of);
+                entry.ModelCall!.CheckedOutcomes(state, fingerprints.HashState);
             }
             catch (Exception error)
             {
@@ -76,9 +76,9 @@ internal static class ModelWalk
                 continue;
             }
 
-            var before = fingerprints.Of(state);
+            var before = fingerprints.HashState(state);
             (var answer, state) = dice.Pick(outcomes);
-            if (fingerprints.Of(state) != before)
+            if (fingerprints.HashState(state) != before)
                 facts.Changing.Add(operation.Name);
             known.Learn(step % Clients, operation, input, answer);
             history.Add(entry with { Return = (2 * step) + 1, Value = answer.Text });
@@ -90,9 +90,9 @@ internal static class ModelWalk
     // Generates the calls of a walk. This must stay lazy, because an input may be the result of an earlier call, which Walk passes to
     // KnownResults between two items.
     private static IEnumerable<(ServiceOperation, object?[])> Calls(
-        ServiceDeclaration service, Dice dice, InputDraw inputs, KnownResults known)
+        ServiceDeclaration service, Dice dice, InputGenerator inputs, KnownResults known)
     {
-        List<(object? Value, IStepWord Word)> nonKeyInputs = [];
+        List<(object? Value, IStepParameter Word)> nonKeyInputs = [];
         for (int step = 0; step < Steps; step++)
         {
             var operation = dice.Pick(service.Operations);

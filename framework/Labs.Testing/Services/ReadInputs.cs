@@ -15,7 +15,7 @@ namespace Labs.Testing;
 internal sealed class ReadInputs(IReadOnlyList<PastCall> earlier)
 {
     /// <summary>Lists the inputs for an operation, without duplicates. Each input is an array with one argument per parameter.</summary>
-    public List<object?[]> Of(ServiceOperation reader)
+    public List<object?[]> ListFor(ServiceOperation reader)
     {
         // First cover each value of each parameter. An operation without parameters gets one empty input.
         var valuesPerWord = reader.Words.Select(UsedValues).ToList();
@@ -51,7 +51,7 @@ internal sealed class ReadInputs(IReadOnlyList<PastCall> earlier)
 
     // The call's arguments that fit a parameter of the reader. If the call took a list of keys and the parameter is a single key, each item
     // of the list is a candidate.
-    private static IEnumerable<object?> FittingInputs(PastCall call, IStepWord word)
+    private static IEnumerable<object?> FittingInputs(PastCall call, IStepParameter word)
     {
         foreach (var (value, callWord) in call.Input.Zip(call.Operation.Words))
         {
@@ -65,7 +65,7 @@ internal sealed class ReadInputs(IReadOnlyList<PastCall> earlier)
 
     // The value from the call's result that fits a parameter of the reader, if any. Usually the parameter is declared to take the results
     // of that operation (its Source), such as a receipt.
-    private static IEnumerable<object?> FittingResults(PastCall call, IStepWord word)
+    private static IEnumerable<object?> FittingResults(PastCall call, IStepParameter word)
     {
         if (word.Source is { } source)
             return source.Operation == call.Operation.Name && source.Take(call.Result) is { } value ? [value] : [];
@@ -74,15 +74,15 @@ internal sealed class ReadInputs(IReadOnlyList<PastCall> earlier)
     }
 
     // A key fits only a key, a client's number only a client's number, and an earlier result only a parameter with the same source.
-    private static bool HaveSameRole(IStepWord first, IStepWord second) =>
+    private static bool HaveSameRole(IStepParameter first, IStepParameter second) =>
         first.IsKey == second.IsKey && first.IsCaller == second.IsCaller && first.Source == second.Source;
 
     // A word checks a value's range when it parses it, so print the value and parse it again. An earlier result needs only the right type.
-    private static bool Accepts(IStepWord word, object? value) =>
+    private static bool Accepts(IStepParameter word, object? value) =>
         word.Type.IsInstanceOfType(value) && (word.Source is not null || word.TryRead(word.Write(value), out _));
 
     // Never empty: if no earlier argument fits the parameter, the list holds an example value.
-    private List<object?> UsedValues(IStepWord word) =>
+    private List<object?> UsedValues(IStepParameter word) =>
         [.. earlier.SelectMany(call => FittingInputs(call, word)).DistinctBy(word.Write).DefaultIfEmpty(ExampleInput.ValueFor(word))];
 }
 

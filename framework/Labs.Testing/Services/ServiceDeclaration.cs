@@ -11,7 +11,7 @@ namespace Labs.Testing;
 /// parameters, so the rest of the framework can work with any service. Each trial constructs the service anew, so an instance also holds
 /// the nodes and the history of one trial.</para>
 /// <para>A declaration is incomplete until the author's constructor has finished. So checks that involve several settings belong in
-/// <see cref="Check"/>. The message of each check should tell the author what to change.</para>
+/// <see cref="Validate"/>. The message of each check should tell the author what to change.</para>
 /// </remarks>
 /// <param name="size">The number of servers in this trial.</param>
 /// <param name="model">The sequential specification against which the history is checked.</param>
@@ -32,7 +32,7 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
 
     public IReadOnlyList<ServiceOperation> Operations => _operations;
 
-    public NodeKind Clients => Kinds.First(kind => kind.Name == "client");
+    public NodeKind Clients => NodeKinds.First(kind => kind.Name == "client");
 
     public IReadOnlyList<NodeHandle> ClientHandles { get; private set; } = [];
 
@@ -64,23 +64,24 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
 
     public void AddClients(Harm faults, Func<INode, object> start) =>
         ClientHandles =
-            HandlesOf(Add("client", faults, start, () => Cluster.World.AddClients("client", ClientCount, (node, _) => start(node))));
+            HandlesOf(
+                AddNodeKind("client", faults, start, () => Cluster.World.AddClients("client", ClientCount, (node, _) => start(node))));
 
     /// <summary>Adds a single node that is neither a server nor a client, such as a master that the lab provides, and returns its
     /// address.</summary>
-    public string AddGiven(string name, Harm faults, Func<INode, object> start)
+    public string AddExtraNode(string name, Harm faults, Func<INode, object> start)
     {
-        Demand(
+        Require(
             name is not (null or "" or "server" or "client" or "tester" or "world" or "all") && name.All(char.IsAsciiLetterLower),
             $"a given node can't be named '{name}'; name it after its role, in lower-case letters, such as master");
-        return Add(name!, faults, start, () => Cluster.World.AddGroup(name!, 1, (node, _) => start(node))).Nodes[0].Address;
+        return AddNodeKind(name!, faults, start, () => Cluster.World.AddGroup(name!, 1, (node, _) => start(node))).Nodes[0].Address;
     }
 
     public void Add(ServiceOperation operation)
     {
         string name = operation.Name;
-        CheckCommand("an operation", name);
-        Demand(!_operations.Exists(other => other.Name == name), $"two operations are named '{name}'; rename one");
+        CheckCommandName("an operation", name);
+        Require(!_operations.Exists(other => other.Name == name), $"two operations are named '{name}'; rename one");
         _operations.Add(operation);
     }
 
@@ -91,8 +92,8 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
     public StepWord<T> ResultOf<TResult, T>(string operation, Func<TResult, T?> take, T first)
     {
         var source = _operations.Find(candidate => candidate.Name == operation);
-        Demand(source is not null, $"no operation named '{operation}' is declared before this line; declare it first");
-        Demand(source!.ResultType == typeof(TResult), $"the result of '{operation}' has the type {source.ResultType.Name}, not {typeof(TResult).Name}");
+        Require(source is not null, $"no operation named '{operation}' is declared before this line; declare it first");
+        Require(source!.ResultType == typeof(TResult), $"the result of '{operation}' has the type {source.ResultType.Name}, not {typeof(TResult).Name}");
         return new("RESULT", ContentText.Of, ParseJson, () => $"a result of {operation}, such as {ContentText.Of(first)}")
         {
             Source = new(operation, result => result is null ? null : take((TResult)result), first),
@@ -114,54 +115,55 @@ internal sealed class ServiceDeclaration(Cluster cluster, int size, ServiceModel
 
     /// <summary>Validates the complete declaration.</summary>
     /// <exception cref="DeclarationException">The declaration has a mistake.</exception>
-    public void Check()
+    public void Validate()
     {
         CheckSettings();
-        Demand(ClientFaults is not null, "the service has no clients; call AddClients, or declare a Protocol instead");
-        Demand(
+        Require(ClientFaults is not null, "the service has no clients; call AddClients, or declare a Protocol instead");
+        Require(
             !Faults.HasFlag(Harm.Stop),
             "Harm.Stop is only for a Protocol, because a service's servers always restart after a crash; "
             + "allow Harm.Crash instead, and set faults.Permits if only some servers may crash");
-        Demand(
+        Require(
             _operations.Exists(operation => operation.Role != OperationRole.Write),
             "no operation has a result, so no answer could be wrong; declare one with Read or Update");
-        Demand(
+        Require(
             _operations.Exists(operation => operation.Role != OperationRole.Read),
             "no operation changes the state; declare one with Write or Update");
         // MayBeAway returns how many crashed, paused or cut-off servers the service must tolerate.
         foreach (int servers in GroupSizes)
         {
             int away = MayBeAway(servers);
-            Demand(away >= 0 && away < servers, $"MayBeAway returns {away} for {servers} servers; return a number from 0 to {servers - 1}");
-            Demand(
-                away == 0 || (Servers.Faults & Absences) != Harm.None,
+            Require(away >= 0 && away < servers,
+                $"MayBeAway returns {away} for {servers} servers; return a number from 0 to {servers - 1}");
+            Require(
+                away == 0 || (Servers.Faults & OutageFaults) != Harm.None,
                 "MayBeAway lets servers stay away, but no server may crash, pause or be cut off; allow one of these faults in AddServers");
         }
 
-        Demand(
+        Require(
             Recovery is null || (Recovery > TimeSpan.Zero && Servers.Faults.HasFlag(Harm.Crash)),
             "Recovery is the time before a crash; it must be positive, and AddServers must allow Harm.Crash");
-        Demand(
+        Require(
             CatchUp is null || (Recovery is null && GroupSizes.Any(servers => MayBeAway(servers) > 0)),
             "CatchUp is the time before servers stay away; set it together with MayBeAway, and without Recovery, which includes it");
-        Demand(
+        Require(
             CatchUp is null || (CatchUp > TimeSpan.Zero && CatchUp <= 10 * ProgressLimit),
             "CatchUp must be positive, and at most ten times ProgressLimit");
     }
 
     /// <summary>Validates the declaration and its model, and returns the generated scenarios and the rules that they enforce.</summary>
     /// <exception cref="DeclarationException">The declaration has a mistake.</exception>
-    public OwnScenarios Describe()
+    public GeneratedScenarios Describe()
     {
-        Check();
+        Validate();
         var facts = ModelWalk.Run(this);
         // The ladder lists the scenarios, from no faults to all. A trial runs on its own new instance of the service, so the callback must
         // use that instance's declaration, and not this one.
-        var ladder = new Ladder(
+        var ladder = new ScenarioLadder(
             this, (declared, rung) => new ServiceSearch(((IDeclaredService)declared).Declaration, rung, facts).RunAsync());
         ladder.AddWithoutFaults("One_client_gets_right_answers", clients: 1);
         ladder.AddWithoutFaults("Concurrent_clients_get_right_answers");
-        return ladder.Complete(Rules.All) with { Warnings = [.. ModelWalk.Warnings(this)] };
+        return ladder.Build(Rules.All) with { Warnings = [.. ModelWalk.Warnings(this)] };
     }
 }
 

@@ -27,7 +27,7 @@ internal sealed class ServiceHistory
     public ServiceHistory(ServiceDeclaration service)
     {
         (_service, _world, Known) = (service, service.Cluster.World, new KnownResults(service.Operations));
-        Room = new HistoryRoom((CustomSearchModel)service.Model.Orders!, _calls);
+        Budget = new HistoryBudget((CustomSearchModel)service.Model.SearchModel!, _calls);
         _world.AtAnyEnd(Check);
     }
 
@@ -37,10 +37,10 @@ internal sealed class ServiceHistory
     public KnownResults Known { get; }
 
     /// <summary>Says whether the history can grow further without becoming too expensive to check.</summary>
-    public HistoryRoom Room { get; }
+    public HistoryBudget Budget { get; }
 
     /// <summary>The calls that have not returned, and whose clients are still waiting for them.</summary>
-    public IEnumerable<ServiceCall> Waiting => _openCalls.Where(call => !call.Ended.IsCompleted);
+    public IEnumerable<ServiceCall> WaitingCalls => _openCalls.Where(call => !call.Ended.IsCompleted);
 
     /// <summary>Makes a call and waits for its answer. If the cluster has an operation timeout (<c>Patience</c>), exceeding it fails the
     /// trial.</summary>
@@ -63,15 +63,16 @@ internal sealed class ServiceHistory
     public ServiceCall Begin(NodeHandle client, ServiceOperation operation, object?[] input)
     {
         // A call from before the client's last crash doesn't make the client busy.
-        if (Waiting.FirstOrDefault(other => other.Client == client && other.Life == client.Node.Incarnation && client.IsUp) is { } busy)
+        if (WaitingCalls.FirstOrDefault(other =>
+            other.Client == client && other.Incarnation == client.Node.Incarnation && client.IsUp) is { } busy)
             throw new InvalidOperationException($"{busy}, and has no answer yet; a client does one operation at a time");
-        input = operation.CalledBy(client.Id, input);
+        input = operation.WithCaller(client.Id, input);
         // NextMoment never returns the same time twice, so calls and returns at the same virtual instant keep their order.
-        var call = new ServiceCall(client, operation, input, operation.Begin(client.Id, input, _world.NextMoment().Ticks));
-        Room.NoteCall(operation.Role, _openCalls.Count(other => !other.Entry.IsRead));
+        var call = new ServiceCall(client, operation, input, operation.CreateEntry(client.Id, input, _world.NextMoment().Ticks));
+        Budget.ChargeCall(operation.Role, _openCalls.Count(other => !other.Entry.IsRead));
         _calls.Add(call);
         _openCalls.Add(call);
-        call.Began = Note(call, EventKind.Invoke);
+        call.CallEventNumber = Note(call, EventKind.Invoke);
         call.Ended = PerformAsync(call);
         return call;
     }
@@ -87,11 +88,11 @@ internal sealed class ServiceHistory
     /// <param name="more">A call that has not begun yet, but should be treated as waiting too; or null.</param>
     public BlockVerdict JudgeBlocking(Operation? more = null)
     {
-        var waiting = Waiting.ToList();
+        var waiting = WaitingCalls.ToList();
         // Only updates can block. The model always has an outcome for a read or a write.
         if (waiting.Exists(call => call.Operation.Role != OperationRole.Update))
             return BlockVerdict.OneMustReturn;
-        var calls = waiting.Select(call => call.Entry).Append(more).OfType<Operation>().Select(entry => entry.Meaning!).ToList();
+        var calls = waiting.Select(call => call.Entry).Append(more).OfType<Operation>().Select(entry => entry.ModelCall!).ToList();
         if (calls is not [var first, ..])
             return BlockVerdict.AllMayWait;
         // Recorded times can be slightly ahead of the clock, and the artificial read must come after all of them.
@@ -104,11 +105,12 @@ internal sealed class ServiceHistory
             Outcomes = state => calls.Exists(call => call.Outcomes(state).Any()) ? [] : [("", state)],
         };
         var fakeRead =
-            new Operation(-1, OperationKind.Defined, meaning.Keys.FirstOrDefault(""), now, now) { Value = "", Meaning = meaning };
+            new Operation(-1, OperationKind.Defined, meaning.Keys.FirstOrDefault(""), now, now) { Value = "", ModelCall = meaning };
         // Check only the operations that are connected to the artificial read through their keys.
-        var relatedOperations = _service.Model.Orders!.Split(new History([.. _calls.Except(waiting).Select(call => call.Entry), fakeRead]))
+        var relatedOperations =
+            _service.Model.SearchModel!.Split(new History([.. _calls.Except(waiting).Select(call => call.Entry), fakeRead]))
             .First(group => group.Any(entry => ReferenceEquals(entry, fakeRead)));
-        var limit = new CheckLimit { StatesMax = 100 * HistoryRoom.OrdersMax };
+        var limit = new CheckLimit { StatesMax = 100 * HistoryBudget.OrdersMax };
         var verdict = new LinearizabilityChecker(_service.Model).Check(new History(relatedOperations), limit).Verdict;
         return verdict switch
         {
@@ -138,7 +140,7 @@ internal sealed class ServiceHistory
         // Learn runs a function of the lab's author, which may throw. This task may never be awaited, so the exception could get lost.
         // SuiteCode.Run ends the trial with it instead.
         _world.SuiteCode.Run(() => Learn(call, answer));
-        call.Returned = Note(call, EventKind.Return);
+        call.ReturnEventNumber = Note(call, EventKind.Return);
     }
 
     private void Learn(ServiceCall call, ServiceAnswer answer)
@@ -149,7 +151,7 @@ internal sealed class ServiceHistory
         }
         catch (Exception error)
         {
-            SuiteErrors.NotePlace(error, $"ResultOf, after the operation '{call.Operation.Name}' returned {Shortening.InMiddle(answer.Text)}");
+            SuiteErrors.AttachContext(error, $"ResultOf, after the operation '{call.Operation.Name}' returned {Shortening.InMiddle(answer.Text)}");
             throw;
         }
     }
@@ -175,8 +177,8 @@ internal sealed class ServiceHistory
         return _world.NoteOperation(TraceEvent.Of(_world.Now, call.Client.Node.Address, kind, text) with
         {
             Type = call.Entry.Key,
-            Call = call.Began,
-            Cause = call.Returned,
+            Call = call.CallEventNumber,
+            Cause = call.ReturnEventNumber,
             Operation = new OperationDetail { Told = told, Place = place },
         });
     }
@@ -205,7 +207,7 @@ internal sealed class ServiceCall(NodeHandle client, ServiceOperation operation,
     public object?[] Input => input;
 
     /// <summary>The client's incarnation at the time of the call.</summary>
-    public int Life { get; } = client.Node.Incarnation;
+    public int Incarnation { get; } = client.Node.Incarnation;
 
     /// <summary>The call as the linearizability checker sees it. On return, it is replaced by a copy that has the return time and the
     /// result.</summary>
@@ -218,10 +220,10 @@ internal sealed class ServiceCall(NodeHandle client, ServiceOperation operation,
     public Task Ended { get; set; } = Task.CompletedTask;
 
     /// <summary>The number of the trace event for the start of the call, or 0 if there is none.</summary>
-    public int Began { get; set; }
+    public int CallEventNumber { get; set; }
 
     /// <summary>The number of the trace event for the return, or 0 if there is none.</summary>
-    public int Returned { get; set; }
+    public int ReturnEventNumber { get; set; }
 
     public override string ToString() => $"{client} calls {OperationText.Call(Entry)}";
 }

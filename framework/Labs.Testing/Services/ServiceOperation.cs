@@ -9,7 +9,7 @@ namespace Labs.Testing;
 /// <remarks>The lab's author declares an operation with typed lambdas in <see cref="Service{TClerk, TState}"/>. Here the types are erased,
 /// so that the framework can generate and check calls for any service. An <i>input</i> is an array with one argument for each of the
 /// <see cref="Words"/>, in the same order.</remarks>
-internal sealed class ServiceOperation(string name, OperationRole role, IStepWord[] words, Type resultType)
+internal sealed class ServiceOperation(string name, OperationRole role, IStepParameter[] words, Type resultType)
 {
     public string Name => name;
 
@@ -17,7 +17,7 @@ internal sealed class ServiceOperation(string name, OperationRole role, IStepWor
 
     /// <summary>The parameters. Each word can generate, print and parse its values, and says whether it is a <i>key</i>, which names the
     /// part of the state that a call touches.</summary>
-    public IReadOnlyList<IStepWord> Words => words;
+    public IReadOnlyList<IStepParameter> Words => words;
 
     public Type ResultType => resultType;
 
@@ -27,11 +27,11 @@ internal sealed class ServiceOperation(string name, OperationRole role, IStepWor
 
     /// <summary>The parameters as they appear in a plan, the replayable list of a trial's steps. A parameter that takes an earlier result
     /// is replaced by a reference such as "the newest result"; see <see cref="KnownResults"/>.</summary>
-    public IStepWord[] PlanWords => field ??= Array.ConvertAll(words, word => word.Source is null ? word : KnownResults.Word);
+    public IStepParameter[] PlanWords => field ??= Array.ConvertAll(words, word => word.Source is null ? word : KnownResults.Word);
 
     /// <summary>Creates the linearizability checker's entry for a call that has not returned, from the client's number, the input and the
     /// start time. It doesn't call the service.</summary>
-    public required Func<long, object?[], long, Operation> Begin { get; init; }
+    public required Func<long, object?[], long, Operation> CreateEntry { get; init; }
 
     /// <summary>Calls the operation on a clerk, the student's client object, with an input. It must run on the clerk's node.</summary>
     public required Func<object, object?[], Task<ServiceAnswer>> CallAsync { get; init; }
@@ -41,7 +41,7 @@ internal sealed class ServiceOperation(string name, OperationRole role, IStepWor
     public required Func<object?, object?[], (ServiceAnswer Answer, object? Next)[]> Outcomes { get; init; }
 
     /// <summary>Copies an input, and fills in the client's number for each parameter that stands for the caller.</summary>
-    public object?[] CalledBy(int client, object?[] input) => [.. input.Select((value, i) => words[i].IsCaller ? client : value)];
+    public object?[] WithCaller(int client, object?[] input) => [.. input.Select((value, i) => words[i].IsCaller ? client : value)];
 
     /// <summary>Returns the first key of an input; null if the operation has none.</summary>
     public string? KeyOf(object?[] input) => new Arguments(input).KeysFor(words).FirstOrDefault();
@@ -72,7 +72,7 @@ internal sealed record Arguments(object?[] Values) : ITuple
     public object? this[int index] => Values[index];
 
     /// <summary>Lists, as text, the arguments that are keys. If such an argument is a list, each of its items is a key.</summary>
-    public IEnumerable<string> KeysFor(IStepWord[] words) => Values.Where((_, i) => words[i].IsKey)
+    public IEnumerable<string> KeysFor(IStepParameter[] words) => Values.Where((_, i) => words[i].IsKey)
         .SelectMany(key => key is System.Collections.IEnumerable list and not string ? list.Cast<object?>() : [key])
         .Select(key => key as string ?? ContentText.Of(key));
 }

@@ -52,13 +52,13 @@ internal sealed class ServiceRules
             "Under any faults, each operation takes effect once, at an instant between its call and its return, and has the result that "
             + "the contract states.",
             path: service.Path));
-        Answer = Within(
+        AnswerWithoutFaults = Within(
             "answer",
             "While nothing is wrong, an operation returns within {}, unless the contract lets it wait. "
             + "A text can be any string of up to 100,000 letters, and a trial can have thousands of operations.",
             limit);
         AfterFaults = Within(
-            "after-faults", $"{FaultText.Of(service)}Once all faults have ended, an operation returns within {{}}.", limit);
+            "after-faults", $"{FaultText.Describe(service)}Once all faults have ended, an operation returns within {{}}.", limit);
         // Phrases such as "1 of 3", one for each group size that tolerates absent servers.
         var awayPhrases = service.GroupSizes.Distinct().Order().Where(size => service.MayBeAway(size) > 0)
             .Select(size => $"{MostAway(service, size)} of {size}").ToList();
@@ -66,17 +66,18 @@ internal sealed class ServiceRules
             "servers-away",
             $"An operation also returns within {{}} if up to {TraceText.List(awayPhrases, "or")} servers stay away, whichever they are.{ConditionsOfAbsence(service)}",
             limit);
-        SlowMessage = service.Timeout / 10;
+        SlowMessageDelay = service.Timeout / 10;
         BadLinks = Within(
             "bad-links",
-            $"An operation returns within {{}}, even if the messages of one server keep taking {TraceText.Seconds(SlowMessage)}, or up to half of them are lost.",
+            $"An operation returns within {{}}, even if the messages of one server keep taking {TraceText.Seconds(SlowMessageDelay)}, or up to half of them are lost.",
             4 * limit) with
         {
             IsAdvice = true,
         };
         HasBadLinks = service.Servers.Faults.HasFlag(Harm.Lose | Harm.Hold) && service.Clients.Faults.HasFlag(Harm.Lose | Harm.Hold);
         List<Rule?> all =
-            [Linearizable, Answer, service.Faults == Harm.None ? null : AfterFaults, awayPhrases.Count == 0 ? null : ServersAway];
+            [Linearizable, AnswerWithoutFaults, service.Faults == Harm.None ? null : AfterFaults,
+                awayPhrases.Count == 0 ? null : ServersAway];
         All = [.. all.Append(HasBadLinks ? BadLinks : null).OfType<Rule>()];
 
         // Rule.Within replaces "{}" in the sentence with the time. All time limits share one section of hints, with the anchor "no-answer".
@@ -89,7 +90,7 @@ internal sealed class ServiceRules
     public Rule Linearizable { get; }
 
     /// <summary>The time limit while there are no faults.</summary>
-    public TimeRule Answer { get; }
+    public TimeRule AnswerWithoutFaults { get; }
 
     /// <summary>The time limit once all faults have ended.</summary>
     public TimeRule AfterFaults { get; }
@@ -105,7 +106,7 @@ internal sealed class ServiceRules
     public bool HasBadLinks { get; }
 
     /// <summary>The longest time that a message takes over a slow link.</summary>
-    public TimeSpan SlowMessage { get; }
+    public TimeSpan SlowMessageDelay { get; }
 
     /// <summary>The rules that apply to this service.</summary>
     public IReadOnlyList<Rule> All { get; }
@@ -114,7 +115,7 @@ internal sealed class ServiceRules
     // is down. So if crashing is the only way to be away, at most one server is away, whatever MayBeAway says.
     private static int MostAway(ServiceDeclaration service, int size)
     {
-        bool canOnlyCrash = (service.Servers.Faults & DeclaredSystem.Absences) == Harm.Crash;
+        bool canOnlyCrash = (service.Servers.Faults & DeclaredSystem.OutageFaults) == Harm.Crash;
         int away = service.MayBeAway(size);
         return service.Recovery is not null && canOnlyCrash ? Math.Min(1, away) : away;
     }

@@ -24,32 +24,32 @@ internal sealed class ServiceSearch : PlanSearch
     private readonly ServiceDeclaration _service;
 
     // What distinguishes this scenario from the service's others: its kinds of fault (Harm), its number of clients, and so on.
-    private readonly Rung _scenario;
+    private readonly ScenarioProfile _scenario;
 
     // Chooses which client calls which operation, and with which arguments.
-    private readonly ServiceSteps _workload;
+    private readonly ServiceCallGenerator _workload;
 
     // Draws the plan, by mixing the workload with faults and with the author's steps.
-    private readonly DeclaredMoves _planGenerator;
+    private readonly PlanGenerator _planGenerator;
 
     // Its Demand methods wait for calls to return, and fail the trial if a call exceeds the time limit of the given rule.
-    private readonly ServiceEnd _liveness;
+    private readonly ServiceFinalChecks _liveness;
 
     // The kinds of step that the lab's author has added to this scenario.
-    private readonly List<StepForm> _authorSteps;
+    private readonly List<StepDefinition> _authorSteps;
 
     /// <summary>Defines the steps, faults and endings that a trial can have.</summary>
     /// <remarks>Keep the order of the statements from the workload on, because most of them define kinds of step. If a line of a saved plan
     /// matches several kinds, the kind that was defined first wins.</remarks>
     /// <param name="facts">What the service's sequential model has shown about the operations, such as which of them can block.</param>
-    public ServiceSearch(ServiceDeclaration service, Rung rung, ModelFacts facts)
+    public ServiceSearch(ServiceDeclaration service, ScenarioProfile rung, ModelFacts facts)
         : base(service.Cluster)
     {
         _service = service;
         _scenario = rung;
 
         // Allow the faults that both the declaration and the scenario have. Parts bundles the base class's helpers, such as Faults.
-        service.Prepare(Parts, rung);
+        service.ConfigureSearch(Parts, rung);
         // Let the author's steps begin operations.
         service.Operate = Operate;
         // Turn off the time limit for each operation, because an operation need not return while faults are in force.
@@ -59,21 +59,21 @@ internal sealed class ServiceSearch : PlanSearch
 
         NodeHandle[] clients = [.. service.ClientHandles.Take(rung.Clients)];
         bool hasBlockingOperations = facts.Blocking.Count > 0;
-        _liveness = new ServiceEnd(service, hasBlockingOperations, isReady: client => clients.Contains(client) && IsReady(client));
-        _workload = new ServiceSteps(Parts, Dice, service, facts, clients, IsReady, Operate)
+        _liveness = new ServiceFinalChecks(service, hasBlockingOperations, isReady: client => clients.Contains(client) && IsReady(client));
+        _workload = new ServiceCallGenerator(Parts, Dice, service, facts, clients, IsReady, Operate)
         {
             // If set, the workload avoids blocking its last free client, as with take() on an empty queue, because no call could follow.
-            MayBlock = hasBlockingOperations && !HasFaults,
+            KeepsClientFree = hasBlockingOperations && !HasFaults,
         };
         _authorSteps = DefineAuthorSteps();
-        _planGenerator = new DeclaredMoves(new MoveContext(Parts, Dice, service, rung, _workload, Scale)
+        _planGenerator = new PlanGenerator(new MoveContext(Parts, Dice, service, rung, _workload, Scale)
         {
-            OwnMoves = _authorSteps.ConvertAll<Action>(step => () => DrawAuthorStep(step)),
+            CustomMoves = _authorSteps.ConvertAll<Action>(step => () => DrawAuthorStep(step)),
             RecoveryTime = RecoveryTime,
         });
 
         // An exhaustive search draws nothing. It replays this small, fixed situation again and again, each time with other faults.
-        DefineStart("a change, and then each read", _workload.Example);
+        DefineStart("a change, and then each read", _workload.RunExample);
         DefineCoverageGoals();
         DefineEndings();
         DefineLargeTrials();
@@ -92,21 +92,21 @@ internal sealed class ServiceSearch : PlanSearch
     protected override void DrawAt(SearchPoint point)
     {
         // The workload watches which server replies to the clients, in order to guess the leader.
-        _workload.Notice(point);
+        _workload.TrackReplies(point);
         _planGenerator.DrawAt(point);
     }
 
     protected override async Task FinishAsync()
     {
         // Record which combinations of faults and loads the plan has covered, for the statistics of "labs soak".
-        _planGenerator.NotePairs();
+        _planGenerator.RecordPairCoverage();
         Repair();
         // Repair ends only the faults that the base class knows about, and the author's steps may have caused others.
         if (_authorSteps.Count > 0)
             _service.Cluster.EndFaults();
 
         // The pending calls must return, the stored data must be readable, and a new change must work.
-        await _liveness.DemandServiceAsync(HasFaults ? _service.Rules.AfterFaults : _service.Rules.Answer);
+        await _liveness.CheckServiceWorksAsync(HasFaults ? _service.Rules.AfterFaults : _service.Rules.AnswerWithoutFaults);
         if (!HasFaults)
             await RunHealthChecksAsync();
     }
@@ -137,13 +137,13 @@ internal sealed class ServiceSearch : PlanSearch
     }
 
     // Runs the author's DefineSteps hook, and returns the kinds of step that it has added. The hook can add steps, allow further faults,
-    // and limit faults. The limits hold in every scenario with faults, but the additions belong only to the scenarios with HasOwnSteps.
-    private List<StepForm> DefineAuthorSteps()
+    // and limit faults. The limits hold in every scenario with faults, but the additions belong only to the scenarios with HasCustomSteps.
+    private List<StepDefinition> DefineAuthorSteps()
     {
         // The hook appends its kinds of step to this list.
         var allSteps = Parts.Run.Forms;
         int countBefore = allSteps.Count;
-        if (_scenario.HasOwnSteps)
+        if (_scenario.HasCustomSteps)
         {
             _service.DefineSteps(Steps, Faults, Time);
             return allSteps[countBefore..];
@@ -151,8 +151,9 @@ internal sealed class ServiceSearch : PlanSearch
 
         if (HasFaults)
         {
-            // Keep only the limits. IsClosed makes Faults ignore any further faults that the hook allows, and its steps are removed again.
-            Faults.IsClosed = true;
+            // Keep only the limits. IsModelFrozen makes Faults ignore any further faults that the hook allows, and its steps are removed
+            // again.
+            Faults.IsModelFrozen = true;
             _service.DefineSteps(Steps, Faults, Time);
             allSteps.RemoveRange(countBefore, allSteps.Count - countBefore);
         }
@@ -161,13 +162,13 @@ internal sealed class ServiceSearch : PlanSearch
     }
 
     // Runs one of the author's steps with random arguments.
-    private void DrawAuthorStep(StepForm step)
+    private void DrawAuthorStep(StepDefinition step)
     {
         // The step may begin operations. Skip it if the history of calls would then be too long to check for linearizability.
-        if (!_service.History.Room.CheckForOperation())
+        if (!_service.History.Budget.HasRoomForOperation())
             return;
         if (_workload.Inputs.Draw(step) is { } arguments)
-            Parts.Run.Call(new StepCall(step, arguments));
+            Parts.Run.RunStep(new StepCall(step, arguments));
     }
 
     // "labs soak" runs many trials, and reports how often they reach each of these situations.
@@ -183,12 +184,12 @@ internal sealed class ServiceSearch : PlanSearch
     // A few trials are large: they repeat steps many times, for example. The repetitions stop before the history is too long to check.
     private void DefineLargeTrials()
     {
-        Scale.MayRepeat = _service.History.Room.CheckForRepetition;
+        Scale.MayRepeat = _service.History.Budget.HasRoomForRepetition;
         _planGenerator.AllowLargeSteps();
     }
 
-    // Each ending is defined with the percentage of trials that get it (from DeclaredOdds), and with its check. A trial gets at most one of
-    // the first three, which run before FinishAsync. HealthyAgain is chosen independently, and runs after FinishAsync.
+    // Each ending is defined with the percentage of trials that get it (from GeneratorTuning), and with its check. A trial gets at most one
+    // of the first three, which run before FinishAsync. HealthyAgain is chosen independently, and runs after FinishAsync.
     private void DefineEndings()
     {
         Endings.RecoveryTime = RecoveryTime;
@@ -196,13 +197,13 @@ internal sealed class ServiceSearch : PlanSearch
         DefineEndingWithoutMinority();
 
         // The other endings belong only to the service's last and hardest scenario, which is called its search.
-        if (!_scenario.IsSearch || !HasFaults)
+        if (!_scenario.IsFinalSearch || !HasFaults)
             return;
-        Endings.Quiet(DeclaredOdds.Quiet, StayIdleAsync);
+        Endings.Quiet(GeneratorTuning.QuietEndingPercent, StayIdleAsync);
         if (_service.Rules.HasBadLinks)
             DefineEndingOverBadLinks();
         if (_service.HealthChecks.Count > 0)
-            Endings.HealthyAgain(DeclaredOdds.HealthyAgain, HealthyAgainAsync);
+            Endings.HealthyAgain(GeneratorTuning.HealthyAgainPercent, HealthyAgainAsync);
     }
 
     // In this ending, some servers stay "away" (crashed, paused or cut off), and the others must provide the whole service.
@@ -210,22 +211,22 @@ internal sealed class ServiceSearch : PlanSearch
     {
         int toleratedAway = _service.MayBeAway(_service.Size);
         var serverFaultsInScenario = _service.Servers.Faults & _scenario.Faults;
-        bool canTakeServersAway = (serverFaultsInScenario & DeclaredSystem.Absences) != Harm.None;
+        bool canTakeServersAway = (serverFaultsInScenario & DeclaredSystem.OutageFaults) != Harm.None;
         if (toleratedAway <= 0 || !canTakeServersAway)
             return;
         Endings.WithoutMinority(
-            DeclaredOdds.WithoutServers,
+            GeneratorTuning.ServersAwayPercent,
             _service.Servers.Nodes,
             canSpare: away => away.Count <= toleratedAway,
-            check: _ => _liveness.DemandServiceAsync(_service.Rules.ServersAway));
+            check: _ => _liveness.CheckServiceWorksAsync(_service.Rules.ServersAway));
     }
 
     // In this ending, the links of one server stay slow or lossy. The pending calls and one new change must still return.
     private void DefineEndingOverBadLinks() => Endings.OverBadLinks(
-        DeclaredOdds.BadLinks,
+        GeneratorTuning.BadLinksPercent,
         _service.Servers.Nodes,
-        delayMax: _service.Rules.SlowMessage,
-        check: _ => _liveness.DemandChangeAsync(_service.Rules.BadLinks));
+        delayMax: _service.Rules.SlowMessageDelay,
+        check: _ => _liveness.CheckNewWriteAsync(_service.Rules.BadLinks));
 
     // Whether the author's limits on faults let a server's links lose or delay messages. For a message, Faults.Permits is asked about the
     // node that made the call. Any node may call over those links, so the fault must be permitted for every node.
@@ -236,7 +237,7 @@ internal sealed class ServiceSearch : PlanSearch
     // shows whether it still works. ProgressLimit is the time within which a call must return; here it just serves as a long time.
     private async Task StayIdleAsync()
     {
-        await _liveness.DemandAnswersAsync(_service.Rules.AfterFaults);
+        await _liveness.AwaitPendingCallsAsync(_service.Rules.AfterFaults);
         await _service.Cluster.PassAsync(_service.ProgressLimit);
     }
 
@@ -245,7 +246,7 @@ internal sealed class ServiceSearch : PlanSearch
     private async Task HealthyAgainAsync()
     {
         await _service.Cluster.PassAsync(_service.ProgressLimit);
-        await _liveness.DemandChangeAsync(_service.Rules.Answer);
+        await _liveness.CheckNewWriteAsync(_service.Rules.AnswerWithoutFaults);
         await RunHealthChecksAsync();
     }
 
@@ -253,8 +254,8 @@ internal sealed class ServiceSearch : PlanSearch
     private async Task RunHealthChecksAsync()
     {
         // The checks begin operations of their own, so turn the time limit for each operation on again.
-        _service.Cluster.PatienceRule = _service.Rules.Answer;
+        _service.Cluster.PatienceRule = _service.Rules.AnswerWithoutFaults;
         foreach (var check in _service.HealthChecks)
-            await (_liveness.Client is { } freeClient ? check(freeClient) : Task.CompletedTask);
+            await (_liveness.FreeClient is { } freeClient ? check(freeClient) : Task.CompletedTask);
     }
 }

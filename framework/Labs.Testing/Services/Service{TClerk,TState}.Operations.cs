@@ -204,24 +204,24 @@ public abstract partial class Service<TClerk, TState>
     protected void CompareBy<T, TContent>(Func<T, TContent> content) => _model.CompareBy(content);
 
     private Func<NodeHandle, object?[], Task<TResult>> AddRead<TResult>(
-        string name, IStepWord[] words, Func<TClerk, object?[], Task<TResult>> call, Func<TState, object?[], TResult> model) =>
+        string name, IStepParameter[] words, Func<TClerk, object?[], Task<TResult>> call, Func<TState, object?[], TResult> model) =>
         Add<TResult>(name, OperationRole.Read, words, call, (state, input) => [(model(state, input), state)]);
 
     private Func<NodeHandle, object?[], Task<Written>> AddWrite(
-        string name, IStepWord[] words, Func<TClerk, object?[], Task> call, Func<TState, object?[], TState> model)
+        string name, IStepParameter[] words, Func<TClerk, object?[], Task> call, Func<TState, object?[], TState> model)
     {
         return Add<Written>(name, OperationRole.Write, words, CallAsync, (state, input) => [(Written.Done, model(state, input))]);
 
         async Task<Written> CallAsync(TClerk clerk, object?[] input)
         {
-            await SimulatedNode.NotNull(call(clerk, input));
+            await SimulatedNode.RequireTask(call(clerk, input));
             return Written.Done;
         }
     }
 
     private Func<NodeHandle, object?[], Task<TResult>> AddUpdate<TResult>(
         string name,
-        IStepWord[] words,
+        IStepParameter[] words,
         Func<TClerk, object?[], Task<TResult>> call,
         Func<TState, object?[], IReadOnlyList<(TResult, TState)>> model) => Add(name, OperationRole.Update, words, call, model);
 
@@ -230,7 +230,7 @@ public abstract partial class Service<TClerk, TState>
     private Func<NodeHandle, object?[], Task<TResult>> Add<TResult>(
         string name,
         OperationRole role,
-        IStepWord[] words,
+        IStepParameter[] words,
         Func<TClerk, object?[], Task<TResult>> call,
         Func<TState, object?[], IReadOnlyList<(TResult Result, TState Next)>> model)
     {
@@ -238,8 +238,8 @@ public abstract partial class Service<TClerk, TState>
             name, (state, input) => Outcomes(state, input.Values), input => input.KeysFor(words), role == OperationRole.Read);
         var operation = new ServiceOperation(name, role, words, typeof(TResult))
         {
-            Begin = (client, input, time) => modelOperation.Pending(client, new Arguments(input), time),
-            CallAsync = async (clerk, input) => Answer(await SimulatedNode.NotNull(CallClerk(clerk, input))),
+            CreateEntry = (client, input, time) => modelOperation.Pending(client, new Arguments(input), time),
+            CallAsync = async (clerk, input) => Answer(await SimulatedNode.RequireTask(CallClerk(clerk, input))),
             Outcomes = (state, input) =>
                 [.. model((TState)state!, input).Select(outcome => (Answer(outcome.Result), (object?)outcome.Next))],
         };
@@ -259,7 +259,7 @@ public abstract partial class Service<TClerk, TState>
             catch (Exception error)
             {
                 // Show the inputs, because one of them may be an earlier result of the submission that the model didn't expect.
-                SuiteErrors.NotePlace(error, $"the model of '{name}', with the inputs {Shortening.InMiddle(ContentText.Of(input))}");
+                SuiteErrors.AttachContext(error, $"the model of '{name}', with the inputs {Shortening.InMiddle(ContentText.Of(input))}");
                 throw;
             }
         }

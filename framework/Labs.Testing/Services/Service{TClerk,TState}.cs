@@ -9,7 +9,7 @@ namespace Labs.Testing;
 //
 // A change must keep this rule: a correct solution never loses points because its history was too hard to check. If no result reveals the
 // order of concurrent operations, as in a long queue, the linearizability checker has a huge number of orders to try. So the generated
-// scenarios stop adding operations before that happens (see HistoryRoom).
+// scenarios stop adding operations before that happens (see HistoryBudget).
 
 /// <summary>The base class with which a lab's author describes a client/server service, so that Labs can generate the lab's
 /// tests.</summary>
@@ -52,9 +52,9 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     protected Service(Trial trial, TState initial, [CallerFilePath] string path = "")
         : base(trial)
     {
-        _model = new Model<TState>($"labs/{Handout.LabOf(path)}", initial);
+        _model = new Model<TState>($"labs/{HandoutLinks.LabOf(path)}", initial);
         _declared = new ServiceDeclaration(this, trial.Servers, _model, initial, path) { DefineSteps = DefineSteps };
-        World.SuiteCode.IsLabError = error => LabErrors.Has(error, GetType().Assembly, typeof(TClerk).Assembly);
+        World.SuiteCode.IsLabError = error => LabErrors.IsLabBug(error, GetType().Assembly, typeof(TClerk).Assembly);
     }
 
     /// <summary>The four clients. Each does one operation at a time.</summary>
@@ -106,7 +106,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     {
         var story = World.Announce("all faults end; the pending operations must return, and what is stored is read", line: 0);
         EndFaults();
-        return new ServiceEnd(_declared, mayBlock: true, _ => true) { Story = story }.DemandServiceAsync(AfterFaults);
+        return new ServiceFinalChecks(_declared, mayBlock: true, _ => true) { Announcement = story }.CheckServiceWorksAsync(AfterFaults);
     }
 
     // This override only calls its base. It stays because it was released, and a public member is never removed.
@@ -117,7 +117,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
 
     string IDeclaresScenarios.SourcePath => _declared.Path;
 
-    OwnScenarios IDeclaresScenarios.Describe() => _declared.Describe();
+    GeneratedScenarios IDeclaresScenarios.Describe() => _declared.Describe();
 
     /// <summary>Declares the servers.</summary>
     /// <param name="faults">The faults that a server can suffer. Message faults apply to the remote calls that it makes.</param>
@@ -134,7 +134,7 @@ public abstract partial class Service<TClerk, TState> : Cluster<NodeHandle>, IDe
     /// <param name="faults">The faults that it can suffer. The service need not answer while this node is away.</param>
     /// <param name="start">Creates its program: a class of the lab, or one of the student's.</param>
     /// <returns>The node's address, such as <c>master/0</c>.</returns>
-    protected string AddGiven(string name, Harm faults, Func<INode, object> start) => _declared.AddGiven(name, faults, start);
+    protected string AddGiven(string name, Harm faults, Func<INode, object> start) => _declared.AddExtraNode(name, faults, start);
 
     /// <summary>Adds a check that holds only while nothing is wrong, such as a budget of messages.</summary>
     /// <remarks>It runs at the end of the scenarios without faults, and in some trials of the search after all faults have

@@ -14,7 +14,7 @@ internal sealed class ContractNulls(Assembly contract)
 
     /// <summary>Describes the first forbidden null in a method's return value, as in <c>a value whose Leader is null</c>; returns null if
     /// there is none.</summary>
-    public static string? In(MethodInfo method, object? returned)
+    public static string? FindForbiddenNull(MethodInfo method, object? returned)
     {
         var nulls = new ContractNulls(method.Module.Assembly);
         return method.ReturnType == typeof(void) ? null : nulls.Find(returned, nulls._annotations.Create(method.ReturnParameter), "null");

@@ -106,7 +106,7 @@ public sealed class Subject
         // Each object gets its own copy of an array. Nodes that shared an array could use it to communicate outside the network.
         object[] ownArguments = [.. arguments.Select(argument => argument is Array array ? array.Clone() : argument)];
         object created = constructor.Invoke(BindingFlags.DoNotWrapExceptions, binder: null, ownArguments, culture: null);
-        if (SourceMarks.Kernel?.Fields is { } fields)
+        if (SourceMarks.Kernel?.FieldRecorder is { } fields)
         {
             // This run records the fields of the student's objects for a report, so register the new object. Register the arguments too,
             // because the tests may pass on an object that they got from the student's code, such as a state machine.

@@ -18,7 +18,7 @@ internal static class SuiteErrors
     /// print.</summary>
     /// <remarks>The note is stored in the base exception. The first note wins, because it comes from the handler nearest to the
     /// throw.</remarks>
-    public static void NotePlace(Exception error, string place) => error.GetBaseException().Data[PlaceKey] ??= place;
+    public static void AttachContext(Exception error, string place) => error.GetBaseException().Data[PlaceKey] ??= place;
 
     /// <summary>Describes an exception in one line, with its note and the source lines of its innermost stack frames.</summary>
     public static string Describe(Exception error)
@@ -27,7 +27,7 @@ internal static class SuiteErrors
         string message = error.Message.ReplaceLineEndings(" ").TrimEnd('.');
         var lines = new StackTrace(error, fNeedFileInfo: true).GetFrames()
             // Despite its name, this keeps the suite's frames too. It drops those of .NET and of the framework.
-            .Where(StudentFrames.Has)
+            .Where(StudentFrames.IsStudentFrame)
             .Select(LineOf)
             .OfType<string>()
             .Take(FramesMax)

@@ -22,7 +22,8 @@ internal static class EqualClocks
     /// <summary>Whether the trial's plan has the step, or will have it once it is generated.</summary>
     /// <remarks>A schedule that doesn't allow all steps holds a saved plan, and that plan decides. Otherwise the seed decides, with the
     /// same result on every call.</remarks>
-    public static bool IsPlanned(World world) => world.Kernel.Deviations?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind)
+    public static bool IsPlanned(World world) =>
+        world.Kernel.DeviationFilter?.Schedule is { } schedule && !schedule.AllowsAll(PlanStep.Kind)
         ? IsIn(schedule)
         : world.RandomFor("equal clocks").Next(100) < PercentOfPlans;
 

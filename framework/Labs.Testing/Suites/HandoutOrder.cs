@@ -10,7 +10,7 @@ internal static class HandoutOrder
     private static readonly ConcurrentDictionary<Assembly, string[]> NamesBySuite = new();
 
     /// <summary>Returns a scenario's position in <c>lab.json</c>. Scenarios that the file doesn't list come last.</summary>
-    public static int Of(MethodInfo scenario)
+    public static int PositionOf(MethodInfo scenario)
     {
         string[] names = NamesBySuite.GetOrAdd(scenario.DeclaringType!.Assembly, static suite => Read(suite));
         int index = Array.IndexOf(names, scenario.Name);

@@ -107,7 +107,7 @@ public sealed class Scenario
     public bool IsSearch => RunsPlans && (Plan is null || IsMine);
 
     /// <summary>Whether each trial generates its own random plan. A few such trials may turn out too large to check.</summary>
-    internal bool HasDrawnTrials => RunsPlans && Plan is null;
+    internal bool HasRandomPlans => RunsPlans && Plan is null;
 
     /// <summary>The release of Labs in which the scenario's trials last changed, or null for a staged scenario that has never changed. A
     /// seed from an earlier release may give a different trial.</summary>
@@ -164,7 +164,7 @@ public sealed class Scenario
             ?? throw new LabException($"{at}: its class needs a public constructor without parameters.");
         var newCluster = parameter.ParameterType.GetConstructor([typeof(Trial)])
             ?? throw new LabException($"{at}: {parameter.ParameterType.Name} has no public constructor (Trial trial).");
-        var code = NamesSearch(method.Name) ? ScenarioCode.Search : ScenarioCode.Staged;
+        var code = IsSearchName(method.Name) ? ScenarioCode.Search : ScenarioCode.Staged;
         return new Scenario(attribute, listed, InvokeAsync, code, groupSizes) { Owner = owner };
 
         // The constructor of the cluster (the lab's test harness) sets up the nodes. Each trial gets a new cluster and a new test object.
@@ -187,7 +187,7 @@ public sealed class Scenario
             AdviceRules = AdviceRules,
         };
 
-    internal static bool NamesSearch(string name) => name.StartsWith("Search_", StringComparison.Ordinal);
+    internal static bool IsSearchName(string name) => name.StartsWith("Search_", StringComparison.Ordinal);
 
     /// <summary>Describes an exception that a student's scenario threw.</summary>
     internal static Failure FailureOf(Exception error, TimeSpan at)
@@ -217,7 +217,7 @@ public sealed class Scenario
         catch (Exception error) when (error is not (FailureException or InconclusiveException or SetupException))
         {
             var failure = FailureOf(error, trial.World.Now);
-            trial.World.Kernel.Announcer?.EndBy(error);
+            trial.World.Kernel.Announcer?.RestorePhaseOf(error);
             trial.World.Fail(failure.Kind, failure.Violation, failure.Details);
         }
     }

@@ -14,7 +14,7 @@ public sealed record Trial(World World, Subject Subject, int Servers)
 
     /// <summary>Records what the submission returns to the tests. It is null except in a rerun that investigates an exception in the test
     /// code.</summary>
-    internal AnswerSpy? Spy { get; init; }
+    internal ReturnValueSpy? Spy { get; init; }
 
     /// <summary>The leader elections of all server groups, which can extend the time limit of a wait.</summary>
     /// <remarks>The log belongs to the trial because a wait in one cluster can depend on an election in another.</remarks>

@@ -18,7 +18,7 @@ internal sealed class FieldContents(FieldHistory fields)
 
     /// <summary>Returns the content at a path. It is empty if the path is absent or holds no text, and null if the content is unknown,
     /// because the run had no room left to record it.</summary>
-    public string? Of(NodeState state, int path)
+    public string? ContentOf(NodeState state, int path)
     {
         if (state.TextOf(path) is not { } shown)
             return "";
@@ -33,10 +33,10 @@ internal sealed class FieldContents(FieldHistory fields)
         HashSet<int> holders = [];
         foreach (var (stepIndex, step) in fields.Steps.Index())
         {
-            var after = fields.After(stepIndex);
+            var after = fields.StateAfter(stepIndex);
             foreach (int path in step.Changes.Keys.Where(path => !holders.Contains(path) && fields.IsOfTestedLab(path)))
             {
-                if (Of(after, path)?.Contains(text, StringComparison.Ordinal) == true)
+                if (ContentOf(after, path)?.Contains(text, StringComparison.Ordinal) == true)
                     holders.Add(path);
             }
         }

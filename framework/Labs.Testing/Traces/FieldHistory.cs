@@ -18,7 +18,7 @@ namespace Labs.Testing;
 internal sealed class FieldHistory
 {
     /// <summary>A pseudo-path that is the parent of all main objects. It has no entry in <see cref="Paths"/>.</summary>
-    public const int Top = -1;
+    public const int RootPath = -1;
 
     private static readonly ConditionalWeakTable<FieldLog, FieldHistory> Known = [];
 
@@ -54,7 +54,7 @@ internal sealed class FieldHistory
     public IReadOnlyList<FieldStep> Steps => Log.Steps;
 
     /// <summary>Whether the fields were recorded up to the end of the run, without reaching the log's limit.</summary>
-    public bool IsWhole => Log.FullAt is null;
+    public bool IsRecordedToEnd => Log.FullAt is null;
 
     /// <summary>The nodes for which any field was recorded.</summary>
     public IReadOnlyList<string> Nodes => field ??=
@@ -63,7 +63,7 @@ internal sealed class FieldHistory
     public IEnumerable<int> AllPaths => Enumerable.Range(0, Paths.Count);
 
     /// <summary>The fields of all main objects.</summary>
-    public IEnumerable<int> Fields => PartsOf(Top).SelectMany(PartsOf);
+    public IEnumerable<int> TopLevelFields => PartsOf(RootPath).SelectMany(PartsOf);
 
     /// <summary>Returns the history of a log. It is built once, and then cached for as long as the log lives.</summary>
     public static FieldHistory Of(FieldLog log) => Known.GetValue(log, static log => new FieldHistory(log));
@@ -77,7 +77,7 @@ internal sealed class FieldHistory
     /// <summary>Lists a path and the paths that contain it, the main object last.</summary>
     public IEnumerable<int> AncestryOf(int path)
     {
-        for (int at = path; at != Top; at = Paths[at].Parent)
+        for (int at = path; at != RootPath; at = Paths[at].Parent)
             yield return at;
     }
 
@@ -91,17 +91,17 @@ internal sealed class FieldHistory
     public bool IsItem(int path) => Paths[path].Name.StartsWith('[');
 
     /// <summary>Whether the recorder never left out anything inside a path, so that a missing item was really not there.</summary>
-    public bool IsComplete(int path) => !TreeOf(path).Any(inner => Paths[inner].IsCut);
+    public bool HasAllPartsRecorded(int path) => !TreeOf(path).Any(inner => Paths[inner].IsCut);
 
     /// <summary>Whether the recorder never left out this path, or a part of any collection that contains it.</summary>
     /// <remarks>Otherwise the path may appear or vanish in the log although the student's code didn't change it. This looks at what
-    /// encloses the path, whereas <see cref="IsComplete"/> looks inside it.</remarks>
-    public bool IsReadWhole(int path) =>
+    /// encloses the path, whereas <see cref="HasAllPartsRecorded"/> looks inside it.</remarks>
+    public bool IsAlwaysRecorded(int path) =>
         !Paths[path].IsCut && !AncestryOf(path).Skip(1).Any(outer => Paths[outer].IsCut || _cutCollections.Contains(outer));
 
     /// <summary>Whether a path lies inside a main object of the lab under test, rather than of an earlier lab that it builds on, such as
     /// Raft under a key-value store. It is false for a main object itself.</summary>
-    public bool IsOfTestedLab(int path) => Paths[path].Parent != Top && !MainObjectOf(path).IsOfLowerLab;
+    public bool IsOfTestedLab(int path) => Paths[path].Parent != RootPath && !MainObjectOf(path).IsOfLowerLab;
 
     /// <summary>Returns a grouping key that ignores the keys and indexes in a path, so that <c>_peers[0].Count</c> and
     /// <c>_peers[1].Count</c> have the same shape.</summary>
@@ -111,12 +111,12 @@ internal sealed class FieldHistory
     public string FullNameOf(int path) => Join(AncestryOf(path));
 
     /// <summary>Names a path without its main object, such as <c>_table["k"].Version</c>.</summary>
-    public string NameOf(int path) => Paths[path].Parent == Top ? Paths[path].Name : Join(AncestryOf(path).SkipLast(1));
+    public string NameOf(int path) => Paths[path].Parent == RootPath ? Paths[path].Name : Join(AncestryOf(path).SkipLast(1));
 
     public IEnumerable<int> StepIndexesOf(string node) => _stepsByNode[node];
 
     /// <summary>Lists the indexes of the steps in which a path, or anything inside it, has changed on a node.</summary>
-    public List<int> ChangesOf(string node, int path) =>
+    public List<int> StepsThatChange(string node, int path) =>
         [.. TreeOf(path).SelectMany(inner => _changes.GetValueOrDefault((node, inner), [])).Distinct().Order()];
 
     /// <summary>Returns the source line at which a step changed one of the paths, or a value that contains it; null if none is
@@ -142,13 +142,13 @@ internal sealed class FieldHistory
     }
 
     /// <summary>Returns the fields of a step's node just after that step.</summary>
-    public NodeState After(int stepIndex) => new(this, Steps[stepIndex].Node, stepIndex);
+    public NodeState StateAfter(int stepIndex) => new(this, Steps[stepIndex].Node, stepIndex);
 
     /// <summary>Returns the fields of a step's node just before that step.</summary>
-    public NodeState Before(int stepIndex) => new(this, Steps[stepIndex].Node, stepIndex - 1);
+    public NodeState StateBefore(int stepIndex) => new(this, Steps[stepIndex].Node, stepIndex - 1);
 
     /// <summary>Returns the fields of a node just after an event.</summary>
-    public NodeState At(string node, TraceEvent happened) =>
+    public NodeState StateAt(string node, TraceEvent happened) =>
         new(this, node, StepIndexesOf(node).LastOrDefault(stepIndex => Steps[stepIndex].Event <= happened.Id, defaultValue: -1));
 
     private string Join(IEnumerable<int> ancestry) =>

@@ -17,7 +17,7 @@ internal static partial class MessageSeries
 
     /// <summary>Merges one or more messages or results, in the order of the trace, into a short text. If their structures differ, it shows
     /// only the last, followed by "and others".</summary>
-    public static string Text(IEnumerable<TraceEvent> messages)
+    public static string Summarize(IEnumerable<TraceEvent> messages)
     {
         List<string> texts = [.. messages.Select(message => message.Value ?? "")];
         if (texts.TrueForAll(text => text == texts[0]))
@@ -30,28 +30,28 @@ internal static partial class MessageSeries
     /// <c>Vote { Term = 3, Granted = true }</c> keeps its key with another term, but not with <c>Granted = false</c>.</summary>
     /// <remarks>One message type may carry all commands of a service, so the type alone is not enough. The key consists of the first few
     /// member names, at any depth, and the record's Booleans and enums. A value without members is its own key.</remarks>
-    public static string FormOf(string message)
+    public static string SeriesKeyOf(string message)
     {
         string text = ShortText.InReportNotation(message);
         var names = MemberName().Matches(text).Take(NamesOfFormMax).Select(name => name.Value);
-        return names.Any() ? $"{string.Concat(names)} {RecordText.Flags(text)}" : text;
+        return names.Any() ? $"{string.Concat(names)} {RecordText.ClassifyingParts(text)}" : text;
     }
 
     // Merges the texts member by member. Returns null unless all are records, JSON objects or tuples, with the same type and members.
     private static string? MergeRecords(List<string> texts)
     {
-        List<ValueParts> records = [.. texts.Select(ValueParts.Of).OfType<ValueParts>()];
+        List<ValueParts> records = [.. texts.Select(ValueParts.Parse).OfType<ValueParts>()];
         if (records.Count < texts.Count || CommonLabels(records) is not { } labels)
             return null;
         var members = labels.Select((label, place) => label + MergeValues(records.ConvertAll(record => record.Members[place].Value)));
-        return records[0].With(records.Exists(record => record.IsCut) ? members.Append(ValueParts.Rest) : members);
+        return records[0].JoinMembers(records.Exists(record => record.IsCut) ? members.Append(ValueParts.Ellipsis) : members);
     }
 
     // Returns the labels, such as "Term=", that the records share. Returns null if they differ, or if the values are really collections.
     private static List<string>? CommonLabels(List<ValueParts> records)
     {
         // The trace cuts long values, each at its own place. Then only the members before the first cut can be compared.
-        int keptByAll = records.Min(record => record.Kept.Count);
+        int keptByAll = records.Min(record => record.KeptMembers.Count);
         bool isCut = records.Exists(record => record.IsCut);
         var labels = LabelsOf(records[0]);
         bool areAlike = records.TrueForAll(record => record.Opening == records[0].Opening && LabelsOf(record).SequenceEqual(labels));

@@ -9,12 +9,12 @@ internal static partial class NodeNames
 {
     /// <summary>Returns the only group besides the clients, whose nodes can be called "server". Returns null if there is none, or if there
     /// are several, so that "server 0" would be ambiguous.</summary>
-    public static string? OnlyGroup(IEnumerable<string> nodes) =>
+    public static string? FindOnlyServerGroup(IEnumerable<string> nodes) =>
         nodes.Select(TracedEvents.GroupOf).Except(["client"]).ToList() is [var only] ? only : null;
 
     /// <summary>Rewrites the addresses in a text that belong to clients, workers or <paramref name="onlyGroup"/>, the result of
-    /// <see cref="OnlyGroup"/>. Other addresses stay as they are.</summary>
-    public static string In(string text, string? onlyGroup) => Address().Replace(text, address =>
+    /// <see cref="FindOnlyServerGroup"/>. Other addresses stay as they are.</summary>
+    public static string ReplaceAddresses(string text, string? onlyGroup) => Address().Replace(text, address =>
     {
         string group = address.Groups["group"].Value;
         string? name = group is "client" or "worker" ? group : group == onlyGroup ? "server" : null;

@@ -32,7 +32,8 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
     public List<int> PartsOf(int path) => [.. History.PartsOf(path).Where(Has)];
 
     /// <summary>Returns the index of the last step that has changed a path, or anything inside it; -1 if there is none.</summary>
-    public int LastChangeOf(int path) => History.ChangesOf(Node, path).LastOrDefault(stepIndex => stepIndex <= StepIndex, defaultValue: -1);
+    public int LastChangeOf(int path) =>
+        History.StepsThatChange(Node, path).LastOrDefault(stepIndex => stepIndex <= StepIndex, defaultValue: -1);
 
     /// <summary>Lists the innermost paths, at or inside a path, whose values differ in another state. Times and durations are
     /// ignored.</summary>
@@ -72,14 +73,14 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
 
     /// <summary>Whether a path is an element of a set. A set is recorded like a dictionary, with the elements as keys and a dummy
     /// value.</summary>
-    public bool IsMember(int path) => TextOf(path) == FieldText.Member;
+    public bool IsSetElement(int path) => TextOf(path) == FieldText.SetItemValue;
 
     /// <summary>Formats an item of a collection with its key or index, as in <c>[0]=5</c>. An element of a set is shown without brackets or
     /// value.</summary>
     public string DescribeItem(int item, int length = UsualLength)
     {
         string name = History.Paths[item].Name;
-        return IsMember(item) ? name[1..^1] : $"{name}={Describe(item, length)}";
+        return IsSetElement(item) ? name[1..^1] : $"{name}={Describe(item, length)}";
     }
 
     // For example: {[0]=5, [1]=7}. Returns null if the items don't fit, or if one was recorded only in part.
@@ -100,7 +101,7 @@ internal sealed record NodeState(FieldHistory History, string Node, int StepInde
             return $"{type}(...)";
         int room = members.Count == 1 ? length : length / 3 * 2;
         var texts = members.Select(member => $"{History.Paths[member].Name}={Describe(member, room)}");
-        return $"{FieldText.KindIn(type)}({string.Join(", ", texts)})";
+        return $"{FieldText.SubtypeNameIn(type)}({string.Join(", ", texts)})";
     }
 
     // Formats a value without parts, which may be JSON. A long value loses its middle. Its end stays, because that is where appends go.

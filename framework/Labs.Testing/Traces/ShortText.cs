@@ -82,14 +82,14 @@ internal static partial class ShortText
         string.Join(", ", parts.Select(part => part.Label + Cut(part.Value, room, isInJson)));
 
     // Shortens one value according to what it looks like, so the order of the cases matters. The cases about sizes depend on the suffixes
-    // that Labs.Wire.Notation.Short writes after a value that it has cut. isInJson says that the value is nested in JSON.
+    // that Labs.Wire.Notation.Abbreviate writes after a value that it has cut. isInJson says that the value is nested in JSON.
     private static string Cut(string value, int room, bool isInJson = false)
     {
         if (value.Length <= room + Tolerance)
             return value;
 
         // A tuple, such as [7,"put",{Key=1}], keeps all its members. Inside other JSON, an array is usually a list.
-        if (!isInJson && ValueParts.Of(value) is { } tuple && tuple.IsTuple())
+        if (!isInJson && ValueParts.Parse(value) is { } tuple && tuple.IsTuple())
             return $"[{CutAll(tuple.Members, room, isInJson: true)}]";
         if (value.StartsWith('[') && value.EndsWith(']'))
             return CutList(RecordText.Items(value), room);

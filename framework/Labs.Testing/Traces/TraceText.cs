@@ -74,7 +74,7 @@ public static class TraceText
     public static string Plain(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return SafeText.OfValue(text);
+        return SafeText.EscapeValue(text);
     }
 
     private static string Invariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);

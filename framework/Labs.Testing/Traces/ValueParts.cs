@@ -12,21 +12,21 @@ namespace Labs.Testing;
 internal sealed partial record ValueParts(string Opening, List<(string Label, string Value)> Members, char Closing)
 {
     /// <summary>The placeholder for the members that were cut off.</summary>
-    public const string Rest = "...";
+    public const string Ellipsis = "...";
 
     // Limits for IsTuple: the most items in any tuple, and in a tuple whose items all look alike.
     private const int TupleItemsMax = 8;
     private const int UniformTupleItemsMax = 3;
 
     /// <summary>Whether members may be missing, because the text was cut inside or after the last member.</summary>
-    public bool IsCut => Members[^1].Value.TrimEnd('"', ')', ']', '}').EndsWith(Rest, StringComparison.Ordinal);
+    public bool IsCut => Members[^1].Value.TrimEnd('"', ')', ']', '}').EndsWith(Ellipsis, StringComparison.Ordinal);
 
-    /// <summary>The members without <see cref="Rest"/>.</summary>
-    public List<(string Label, string Value)> Kept => Members[^1].Value == Rest ? Members[..^1] : Members;
+    /// <summary>The members without <see cref="Ellipsis"/>.</summary>
+    public List<(string Label, string Value)> KeptMembers => Members[^1].Value == Ellipsis ? Members[..^1] : Members;
 
     /// <summary>Splits a value; null if it is a quoted string or has no brackets.</summary>
     /// <remarks>Empty brackets yield one empty member. Text after the closing bracket, such as the size of cut JSON, is dropped.</remarks>
-    public static ValueParts? Of(string value)
+    public static ValueParts? Parse(string value)
     {
         int open = value.AsSpan().IndexOfAny("([{\"");
         int close = value.AsSpan().LastIndexOfAny(")]}");
@@ -58,7 +58,7 @@ internal sealed partial record ValueParts(string Opening, List<(string Label, st
     }
 
     /// <summary>Joins other members into a text with the same opening and closing.</summary>
-    public string With(IEnumerable<string> members) => $"{Opening}{string.Join(", ", members)}{Closing}";
+    public string JoinMembers(IEnumerable<string> members) => $"{Opening}{string.Join(", ", members)}{Closing}";
 
     // Approximates an item's type by its first character and, for an object, its first label. Numbers, Booleans and the rest yield "".
     private static string ApparentTypeOf(string item) => item[0] switch

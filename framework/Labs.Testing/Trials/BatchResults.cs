@@ -33,7 +33,7 @@ internal sealed class BatchResults(int trialCount, VerdictRule rule)
     }
 
     /// <summary>Whether to stop: there is enough to report, and the scenario can't pass even if all remaining trials do.</summary>
-    public bool HasEnough()
+    public bool CanStopEarly()
     {
         bool hasSeenEnough = HasEndlessTrial || _tally.Failed + _tally.NotChecked >= NotPassedForReport;
         return hasSeenEnough && rule.Judge(_tally, trialCount - _tally.Count) != Verdict.Passed;
@@ -43,7 +43,7 @@ internal sealed class BatchResults(int trialCount, VerdictRule rule)
     /// <remarks>Later results leave the tally, because their trials will be run and added again.</remarks>
     public int RecountUntilGap() => Recount(_results.TakeWhile(result => result is not null)).Count;
 
-    /// <summary>Returns the final results in the order of the trials, up to the one that made <see cref="HasEnough"/> true, if any
+    /// <summary>Returns the final results in the order of the trials, up to the one that made <see cref="CanStopEarly"/> true, if any
     /// did.</summary>
     public List<TrialResult> RecountAll() => Recount(_results);
 
@@ -54,7 +54,7 @@ internal sealed class BatchResults(int trialCount, VerdictRule rule)
         HasEndlessTrial = false;
         foreach (var result in results.OfType<TrialResult>())
         {
-            if (HasEnough())
+            if (CanStopEarly())
                 break;
             needed.Add(result);
             Count(result);

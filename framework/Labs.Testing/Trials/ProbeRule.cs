@@ -10,7 +10,7 @@ internal static class ProbeRule
 
     /// <summary>The index of the one trial per scenario that is always probed, so that a student is warned of a wrong state even if all
     /// trials pass.</summary>
-    public const int Trial = 0;
+    public const int AlwaysProbedTrial = 0;
 
     /// <summary>Returns when to probe a trial.</summary>
     /// <param name="trial">The trial's index in its scenario, from 0.</param>
@@ -18,7 +18,7 @@ internal static class ProbeRule
     /// <see cref="TrialRunner.ProbeFailure"/>.</param>
     public static Probing OfTrial(int trial, bool probesLater = false)
     {
-        if (trial == Trial)
+        if (trial == AlwaysProbedTrial)
             return Probing.Always;
         return probesLater ? Probing.Never : Usual;
     }

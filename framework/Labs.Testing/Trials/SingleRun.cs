@@ -4,7 +4,7 @@ namespace Labs.Testing;
 
 /// <summary>One run of a trial: it creates a simulated world, runs the scenario in it, and turns the run's end into a result.</summary>
 /// <remarks>
-/// <para>This class never repeats a run; its callers do. <see cref="Outcome"/> decides the verdict of a run that ends normally. If
+/// <para>This class never repeats a run; its callers do. <see cref="TrialOutcome"/> decides the verdict of a run that ends normally. If
 /// the <i>suite</i>, which is the lab's test code, throws an exception, this class builds the result itself.</para>
 /// <para>A change must keep this rule: runs share no state, so that the same arguments always give the same run. So each object has a new
 /// world, and is executed only once.</para>
@@ -34,7 +34,7 @@ internal sealed class SingleRun
 
         // The kernel's judge records how the run ended. That end is Aborted if and only if RunScenario has caught a SuiteException.
         var suiteError = (kernel.Judge.End as RunEnd.Aborted)?.Error;
-        var ended = new EndedRun(result, suiteError, kernel.Thread.HasMetLoop);
+        var ended = new EndedRun(result, suiteError, kernel.Thread.HasStoppedEndlessLoop);
 
         // The simulation stops an endless loop by blocking ("parking") its thread. A parked thread may run more student code while it
         // ends, and so change the world. That is why the result is read first.
@@ -44,9 +44,9 @@ internal sealed class SingleRun
 
     /// <summary>Adds a <i>spy</i>, which records the values that the submission returns to the suite, so that an exception in the suite can
     /// be explained. Call it before <see cref="Execute"/>.</summary>
-    public AnswerSpy AddSpy()
+    public ReturnValueSpy AddSpy()
     {
-        var spy = new AnswerSpy(_trial.World);
+        var spy = new ReturnValueSpy(_trial.World);
         _trial = _trial with { Spy = spy };
         return spy;
     }
@@ -88,10 +88,10 @@ internal sealed class SingleRun
         var judge = world.Kernel.Judge;
 
         // World.Run has returned, so the judge has recorded an end.
-        var result = Outcome.Of(world.Seed, judge.End!, judge.Rules, run);
+        var result = TrialOutcome.Of(world.Seed, judge.End!, judge.Rules, run);
 
         // If all servers belong to one group, reports can simply say "server 0". The empty string means that they don't.
-        string? serverGroup = NodeNames.OnlyGroup(world.Nodes.Select(node => node.Address));
+        string? serverGroup = NodeNames.FindOnlyServerGroup(world.Nodes.Select(node => node.Address));
         return result with { Console = console, ServerGroup = serverGroup ?? "" };
     }
 
@@ -127,7 +127,7 @@ internal sealed class SingleRun
         {
             Seed = seed,
             KeepTrace = options.KeepTrace,
-            FieldsOf = recordsFields ? submission.OwnAssemblies : [],
+            RecordedAssemblies = recordsFields ? submission.OwnAssemblies : [],
             // A probed run reads the state that the student's servers expose, in order to explain a failure.
             Explains = options.IsProbed,
             Schedule = options.Schedule,

@@ -73,7 +73,7 @@ internal sealed class TrialRound(IReadOnlyList<ulong> seeds, Func<ulong, TrialRe
         {
             if (!_liveThreads.Contains(thread))
                 return null;
-            bool mustStop = results.FirstError is not null || HasDroppedResult || results.HasEnough() || _nextTrial >= endTrial;
+            bool mustStop = results.FirstError is not null || HasDroppedResult || results.CanStopEarly() || _nextTrial >= endTrial;
             if (mustStop)
             {
                 _liveThreads.Remove(thread);

@@ -12,7 +12,7 @@ namespace Labs.Testing;
 /// comparison, so keep each column's name and meaning. <see cref="PageData"/> describes the rest of the format.</para>
 /// </remarks>
 /// <param name="words">Rewrites texts in the notation of reports, for example <c>raft/0</c> as <c>server 0</c>.</param>
-internal sealed class EventColumns(RunResult run, Wording words, PageTexts texts, SourceExcerpts excerpts)
+internal sealed class EventColumns(RunResult run, PhraseFormatter words, PageTexts texts, SourceExcerpts excerpts)
 {
     // The name of the state value in which a lab's tests show how much of its log a server has applied.
     private const string AppliedState = "applied";
@@ -38,7 +38,7 @@ internal sealed class EventColumns(RunResult run, Wording words, PageTexts texts
             Column("peer", happened => texts.IndexOfNode(happened.Peer)),
             Column("type", happened => texts.IndexOf(happened.Type)),
             // Part of a call that merely repeats the previous call, such as an idle heartbeat. The page folds these events away.
-            Flag("repeated", happened => index.Repeated.Contains(happened.Id)),
+            Flag("repeated", happened => index.RepeatedCallEventIds.Contains(happened.Id)),
             Flag("hidden", focus.IsHidden),
             // A message arrives. The event's cause is the event that sent the message.
             Flag("arrives", happened => happened.Event is EventKind.Receive or EventKind.Answer or EventKind.Late),
@@ -76,7 +76,7 @@ internal sealed class EventColumns(RunResult run, Wording words, PageTexts texts
     // are compacted, as in Vote(Term=3), so that most messages fit into the row.
     private string RowText(TraceEvent happened) => happened switch
     {
-        { Event: EventKind.Lost } => words.In($"{happened.Type} to {happened.Peer}: {happened.Value}"),
+        { Event: EventKind.Lost } => words.Reword($"{happened.Type} to {happened.Peer}: {happened.Value}"),
         { Event: EventKind.Save or EventKind.Call } => RecordText.Compact(happened.Text),
         { Peer: not null, Value: { } message } => RecordText.Compact(message),
         { Event: EventKind.Log } => happened.Text,
@@ -84,11 +84,11 @@ internal sealed class EventColumns(RunResult run, Wording words, PageTexts texts
         { Event: EventKind.Throw } => happened.Text,
         { Event: EventKind.Failure } => FailureRowText(happened, run.Failure?.Violation),
         { Event: EventKind.Explanation } => FailureRowText(happened, run.Explanation?.Violation),
-        _ => words.In(happened.Text),
+        _ => words.Reword(happened.Text),
     };
 
     // A run can have two failure events, but only the one that counts has a Violation. Prefer the Violation if it belongs to this event,
     // because it knows which part of its text is an exception's message, which must not be reworded.
     private string FailureRowText(TraceEvent happened, Violation? violation) =>
-        violation?.Text == happened.Text ? words.In(violation).Text : words.In(happened.Text);
+        violation?.Text == happened.Text ? words.Reword(violation).Text : words.Reword(happened.Text);
 }

@@ -28,7 +28,7 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, Sou
     {
         var log = scene.Fields.Log;
         // The page navigates by events, so each step is attached to the event at which its changes should appear.
-        var steps = new StepEvents(_index).Place(log.Steps.Where(step => step.Changes.Count > 0)).ToList();
+        var steps = new StepEvents(_index).MoveToShownEvents(log.Steps.Where(step => step.Changes.Count > 0)).ToList();
         var changes = steps.SelectMany(step => step.Changes).ToList();
         var previousEvents = steps.Select(step => step.Event).Prepend(_firstEvent);
         // The page first shows the fields of a node that is involved in the failure, or else of any node with recorded fields.
@@ -44,7 +44,7 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, Sou
             // One entry per step. "event" is delta-encoded: the distance from the previous step's event, or from the trace's first event.
             ["event"] = Column(steps.Zip(previousEvents, (step, previous) => step.Event - previous)),
             ["earlier"] = Column(steps.Select(MillisecondsBeforeEvent)),
-            ["node"] = Column(steps.Select(step => textIndex(scene.Words.In(step.Node)))),
+            ["node"] = Column(steps.Select(step => textIndex(scene.Formatter.Reword(step.Node)))),
             ["method"] = Column(steps.Select(step => textIndex(step.Method))),
             ["source"] = Column(steps.Select(step => excerpts.NumberOf(step.Source))),
             ["count"] = Column(steps.Select(step => step.Changes.Count)),
@@ -53,9 +53,9 @@ internal sealed class FieldData(RunResult run, Func<string?, int> textIndex, Sou
             ["value"] = Column(changes.Select(change => change.Value is null ? Removed : textIndex(change.Value))),
             // Single values. A set is recorded like a dictionary, and "member" is the dummy value by which the page recognizes its items.
             // "fullAt" is the time at which the recording reached its limit, if it did. After that, only the final values are known.
-            ["member"] = textIndex(FieldText.Member),
+            ["member"] = textIndex(FieldText.SetItemValue),
             ["fullAt"] = log.FullAt?.TotalSeconds,
-            ["focus"] = textIndex(scene.Words.In(initialNode ?? "")),
+            ["focus"] = textIndex(scene.Formatter.Reword(initialNode ?? "")),
         };
     }
 

@@ -12,14 +12,14 @@ internal static partial class HandoutSection
     /// section, or if the file can't be read.</remarks>
     /// <param name="section">A link of the form <c>PATH#ANCHOR</c>, whose path is relative to the repository's root.</param>
     /// <param name="folder">The repository's root, or any folder below it.</param>
-    public static IEnumerable<string> For(string? section, string folder)
+    public static IEnumerable<string> ReadParagraphs(string? section, string folder)
     {
         if (section?.Split('#') is not [var path, var anchor])
             return [];
-        string[] lines = [.. Read(path, folder).SkipWhile(line => Handout.AnchorOf(line) != anchor)];
+        string[] lines = [.. Read(path, folder).SkipWhile(line => HandoutLinks.AnchorOf(line) != anchor)];
         if (lines is not [var heading, .. var rest])
             return [];
-        var body = rest.TakeWhile(line => Handout.AnchorOf(line) is null).Where(line => !DetailsTag().IsMatch(line));
+        var body = rest.TakeWhile(line => HandoutLinks.AnchorOf(line) is null).Where(line => !DetailsTag().IsMatch(line));
         var blocks = BlockSeparator().Split(string.Join('\n', body)).Select(block => Spaces().Replace(block, " ").Trim());
         var withoutLinks = blocks.Where(block => block.Length > 0).Select(block => Link().Replace(block, "${words}"));
         return [heading.TrimStart('#', ' '), .. withoutLinks];

@@ -3,7 +3,7 @@ namespace Labs.Testing;
 /// <summary>Interns the strings of the HTML page that draws a run, so that the page stores each string once and refers to it by
 /// index.</summary>
 /// <remarks>The index 0 is always the empty string, which also stands for null.</remarks>
-internal sealed class PageTexts(Wording words)
+internal sealed class PageTexts(PhraseFormatter words)
 {
     private readonly Dictionary<string, int> _indexes = new(StringComparer.Ordinal) { [""] = 0 };
 
@@ -28,7 +28,7 @@ internal sealed class PageTexts(Wording words)
     {
         address ??= "";
         if (!_nodeIndexes.ContainsKey(address))
-            _nodeIndexes[address] = IndexOf(words.In(address));
+            _nodeIndexes[address] = IndexOf(words.Reword(address));
         return _nodeIndexes[address];
     }
 }

@@ -26,7 +26,7 @@ internal sealed class RunData
     private readonly RunPage _page;
 
     // Rewrites texts in the notation of reports, for example "raft/0" as "server 0".
-    private readonly Wording _wording;
+    private readonly PhraseFormatter _wording;
 
     private readonly SourceExcerpts _excerpts;
     private readonly PageTexts _texts;
@@ -34,7 +34,7 @@ internal sealed class RunData
     public RunData(RunPage page)
     {
         _page = page;
-        _wording = new Wording(RunIndex.Of(page.Result.Run));
+        _wording = new PhraseFormatter(RunIndex.Of(page.Result.Run));
         _excerpts = new SourceExcerpts(page);
         _texts = new PageTexts(_wording);
     }
@@ -60,7 +60,7 @@ internal sealed class RunData
         var diagnosis = _page.Diagnosis ?? Diagnosis.Of(Run);
         List<(string Name, long[] Values)> columns = [];
         json.WriteStartObject();
-        WriteMembers(json, Head(diagnosis?.Scene.During), PageData.PartsJson.Default.Head);
+        WriteMembers(json, Head(diagnosis?.Scene.AnnouncedPhase), PageData.PartsJson.Default.Head);
         if (diagnosis is not null)
         {
             var focus = new RunFocus(diagnosis.Scene);
@@ -94,9 +94,9 @@ internal sealed class RunData
     {
         var result = _page.Result;
         // A run that passed may still have broken an advisory rule. The page then shows that warning in place of a failure.
-        var advice = Run is { Failure: null, Inconclusive: null } ? Advice.RuleIn(result) : null;
-        var violation = (advice ?? ReasonWords.Of(result)).WithTexts(_excerpts.WithPaths);
-        string verdict = Run.Failure is { } failure ? FailureReport.Word(failure.Kind) : $"{result.Verdict}".ToLowerInvariant();
+        var advice = Run is { Failure: null, Inconclusive: null } ? Advice.FindBrokenRule(result) : null;
+        var violation = (advice ?? ReasonPhrasing.Reword(result)).WithTexts(_excerpts.WithPaths);
+        string verdict = Run.Failure is { } failure ? FailureReport.KindName(failure.Kind) : $"{result.Verdict}".ToLowerInvariant();
         return new PageData.Head(
             _page.Title,
             During: during?.Text ?? "",
@@ -104,13 +104,13 @@ internal sealed class RunData
             verdict,
             Reason: (advice is null ? "" : AdviceLayout.Title) + (violation.Cause ?? violation).Text,
             Rule: violation.RuleText(),
-            After: violation.Cause is null ? "" : ReasonWords.Sequel(verdict, violation),
+            After: violation.Cause is null ? "" : ReasonPhrasing.AfterThatSentence(verdict, violation),
             See: violation.FirstSection() ?? "",
             Details: _excerpts.WithPaths(Run.Failure?.Details ?? ""),
-            Hint: _page.SourceFolder is { } folder ? [.. HandoutSection.For(violation.FirstSection(), folder)] : [],
+            Hint: _page.SourceFolder is { } folder ? [.. HandoutSection.ReadParagraphs(violation.FirstSection(), folder)] : [],
             result.Console,
             Hash: Run.TraceHash.ToString("x16"),
-            Without: _page.Passing?.Without ?? "",
+            Without: _page.Passing?.MissingDeviation ?? "",
             Replays: [.. _page.Replays],
             // The last sentence gives the run's outcome, which the head already has.
             Story: [.. StoryOf(Run).SkipLast(1).Select(Sentence)],
@@ -127,7 +127,7 @@ internal sealed class RunData
         return new PageData.Diagram(
             State: [.. index.Events.Where(happened => happened.State is not null).SelectMany(EncodeStateChange)],
             Looks: [.. firstOfEachKind.Select(happened => EventLook.Of(happened.Event) with { Kind = happened.Kind })],
-            Nodes: [.. NodeColumns.Of(index).Select(_texts.IndexOfNode)],
+            Nodes: [.. DiagramLanes.AllNodes(index).Select(_texts.IndexOfNode)],
             Conditions: [.. index.Nodes.Select(ConditionsOf)],
             Operations: [.. index.Operations.Select(Operation)]);
 
@@ -137,12 +137,13 @@ internal sealed class RunData
             EventIndex(condition.Since),
             Up: !condition.IsDown,
             condition.IsPaused,
-            NodeColumns.IsCutOff(index, condition),
+            DiagramLanes.IsCutOff(index, condition),
             condition.Epoch?.Text ?? "",
             (int)condition.Role);
 
         PageData.Operation Operation(TracedOperation operation) => new(
-            EventIndex(operation.Begin), operation.End is { } end ? EventIndex(end) : PageData.NoEvent, operation.Place, operation.IsWrong);
+            EventIndex(operation.Begin), operation.End is { } end ? EventIndex(end) : PageData.NoEvent, operation.LegalOrderPosition,
+            operation.IsWrong);
     }
 
     // Yields one entry of the flat list PageData.Diagram.State.
@@ -154,7 +155,9 @@ internal sealed class RunData
         {
             yield return _texts.IndexOf(value.Name);
             // A Cut value lists addresses, which get their names in reports. In other values, only records are compacted.
-            yield return _texts.IndexOf(value.Role == StateRole.Cut ? _wording.In(value.Text) : Wording.Records(value.Text));
+            yield return _texts.IndexOf(value.Role == StateRole.Cut
+                ? _wording.Reword(value.Text)
+                : PhraseFormatter.CompactRecords(value.Text));
             yield return (int)value.Role;
         }
     }
@@ -168,38 +171,38 @@ internal sealed class RunData
             Breaking: EventIndex(scene.OffendingEvent ?? scene.FirstSymptom),
             IsBrokenByEvent: scene.OffendingEvent is not null,
             Thrown: ThrowIndex(scene),
-            Accused: [.. scene.Suspects().Take(AccusedMax).Select(Suspect)],
-            Silent: [.. focus.SilentLinks(NodeColumns.Of(scene.Index)).Take(SilentMax).Select(EventIndex)],
+            Accused: [.. scene.SuspectOperations().Take(AccusedMax).Select(Suspect)],
+            Silent: [.. focus.SilentLinks(DiagramLanes.AllNodes(scene.Index)).Take(SilentMax).Select(EventIndex)],
             Evidence: [.. Diagnosis.InOrderOfTime(diagnosis.ChooseRows()).Select(Row)],
             IsStall: scene.Chain is { Clues.Count: > 0 },
             Opening: EventIndex(OpeningEvidence(diagnosis) is { } opening ? EventOf(opening) : scene.FirstSymptom),
-            FirstLanes: [.. NodeColumns.AtOpening(diagnosis).Select(_texts.IndexOfNode)],
-            Fields: scene.Fields.Fields.Any() ? new FieldData(Run, _texts.IndexOf, _excerpts).ToJson(scene) : null);
+            FirstLanes: [.. DiagramLanes.InitialNodes(diagnosis).Select(_texts.IndexOfNode)],
+            Fields: scene.Fields.TopLevelFields.Any() ? new FieldData(Run, _texts.IndexOf, _excerpts).ToJson(scene) : null);
 
         PageData.Suspect Suspect(TracedOperation operation) => new(
             Title: $"{(operation.End is null ? "Without an answer" : "From call to return")}: {TitleOf(operation.Begin, scene.Index)}",
-            Steps: [.. focus.StepsOf(operation).Select(EventIndex)]);
+            Steps: [.. focus.EventsOf(operation).Select(EventIndex)]);
 
         PageData.EvidenceRow Row(Evidence evidence) => new(
-            At: Wording.When(evidence.At),
+            At: PhraseFormatter.FormatTime(evidence.At),
             Node: _texts.IndexOfNode(evidence.Node),
-            Text: evidence.Text + evidence.Sequel,
-            Details: [.. evidence.Lines],
+            Text: evidence.Text + evidence.TextSuffix,
+            Details: [.. evidence.DetailLines],
             Event: EventIndex(EventOf(evidence)),
             Source: _excerpts.NumberOf(evidence.Source),
-            Outer: _excerpts.NumberOf(evidence.Source is null ? null : evidence.Outer),
-            Paths: [.. evidence.Paths],
+            Outer: _excerpts.NumberOf(evidence.Source is null ? null : evidence.OuterCaller),
+            Paths: [.. evidence.FieldPaths],
             evidence.Depth,
             IsLead: evidence == diagnosis.Lead);
 
         // If the evidence describes a node's whole reaction to an input (a "turn"), link to the event that shows the resulting state.
-        TraceEvent EventOf(Evidence evidence) => evidence.IsOfTurn ? stepEvents.ResultOf(evidence.Event) : evidence.Event;
+        TraceEvent EventOf(Evidence evidence) => evidence.DescribesTurn ? stepEvents.ResultOf(evidence.Event) : evidence.Event;
     }
 
     // Returns the index of the event at which the student's code threw the exception that failed the run, or NoEvent.
     private int ThrowIndex(FailureScene scene)
     {
-        bool hasStudentFrame = Run.Failure?.Details.Split('\n').Any(StudentFrames.Has) == true;
+        bool hasStudentFrame = Run.Failure?.Details.Split('\n').Any(StudentFrames.IsStudentFrame) == true;
         if (!hasStudentFrame)
             return PageData.NoEvent;
 
@@ -218,7 +221,7 @@ internal sealed class RunData
         if (diagnosis.Scene.OffendingEvent is not null)
             return null;
         var lastClue = diagnosis.Scene.Chain?.Clues.LastOrDefault(clue => clue.Source is not null);
-        return diagnosis.Lead ?? lastClue ?? diagnosis.Shown.FirstOrDefault();
+        return diagnosis.Lead ?? lastClue ?? diagnosis.ShownRows.FirstOrDefault();
     }
 
     // Names an operation, given its first event. A client's operation (Invoke) describes itself. A direct call from the scenario (Called or
@@ -226,10 +229,12 @@ internal sealed class RunData
     private string TitleOf(TraceEvent begin, RunIndex index)
     {
         if (begin.Event == EventKind.Invoke)
-            return _wording.In(begin.Text);
+            return _wording.Reword(begin.Text);
         if (begin.Event is not (EventKind.Called or EventKind.Pending))
-            return _wording.In($"the work of {begin.Node}");
-        return _wording.In(index.CauseOf(begin) is { Event: EventKind.Deviates } step ? step.Text : $"the scenario's call of {begin.Node}");
+            return _wording.Reword($"the work of {begin.Node}");
+        return _wording.Reword(index.CauseOf(begin) is { Event: EventKind.Deviates } step
+            ? step.Text
+            : $"the scenario's call of {begin.Node}");
     }
 
     private int EventIndex(TraceEvent happened) => happened.Id - FirstEventId;

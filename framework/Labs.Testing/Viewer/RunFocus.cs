@@ -46,7 +46,7 @@ internal sealed class RunFocus(FailureScene scene)
     /// meanwhile.</summary>
     /// <remarks>For example, a put consists of its start, its request, the server's reply and its return. A request that was sent before
     /// the operation began is included too if its reply led to the return. An unfinished operation extends to the end of the run.</remarks>
-    public TraceEvent[] StepsOf(TracedOperation operation)
+    public TraceEvent[] EventsOf(TracedOperation operation)
     {
         var (begin, end) = (operation.Begin, operation.End ?? _index.Events[^1]);
         var causes = CausesBetween(begin, end);
@@ -67,7 +67,7 @@ internal sealed class RunFocus(FailureScene scene)
         .Where(last => _index.Events[^1].At - last.At > SilenceThreshold).OrderBy(last => last.Id);
 
     // Follows the chain of causes from "end" back to "begin", and returns it latest first. The next cause in the chain is included too if
-    // it is the arrival of a reply (Answer) at the operation's node, so that StepsOf finds the request behind that reply.
+    // it is the arrival of a reply (Answer) at the operation's node, so that EventsOf finds the request behind that reply.
     private List<TraceEvent> CausesBetween(TraceEvent begin, TraceEvent end)
     {
         var causes = CausesOf(end).TakeWhile(cause => cause.Id > begin.Id).ToList();

@@ -26,7 +26,7 @@ internal sealed class StepEvents(RunIndex index)
     }
 
     /// <summary>Returns the steps, each moved to the event at which the page should show it.</summary>
-    public IEnumerable<FieldStep> Place(IEnumerable<FieldStep> steps)
+    public IEnumerable<FieldStep> MoveToShownEvents(IEnumerable<FieldStep> steps)
     {
         Dictionary<string, int> lastEventByNode = [];
         foreach (var step in steps)

@@ -50,6 +50,6 @@ internal sealed class AbstractTranslator(Type type) : Translator(type)
         }
 
         string advice = $"derive the encoded record from {TypeName.Of(Type)}, or decode it as its own type";
-        throw json.Found(RecordTranslator.DescribeKind(name), Type, advice);
+        throw json.MismatchError(RecordTranslator.DescribeKind(name), Type, advice);
     }
 }

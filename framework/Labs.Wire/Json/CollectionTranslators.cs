@@ -64,13 +64,13 @@ internal static class CollectionTranslators
             {
                 json.Next();
                 if (json.Token == JsonTokenType.EndArray)
-                    throw json.Found("too few items", Type);
+                    throw json.MismatchError("too few items", Type);
                 item.FromJson(ref json, ref pack);
             }
 
             json.Next();
             if (json.Token != JsonTokenType.EndArray)
-                throw json.Found("too many items", Type);
+                throw json.MismatchError("too many items", Type);
         }
 
         protected override void Write(ref MessagePackReader pack, JsonTarget json)

@@ -57,7 +57,7 @@ internal sealed class JsonCodec : IValueCodec
         }
         catch (ContentException problem)
         {
-            throw Refusal<T>(Shown(bytes), problem.Message, problem.Advice);
+            throw Refusal<T>(Describe(bytes), problem.Message, problem.Advice);
         }
         finally
         {
@@ -71,11 +71,11 @@ internal sealed class JsonCodec : IValueCodec
             throw Refusal<T>("this", "the input is null", "check for null before you decode");
         byte[] bytes = new byte[Encoding.UTF8.GetByteCount(text)];
         var status = Utf8.FromUtf16(text, bytes, out _, out _, replaceInvalidSequences: false);
-        return status == OperationStatus.Done ? Decode<T>(bytes) : throw Refusal<T>(Shown(text), "the input is not valid Unicode");
+        return status == OperationStatus.Done ? Decode<T>(bytes) : throw Refusal<T>(Describe(text), "the input is not valid Unicode");
     }
 
     /// <summary>Describes a value as reports do, shortened if it is long, so that an error message can quote it.</summary>
-    public static string Shown<T>(T value)
+    public static string Describe<T>(T value)
     {
         var text = new StringBuilder();
         Shape.OfPart<T>().Describe(value, text);

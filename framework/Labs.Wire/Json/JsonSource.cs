@@ -72,15 +72,15 @@ internal ref struct JsonSource(ReadOnlySpan<byte> bytes)
     public readonly void Expect(JsonTokenType token, Type type)
     {
         if (Token != token)
-            throw NotA(type);
+            throw WrongTokenError(type);
     }
 
     /// <summary>Creates the exception for a current token that can't begin a value of <paramref name="type"/>.</summary>
-    public readonly ContentException NotA(Type type) => Found(Describe(), type);
+    public readonly ContentException WrongTokenError(Type type) => MismatchError(Describe(), type);
 
     /// <summary>Creates an exception such as "it found a list in place of a string in Put.Key", where <paramref name="what"/> is "a
     /// list".</summary>
-    public readonly ContentException Found(string what, Type type, string? advice = null) =>
+    public readonly ContentException MismatchError(string what, Type type, string? advice = null) =>
         new($"it found {what} in place of {TypeName.WithArticle(type)}{(Member is null ? "" : $" in {Member}")}") { Advice = advice };
 
     /// <summary>Describes the current token for an error message, in the terms of C# rather than JSON.</summary>
@@ -95,5 +95,5 @@ internal ref struct JsonSource(ReadOnlySpan<byte> bytes)
     };
 
     /// <summary>Puts UTF-8 text in quotation marks for an error message, and shortens it if it is long.</summary>
-    public static string Quote(ReadOnlySpan<byte> text) => JsonCodec.Shown(Encoding.UTF8.GetString(text));
+    public static string Quote(ReadOnlySpan<byte> text) => JsonCodec.Describe(Encoding.UTF8.GetString(text));
 }

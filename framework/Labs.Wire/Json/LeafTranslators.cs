@@ -26,7 +26,7 @@ internal static class LeafTranslators
         protected override void Write(ref MessagePackReader pack, JsonTarget json) => Format(ValueOf(ref pack), json);
 
         protected override void Read(ref JsonSource json, ref PackTarget pack) =>
-            _shape.Write(ref pack.Content, Parse(in json) ?? throw json.NotA(Type));
+            _shape.Write(ref pack.Content, Parse(in json) ?? throw json.WrongTokenError(Type));
 
         protected abstract void Format(T value, JsonTarget json);
 
@@ -179,7 +179,7 @@ internal static class LeafTranslators
             json.AppendString(pack.ReadStringSequence().GetValueOrDefault().FirstSpan);
 
         protected override void Read(ref JsonSource json, ref PackTarget pack) =>
-            pack.Writer.WriteString(json.IsString ? json.Text() : throw json.NotA(Type));
+            pack.Writer.WriteString(json.IsString ? json.Text() : throw json.WrongTokenError(Type));
     }
 
     /// <summary>Translates any collection of bytes, which is binary in MessagePack and a base64 string in JSON.</summary>
@@ -195,7 +195,7 @@ internal static class LeafTranslators
             byte[] bytes = new byte[Base64.GetMaxDecodedFromUtf8Length(text.Length)];
             var status = Base64.DecodeFromUtf8(text, bytes, out _, out int length);
             if (status != OperationStatus.Done)
-                throw json.NotA(Type);
+                throw json.WrongTokenError(Type);
             pack.Writer.Write(bytes.AsSpan(0, length));
         }
     }

@@ -19,9 +19,11 @@ internal ref struct PackTarget(ArrayBufferWriter<byte> buffer)
     [UnscopedRef]
     public ref ContentWriter Content => ref _content;
 
-    /// <summary>The raw writer. <c>Add(0)</c> returns it without counting toward a message's size, which decoding doesn't need.</summary>
+    /// <summary>
+    /// The raw writer. <c>AddSize(0)</c> returns it without counting toward a message's size, which decoding doesn't need.
+    /// </summary>
     [UnscopedRef]
-    public ref MessagePackWriter Writer => ref _content.Add(0);
+    public ref MessagePackWriter Writer => ref _content.AddSize(0);
 
     /// <summary>Begins an array, and returns the offset to pass to <see cref="SetCount"/>.</summary>
     public int BeginArray()

@@ -34,7 +34,7 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
             return [];
         json.Next();
         if (json.Token != JsonTokenType.String || json.Text().IsEmpty)
-            throw json.Found("a kind without a name", expected);
+            throw json.MismatchError("a kind without a name", expected);
         var name = json.Text();
         json.Next();
         return name;
@@ -102,7 +102,7 @@ internal sealed class RecordTranslator(Type type, string kind) : Translator(type
     {
         var found = ReadKind(ref json, Type);
         if (!found.SequenceEqual(_kind))
-            throw json.Found(DescribeKind(found), Type);
+            throw json.MismatchError(DescribeKind(found), Type);
         ReadMembers(ref json, ref pack);
     }
 

@@ -47,7 +47,7 @@ internal sealed class KeyRules
             from kind in kinds
             let withGeneratedEquals = kind.Hierarchy.TakeWhile(level => !level.HasOwnEquals)
             from member in new RecordRules(kind, Ignore).Members
-            where withGeneratedEquals.Contains(member.Owner)
+            where withGeneratedEquals.Contains(member.DeclaringType)
             select member.Type;
 
         static void Ignore(string problem, object source)
@@ -87,7 +87,7 @@ internal sealed class KeyRules
 
         // Unlike ValueTuple, the class System.Tuple compares its items as objects, so IComparable<T> doesn't help there. The Tuple is then
         // blamed in place of its item, so that the advice is to use a value tuple.
-        bool isClass = type.Sort == TypeSort.Class;
+        bool isClass = type.Category == TypeCategory.Class;
         bool areBoxed = form == WireForm.Nullable ? isBoxed : isClass;
         var unordered = type.Arguments.Select(item => FindPartWithoutOrder(item, areBoxed)).FirstOrDefault(found => found is not null);
         return isClass && unordered is not null ? type : unordered;

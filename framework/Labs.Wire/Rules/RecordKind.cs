@@ -77,7 +77,7 @@ internal sealed class RecordKind
         bool derives = inference.Match(declared.Hierarchy.First(record.HasSameDefinition), record);
         if (!derives)
             return null;
-        if (inference.Unknown is not { } open)
+        if (inference.UnboundParameter is not { } open)
             return inference.Result();
         report(
             $"{declared} derives from {record}, but the receiver can't know its type parameter {open}; replace it with one record for each type that {open} stands for.",

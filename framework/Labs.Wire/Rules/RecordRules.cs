@@ -23,17 +23,18 @@ internal sealed class RecordRules
         var parameters = Constructor?.Parameters ?? [];
         foreach (var parameter in parameters)
         {
-            if (ProblemOf(parameter, properties.FindAll(p => parameter.Matches(p) && p.IsReadable)) is { } problem)
+            if (ProblemOf(parameter, properties.FindAll(p => parameter.Matches(p) && p.HasPublicGetter)) is { } problem)
                 _report(problem, parameter.Source);
         }
 
         // If no constructor could be chosen, it isn't known which properties it would set. To avoid false reports of missing setters, all
         // readable properties count as members while the fields are checked. The computed ones are removed afterwards.
-        Members = properties.FindAll(p => p.IsReadable && (p.IsWritable || !isCreatable || parameters.Any(param => param.Matches(p))));
+        Members =
+            properties.FindAll(p => p.HasPublicGetter && (p.HasPublicSetter || !isCreatable || parameters.Any(param => param.Matches(p))));
         foreach (var level in levels)
             CheckFields(level);
         if (!isCreatable)
-            Members = [.. Members.Where(p => p.IsWritable || p.Owner.Fields.Any(field => field.Name == p.Name))];
+            Members = [.. Members.Where(p => p.HasPublicSetter || p.DeclaringType.Fields.Any(field => field.Name == p.Name))];
     }
 
     /// <summary>The constructor that the receiver calls with the values of members; null if it creates an empty record and uses only
@@ -65,7 +66,7 @@ internal sealed class RecordRules
     private bool ChooseConstructor()
     {
         var constructors = _record.Constructors.ToList();
-        if (_record.Sort == TypeSort.Struct || constructors.Exists(constructor => constructor.Parameters.Count == 0))
+        if (_record.Category == TypeCategory.Struct || constructors.Exists(constructor => constructor.Parameters.Count == 0))
             return true;
         if (constructors.Count == 1)
             Constructor = constructors[0];
@@ -86,7 +87,7 @@ internal sealed class RecordRules
             return $"{_record}'s constructor parameter '{name}' matches both {_record}.{matches[0].Name} and {_record}.{matches[1].Name}; rename one.";
         if (matches.Count == 0)
             return $"{_record}'s constructor has a parameter '{name}', but {_record} has no public property of that name; add one.";
-        if (parameter.IsReference)
+        if (parameter.IsByRef)
             return $"{_record}'s constructor takes '{name}' by reference, so the receiver can't call it; remove 'in', 'ref' or 'out'.";
         return matches[0].Type.Equals(parameter.Type)
             ? null
@@ -106,7 +107,7 @@ internal sealed class RecordRules
                 _report($"{level}.{field.Name} {WhyNotSent(level, field, declared)}", field.Source);
             // A derived record declares the member of this name. An override is fine, and has the same Origin. Any other member hides the
             // field's property.
-            else if (!member.Owner.Equals(level) && !member.Origin.Equals(declared?.Origin))
+            else if (!member.DeclaringType.Equals(level) && !member.FirstDeclaringType.Equals(declared?.FirstDeclaringType))
                 _report($"{level}.{field.Name} is hidden by {_record}.{field.Name}, so it would not be sent; rename one.", member.Source);
         }
     }
@@ -118,9 +119,9 @@ internal sealed class RecordRules
             return field.Access == "public"
                 ? $"is a field, but only properties are sent; {SuggestedFix.ForField(field.IsReadOnly)}."
                 : $"is {SourceName.WithArticle(field.Access)} field, so it would not be sent; make it a public property, or remove it.";
-        if (!property.IsReadable)
+        if (!property.HasPublicGetter)
             return "is not public, so it would not be sent; make it public, or remove it.";
         return $"has no public setter, so the receiver can't set it; {SuggestedFix.ForSetter(property.HasSetter)}"
-            + (level.Sort == TypeSort.Struct || property.HasSetter ? "." : ", or make it a parameter of the record.");
+            + (level.Category == TypeCategory.Struct || property.HasSetter ? "." : ", or make it a parameter of the record.");
     }
 }

@@ -53,7 +53,7 @@ internal static class SourceName
     {
         if (depth > DepthMax)
             return "...";
-        if (type.Sort == TypeSort.Array)
+        if (type.Category == TypeCategory.Array)
             return $"{Arguments()}[{new string(',', type.Rank - 1)}]";
         if (Keywords.TryGetValue(type.Id, out string? keyword))
             return keyword;

@@ -16,9 +16,9 @@ internal static class SuggestedFix
 
     /// <summary>Says what to do with a message or a saved state that isn't a record.</summary>
     public static string ForMessage(TypeView type) =>
-        type is { Id: "System.Object" } or { Sort: TypeSort.Interface, IsFromBaseLibrary: false }
+        type is { Id: "System.Object" } or { Category: TypeCategory.Interface, IsFromBaseLibrary: false }
             ? $"Use the type of your record instead; {AbstractRecordAdvice}"
-        : type.IsFromBaseLibrary || type.Sort is TypeSort.Array or TypeSort.Enum ? "Make it a member of a 'sealed record'"
+        : type.IsFromBaseLibrary || type.Category is TypeCategory.Array or TypeCategory.Enum ? "Make it a member of a 'sealed record'"
         : $"Declare it as '{RecordKeywordsFor(type)}'";
 
     /// <summary>Says how to turn a field into a property that the same code can still assign.</summary>
@@ -30,9 +30,9 @@ internal static class SuggestedFix
 
     /// <summary>Returns the type of a collection's elements; null if it has none.</summary>
     public static TypeView? ElementOf(TypeView type) =>
-        type is { Sort: TypeSort.Array } or { Id: "System.Memory`1" or "System.ReadOnlyMemory`1" }
+        type is { Category: TypeCategory.Array } or { Id: "System.Memory`1" or "System.ReadOnlyMemory`1" }
             ? type.Arguments[0]
-            : type.As(Generic + "IEnumerable`1")?.Arguments[0];
+            : type.FindSupertype(Generic + "IEnumerable`1")?.Arguments[0];
 
     /// <summary>Chooses the supported collection that behaves most like a refused one, and keeps its order.</summary>
     public static WireForm ReplacementOf(TypeView collection, TypeView element)
@@ -41,41 +41,44 @@ internal static class SuggestedFix
         bool isSorted = collection.Hierarchy.Any(level =>
             level.IsFromBaseLibrary && (level.Outer ?? level).MetadataName.Contains("Sorted"));
         // An OrderedDictionary is also an IList. It is replaced with a List, because a Dictionary would lose its order after a removal.
-        bool isDictionary = collection.As(Generic + "IReadOnlyDictionary`2") is not null && collection.As(Generic + "IList`1") is null;
+        bool isDictionary = collection.FindSupertype(Generic + "IReadOnlyDictionary`2") is not null
+            && collection.FindSupertype(Generic + "IList`1") is null;
         // A sequence of IGroupings, such as an ILookup, is replaced with a dictionary of lists.
         if ((isDictionary && element.Id == WireForms.PairId) || element.Id == GroupingId)
             return isSorted ? WireForm.SortedDictionary : WireForm.Dictionary;
-        if (collection.As(Generic + "ISet`1") is not null)
+        if (collection.FindSupertype(Generic + "ISet`1") is not null)
             return isSorted ? WireForm.SortedSet : WireForm.HashSet;
         return WireForm.List;
     }
 
     // A result that begins with ';' is only the fix, and For puts the standard reason before it. A result that begins with ',' has its own
     // reason. An array gets here only if it is multidimensional.
-    private static string ReasonAndFix(TypeView type) => type.Sort == TypeSort.Array ? "; send an array of arrays instead" : type.Id switch
+    private static string ReasonAndFix(TypeView type) => type.Category == TypeCategory.Array
+        ? "; send an array of arrays instead"
+        : type.Id switch
     {
         "System.Object" => $", so the receiver can't know its type; use the value's real type instead, or, {AbstractRecordAdvice}",
         "System.DateTime" or "System.DateTimeOffset" or "System.DateOnly" or "System.TimeOnly" => "; send a TimeSpan or a long instead",
         "System.IntPtr" or "System.UIntPtr" => "; send a long instead",
         "System.Half" => "; send a float instead",
         "System.Memory`1" or "System.ReadOnlyMemory`1" => $"; send {SourceName.WithArticle($"{type.Arguments[0]}[]")} instead",
-        _ when type.As("System.Delegate") is not null => ", which is code and can't be serialized; send its data instead",
+        _ when type.FindSupertype("System.Delegate") is not null => ", which is code and can't be serialized; send its data instead",
         _ when IsTask(type) => "; await it and send its result instead",
-        _ when type.As("System.Exception") is not null => "; send its message as a string instead",
-        _ when type.As("System.Collections.IEnumerable") is not null => $"; send {DescribeReplacement(type)} instead",
+        _ when type.FindSupertype("System.Exception") is not null => "; send its message as a string instead",
+        _ when type.FindSupertype("System.Collections.IEnumerable") is not null => $"; send {DescribeReplacement(type)} instead",
         _ when type.IsFromBaseLibrary => "; send numbers, strings, bytes, lists or records of these instead",
         _ => Own(type),
     };
 
     private static bool IsTask(TypeView type) =>
         type.Id is "System.Threading.Tasks.ValueTask" or "System.Threading.Tasks.ValueTask`1"
-        || type.As("System.Threading.Tasks.Task") is not null;
+        || type.FindSupertype("System.Threading.Tasks.Task") is not null;
 
     private static string DescribeReplacement(TypeView type)
     {
         if (ElementOf(type) is not { } element)
             return "an array or a List of a named type";
-        if (type.As(GroupingId) is { } group)
+        if (type.FindSupertype(GroupingId) is { } group)
             return $"a tuple ({group.Arguments[0]}, List<{element}>)";
         return ReplacementOf(type, element) switch
         {
@@ -87,10 +90,11 @@ internal static class SuggestedFix
     }
 
     // The reason and the fix for a student's own type that isn't a record.
-    private static string Own(TypeView type) => type.Sort switch
+    private static string Own(TypeView type) => type.Category switch
     {
-        TypeSort.Interface => $", an interface, so the receiver can't know its type; use a record type instead, or, {AbstractRecordAdvice}",
-        TypeSort.Struct => ", a struct that isn't a record; declare it as 'record struct'",
+        TypeCategory.Interface =>
+            $", an interface, so the receiver can't know its type; use a record type instead, or, {AbstractRecordAdvice}",
+        TypeCategory.Struct => ", a struct that isn't a record; declare it as 'record struct'",
         _ => $", a class that isn't a record; declare it as '{RecordKeywordsFor(type)}'",
     };
 

@@ -38,7 +38,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
         var contracts = request.Interfaces.Where(type => type.Id == RequestId).ToList();
         if (contracts.Count != 1)
             Report($"{request} must implement IRequest<TReply> exactly once, to name the type of its reply; declare a separate request for each type of reply.");
-        else if (request.Sort == TypeSort.Struct)
+        else if (request.Category == TypeCategory.Struct)
             Report($"{request} is a struct, but a request must be a class; declare it as 'sealed record'.");
         else if (request.IsAbstract)
             Report($"{request} is abstract, but a handler gets only requests of exactly its type; register a handler for each record that derives from it.");
@@ -51,7 +51,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     public void CheckMessage(TypeView type)
     {
         string what = type.IsRecord ? "a record struct" : "not a record";
-        if (type.IsRecord && type.Sort == TypeSort.Class)
+        if (type.IsRecord && type.Category == TypeCategory.Class)
         {
             CheckRecord(type, () => $"{type} is an abstract record");
             return;
@@ -94,7 +94,8 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     // only for plain data, whose fields are all public or back properties. Other classes, such as a server, will never become records.
     private void CheckAsIfRecord(TypeView type)
     {
-        bool isOwn = type is { Sort: TypeSort.Class or TypeSort.Struct, IsFromBaseLibrary: false, IsAbstract: false, IsAnonymous: false };
+        bool isOwn = type is { Category: TypeCategory.Class or TypeCategory.Struct, IsFromBaseLibrary: false, IsAbstract: false,
+            IsAnonymous: false };
         if (isOwn && type.Fields.All(field => field.Access == "public" || type.Properties.Any(property => property.Name == field.Name)))
             Members(type);
     }
@@ -103,7 +104,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
     // elements, so check them against that replacement. A plain element type that isn't a type argument of the collection is skipped.
     private void CheckElementsOfRefused(TypeView type, Func<string> member)
     {
-        if (type is { IsFromBaseLibrary: false, Sort: not TypeSort.Array } || SuggestedFix.ElementOf(type) is not { } element)
+        if (type is { IsFromBaseLibrary: false, Category: not TypeCategory.Array } || SuggestedFix.ElementOf(type) is not { } element)
             return;
         var form = SuggestedFix.ReplacementOf(type, element);
         if (WireForms.IsDictionary(form))
@@ -166,7 +167,7 @@ internal sealed class TypeCheck(Action<string, IEnumerable<object>> report)
         foreach (var member in rules.Members)
         {
             _memberPath.Add(member.Source);
-            Part(member.Type, () => $"{member.Owner}.{member.Name}", "is");
+            Part(member.Type, () => $"{member.DeclaringType}.{member.Name}", "is");
             _memberPath.RemoveAt(_memberPath.Count - 1);
         }
     }

@@ -3,7 +3,7 @@ namespace Labs.Wire;
 /// <summary>Infers the type arguments of a generic derived record from those of its base type, by unification.</summary>
 /// <remarks>A member of type <c>Result&lt;int&gt;</c> may hold an <c>Ok&lt;T&gt; : Result&lt;T&gt;</c>, and the receiver must know which
 /// <c>T</c> to create it with. Matching the pattern <c>Result&lt;T&gt;</c> against <c>Result&lt;int&gt;</c> binds <c>T</c> to <c>int</c>,
-/// which gives <c>Ok&lt;int&gt;</c>. Call <see cref="Match"/> first, then check <see cref="Unknown"/>, and only then call
+/// which gives <c>Ok&lt;int&gt;</c>. Call <see cref="Match"/> first, then check <see cref="UnboundParameter"/>, and only then call
 /// <see cref="Result"/>.</remarks>
 /// <param name="declared">The derived record as it is declared, such as <c>Ok&lt;T&gt;</c>. It need not be generic.</param>
 internal sealed class TypeInference(TypeView declared)
@@ -12,7 +12,7 @@ internal sealed class TypeInference(TypeView declared)
     private readonly Dictionary<TypeView, TypeView> _bindings = [];
 
     /// <summary>The first type parameter that is still unbound; null if all are bound.</summary>
-    public TypeView? Unknown => _parameters.FirstOrDefault(parameter => !_bindings.ContainsKey(parameter));
+    public TypeView? UnboundParameter => _parameters.FirstOrDefault(parameter => !_bindings.ContainsKey(parameter));
 
     /// <summary>Binds the type parameters in <paramref name="pattern"/> so that it equals <paramref name="actual"/>, and returns whether
     /// that is possible. A failed match may leave bindings behind.</summary>
@@ -32,7 +32,7 @@ internal sealed class TypeInference(TypeView declared)
     {
         if (_parameters.Count == 0)
             return declared;
-        return _parameters.All(MeetsConstraints) ? declared.With([.. _parameters.Select(parameter => _bindings[parameter])]) : null;
+        return _parameters.All(MeetsConstraints) ? declared.MakeGeneric([.. _parameters.Select(parameter => _bindings[parameter])]) : null;
     }
 
     // Constraints are checked by hand, because reflection checks them only by throwing. A trace would show that exception, even if it is
@@ -41,7 +41,7 @@ internal sealed class TypeInference(TypeView declared)
     {
         var constraints = parameter.Constraints();
         var argument = _bindings[parameter];
-        bool isValue = argument.Sort is TypeSort.Struct or TypeSort.Enum;
+        bool isValue = argument.Category is TypeCategory.Struct or TypeCategory.Enum;
         bool isCreatable = isValue || (!argument.IsAbstract && argument.Constructors.Any(ctor => ctor.Parameters.Count == 0));
         return (!constraints.NeedsClass || !isValue)
             && (!constraints.NeedsStruct || (isValue && WireForms.Of(argument) != WireForm.Nullable))

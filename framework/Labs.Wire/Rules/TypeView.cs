@@ -15,7 +15,7 @@ internal abstract class TypeView
     /// <summary>The underlying <c>Type</c> or compiler symbol.</summary>
     public abstract object Source { get; }
 
-    public abstract TypeSort Sort { get; }
+    public abstract TypeCategory Category { get; }
 
     public abstract string Namespace { get; }
 
@@ -85,13 +85,13 @@ internal abstract class TypeView
     }
 
     /// <summary>Finds the type itself, a base type or an interface by its <see cref="Id"/>; null if there is none.</summary>
-    public TypeView? As(string id) => Hierarchy.Concat(Interfaces).FirstOrDefault(type => type.Id == id);
+    public TypeView? FindSupertype(string id) => Hierarchy.Concat(Interfaces).FirstOrDefault(type => type.Id == id);
 
     /// <summary>Whether two types differ at most in their <see cref="Arguments"/>.</summary>
     public abstract bool HasSameDefinition(TypeView other);
 
     /// <summary>Constructs a generic type from this definition and type arguments, which must meet its constraints.</summary>
-    public abstract TypeView With(IReadOnlyList<TypeView> arguments);
+    public abstract TypeView MakeGeneric(IReadOnlyList<TypeView> arguments);
 
     /// <summary>Returns the <c>where</c> clause. Only a type parameter may be asked for it.</summary>
     public abstract ConstraintView Constraints();
@@ -109,7 +109,7 @@ internal abstract class TypeView
 }
 
 /// <summary>The categories of types that the rules distinguish. A record is a class or a struct.</summary>
-internal enum TypeSort
+internal enum TypeCategory
 {
     Class,
     Struct,
@@ -161,16 +161,16 @@ internal sealed class PropertyView(object source, string name, TypeView type, Ty
     public TypeView Type => type;
 
     /// <summary>The type that declares the property.</summary>
-    public TypeView Owner => owner;
+    public TypeView DeclaringType => owner;
 
-    /// <summary>For an override, the base type that first declared the property; otherwise <see cref="Owner"/>.</summary>
-    public TypeView Origin => origin;
+    /// <summary>For an override, the base type that first declared the property; otherwise <see cref="DeclaringType"/>.</summary>
+    public TypeView FirstDeclaringType => origin;
 
     /// <summary>Whether it has a public getter.</summary>
-    public bool IsReadable { get; set; }
+    public bool HasPublicGetter { get; set; }
 
     /// <summary>Whether it has a public <c>set</c> or <c>init</c>.</summary>
-    public bool IsWritable { get; set; }
+    public bool HasPublicSetter { get; set; }
 
     /// <summary>Whether it has any <c>set</c> or <c>init</c>.</summary>
     public bool HasSetter { get; set; }
@@ -188,7 +188,7 @@ internal sealed class ParameterView(object source, string name, TypeView type, b
     public TypeView Type => type;
 
     /// <summary>Whether it is declared with <c>in</c>, <c>ref</c> or <c>out</c>.</summary>
-    public bool IsReference => isReference;
+    public bool IsByRef => isReference;
 
     /// <summary>Whether it has the name of a property, apart from upper and lower case.</summary>
     public bool Matches(PropertyView property) => string.Equals(Name, property.Name, StringComparison.OrdinalIgnoreCase);

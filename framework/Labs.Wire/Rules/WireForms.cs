@@ -2,8 +2,8 @@ namespace Labs.Wire;
 
 // To allow another type in messages:
 // 1. Add it to OfNamed below. The compiler's warning about unsupported types uses the same code, so it needs no change.
-// 2. For a collection, add a case to SequenceShape or DictionaryShape, and also to CopyCheck if it has a comparer. For any other type, add
-//    a Shape, which writes and reads its values, to ShapeBuilder.
+// 2. For a collection, add a case to SequenceShape or DictionaryShape, and also to CollectionCopyCheck if it has a comparer. For any other
+// type, add    a Shape, which writes and reads its values, to ShapeBuilder.
 // 3. If the type is a single value, such as a number, add it to Json/TranslatorBuilder.cs, and its expected JSON to LabCodecTests.
 // 4. If SuggestedFix tells students to avoid the type, remove that advice, and its case in ShapeRulesTests.
 // 5. Add the type to CodecAgreementTests. In the tests' folder Wire, add a member of the type to Everything, and sample values to
@@ -24,10 +24,10 @@ internal static class WireForms
 
     /// <summary>Returns how a type is encoded, or <see cref="WireForm.None"/> if it can't be. Its elements and members are not
     /// checked.</summary>
-    public static WireForm Of(TypeView type) => type.Sort switch
+    public static WireForm Of(TypeView type) => type.Category switch
     {
-        TypeSort.Array => type.Rank == 1 ? WireForm.Array : WireForm.None,
-        TypeSort.Enum => WireForm.Enumeration,
+        TypeCategory.Array => type.Rank == 1 ? WireForm.Array : WireForm.None,
+        TypeCategory.Enum => WireForm.Enumeration,
         _ => OfNamed(type),
     };
 
@@ -46,14 +46,15 @@ internal static class WireForms
 
     /// <summary>Whether a member with this declared type accepts any collection, without a run-time check of its class and its
     /// comparer.</summary>
-    /// <remarks>A comparer is not sent, so <c>CopyCheck</c> normally refuses a set or a dictionary whose copy would behave differently. The
-    /// dictionaries listed here silently lose their comparer instead, because existing solutions send them with one.</remarks>
-    public static bool TakesAnyValue(TypeView collection) => collection.Id switch
+    /// <remarks>A comparer is not sent, so <c>CollectionCopyCheck</c> normally refuses a set or a dictionary whose copy would behave
+    /// differently. The dictionaries listed here silently lose their comparer instead, because existing solutions send them with
+    /// one.</remarks>
+    public static bool SkipsCopyCheck(TypeView collection) => collection.Id switch
     {
         Generic + "Dictionary`2" or Generic + "IReadOnlyDictionary`2" or Generic + "SortedDictionary`2" =>
             Of(collection.Arguments[0]) is WireForm.Text or WireForm.Enumeration or WireForm.Integer or WireForm.WideInteger,
         Generic + "List`1" or Generic + "IReadOnlyList`1" or Immutable + "ImmutableArray`1" => true,
-        _ => collection.Sort == TypeSort.Array,
+        _ => collection.Category == TypeCategory.Array,
     };
 
     private static WireForm OfNamed(TypeView type) => type.Id switch

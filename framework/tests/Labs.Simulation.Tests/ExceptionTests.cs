@@ -134,7 +134,7 @@ public sealed class ExceptionTests
         string[] lines = result.Failure!.Details.Split('\n');
         Assert.That(lines[1], Does.Contain(nameof(ExceptionTests)));
         Assert.That(lines[2..], Is.EqualTo(["   at Labs.Simulation... (the simulator)"]));
-        Assert.That(StudentFrames.Has(lines[2]), Is.False);
+        Assert.That(StudentFrames.IsStudentFrame(lines[2]), Is.False);
     }
 
     [Test]

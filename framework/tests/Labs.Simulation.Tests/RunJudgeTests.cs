@@ -64,10 +64,10 @@ public sealed class RunJudgeTests
         var thrown = NewJudge(isLarge);
         var violation = new Violation("it is broken", Rule: rule);
 
-        reported.Report(kind, violation);
+        reported.FailUnlessExempt(kind, violation);
 
         Assert.That(reported.End is not null, Is.EqualTo(counts));
-        Assert.That(() => thrown.ThrowIfCounts(new FailureException(kind, violation)), counts ? Throws.Exception : Throws.Nothing);
+        Assert.That(() => thrown.ThrowUnlessExempt(new FailureException(kind, violation)), counts ? Throws.Exception : Throws.Nothing);
         Assert.That(new[] { reported.Advice, thrown.Advice }, Is.All.EqualTo(rule == "neat" ? violation : null));
     }
 
@@ -75,7 +75,7 @@ public sealed class RunJudgeTests
     public void A_failure_of_the_scenario_proves_nothing_while_a_fault_is_left_out([Values] bool happens)
     {
         var judge = NewJudge();
-        judge.NoteAdvice(new Violation("advice", Rule: "neat"));
+        judge.KeepIfAdvice(new Violation("advice", Rule: "neat"));
         judge.AddFault(() => "a crash").Inject(happens);
 
         judge.FailScenario(new FailureException(FailureKind.Liveness, "a timeout"));
@@ -105,7 +105,7 @@ public sealed class RunJudgeTests
 
         Cause(NewJudge(), stop);
 
-        Assert.That(StepBudget.Left < long.MaxValue, Is.EqualTo(isTaken));
+        Assert.That(StepBudget.StepsLeft < long.MaxValue, Is.EqualTo(isTaken));
     }
 
     [Test]
@@ -114,7 +114,7 @@ public sealed class RunJudgeTests
         var judge = NewJudge();
         Assert.That(judge.HasFinalChecks, Is.False);
         long steps = 0;
-        judge.AddFinalCheck(() => steps = StepBudget.Left);
+        judge.AddFinalCheck(() => steps = StepBudget.StepsLeft);
         StepBudget.Grant(null, 0);
 
         Cause(judge, "the end");
@@ -177,7 +177,7 @@ public sealed class RunJudgeTests
             "a timeout" => () => judge.Fail(FailureKind.Liveness, name),
             "a budget" => () => judge.Fail(FailureKind.Budget, name),
             "advice" => () => judge.Fail(FailureKind.Safety, new Violation(name, Rule: "neat")),
-            "the total" => () => judge.FailAtTotal(name),
+            "the total" => () => judge.FailAtWorkLimit(name),
             "a loop" => () => judge.FailInEndlessLoop(name, frames: ""),
             "a limit" => () => judge.Stop(new RunEnd.Undecided(name, IsAtLimit: true)),
             "an exception" => () => judge.Stop(new RunEnd.Aborted(new FormatException(name))),

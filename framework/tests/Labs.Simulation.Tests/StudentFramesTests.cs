@@ -10,5 +10,5 @@ public sealed class StudentFramesTests
     [TestCase("   at System.Collections.Generic.List`1.get_Item(Int32 index)", false)]
     [TestCase("System.InvalidOperationException: at first", false)]
     public void Only_frames_of_the_submission_count_as_the_students(string line, bool isStudents) =>
-        Assert.That(StudentFrames.Has(line), Is.EqualTo(isStudents));
+        Assert.That(StudentFrames.IsStudentFrame(line), Is.EqualTo(isStudents));
 }

@@ -23,12 +23,13 @@ public sealed class TimerTests
 
     [TestCaseSource(nameof(Ways))]
     public void No_time_counts_while_the_clock_is_stopped(string way) =>
-        Assert.That(EndsOf(way, before: node => node.Clock.Stop(), after: node => node.Clock.Run()), Is.EqualTo(new[] { 610 }));
+        Assert.That(EndsOf(way, before: node => node.Clock.Stop(), after: node => node.Clock.Resume()), Is.EqualTo(new[] { 610 }));
 
     [TestCaseSource(nameof(Ways))]
     public void A_search_ends_the_wait_by_moving_a_stopped_clock(string way)
     {
-        var ends = EndsOf(way, before: node => node.Clock.Stop(), after: node => node.Clock.Stopped!.Advance(long.MaxValue));
+        var ends =
+            EndsOf(way, before: node => node.Clock.Stop(), after: node => node.Clock.StoppedClock!.AdvanceToNextTimer(long.MaxValue));
 
         Assert.That(ends, Is.EqualTo(new[] { 500 }));
     }

@@ -22,5 +22,5 @@ internal sealed class FailureTextTests
     [TestCase("/anywhere/labs/toy/tests/Watch.cs")]
     [TestCase(@"..\labs\labs\toy\tests\Shared\Watch.cs")]
     public void A_failure_names_the_handout_of_the_lab_whose_suite_found_it(string source) =>
-        Assert.That(Handout.LabOf(source), Is.EqualTo("toy"));
+        Assert.That(HandoutLinks.LabOf(source), Is.EqualTo("toy"));
 }

@@ -64,7 +64,7 @@ internal sealed class AutograderSecret
     /// <param name="files">The files of that repository.</param>
     /// <param name="bundles">The folder to which the autograders will be written; null if none are being built.</param>
     /// <exception cref="InputException">Students would get the secret.</exception>
-    public void KeepFrom(UserPath students, IReadOnlyList<SourceFile> files, UserPath? bundles)
+    public void ThrowIfLeaked(UserPath students, IReadOnlyList<SourceFile> files, UserPath? bundles)
     {
         if (_secretFile is null || !File.Exists(_secretFile)) return;
         byte[] secret = InputFile.Read(_secretFile);

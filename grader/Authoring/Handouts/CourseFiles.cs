@@ -7,9 +7,9 @@ namespace Labs.Grader.Authoring;
 
 /// <summary>Collects the labs' share of a handout (the students' repository) or an autograder: their sources, their prebuilt test suites,
 /// and the solution files for IDEs.</summary>
-/// <remarks>The instructor's repository also holds things that students must not see, such as hidden scenarios. So <see cref="Of"/> removes
-/// these from the students' files, and then checks the result for leaks. Any new generated file must be added before that check. Paths are
-/// relative to the course's root, as in <c>labs/LAB/src/Server.cs</c>.</remarks>
+/// <remarks>The instructor's repository also holds things that students must not see, such as hidden scenarios. So <see cref="Collect"/>
+/// removes these from the students' files, and then checks the result for leaks. Any new generated file must be added before that check.
+/// Paths are relative to the course's root, as in <c>labs/LAB/src/Server.cs</c>.</remarks>
 internal sealed class CourseFiles(LabCatalog catalog)
 {
     private static readonly JsonSerializerOptions SettingsFormat =
@@ -18,14 +18,16 @@ internal sealed class CourseFiles(LabCatalog catalog)
     /// <summary>The settings from <c>labs/course.json</c>, with any overrides from the command line applied.</summary>
     public CourseSettings Settings { get; init; } = new();
 
-    /// <summary>Doubtful findings for the instructor to review before publishing. Each call of <see cref="Of"/> adds to them.</summary>
+    /// <summary>
+    /// Doubtful findings for the instructor to review before publishing. Each call of <see cref="Collect"/> adds to them.
+    /// </summary>
     public SortedSet<string> Warnings { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Chooses the labs to hand out: those that the settings list, or else a default selection.</summary>
     /// <param name="withOptIn">Whether the default also includes the opt-in labs, which a course normally gets only by listing
     /// them.</param>
     /// <exception cref="InputException">The course has no labs, or the settings list an unknown lab.</exception>
-    public IReadOnlyList<string> Choose(bool withOptIn)
+    public IReadOnlyList<string> ChooseLabs(bool withOptIn)
     {
         var all = catalog.Labs();
         if (all.Count == 0) throw new InputException($"{catalog.LabsFolder} contains no lab; create one with 'labs new NAME'");
@@ -42,7 +44,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
     /// <param name="isForStudents">False for an autograder, which gets the hidden scenarios and the uncut pages.</param>
     /// <exception cref="InputException">A lab is incomplete or depends on a part that the course has dropped, or a file gives away a
     /// solution or a hidden scenario.</exception>
-    public IReadOnlyList<SourceFile> Of(IReadOnlyList<string> labs, bool isForStudents = true)
+    public IReadOnlyList<SourceFile> Collect(IReadOnlyList<string> labs, bool isForStudents = true)
     {
         var sources = new LabSourceFiles(catalog).Read(labs);
         var suites = BuildSuites(labs, isForStudents);
@@ -50,7 +52,7 @@ internal sealed class CourseFiles(LabCatalog catalog)
         SourceFile[] files = [.. handedOut, .. GeneratedFiles(labs, suites, [.. handedOut.Select(file => file.Path)])];
         // This check comes last, because a generated file can name a hidden scenario, too.
         foreach (var hidden in suites.Values.Select(suite => suite.Withheld))
-            Warnings.UnionWith(HiddenLeak.Refuse(files, hidden, LabsWithVisibleScenario));
+            Warnings.UnionWith(HiddenNameCheck.Check(files, hidden, LabsWithVisibleScenario));
         return files;
 
         IEnumerable<string> LabsWithVisibleScenario(string name) =>
@@ -72,8 +74,8 @@ internal sealed class CourseFiles(LabCatalog catalog)
         .. labs.Select(lab =>
             SourceFile.OfText($"labs/{lab}/{Skeleton.FileName}", Skeleton.Listing(Path.Combine(catalog.LabsFolder, lab)))),
         .. labs.SelectMany(lab => suites[lab].Files()),
-        .. labs.Select(lab => SlnFilter.Of(lab, new LabsEntry(catalog.LabsFolder, lab).NeededNames(), sourcePaths)),
-        SlnFile.Of([.. sourcePaths, .. Kit.Documents().Select(file => file.Path)]),
+        .. labs.Select(lab => SlnFilter.Create(lab, new LabsEntry(catalog.LabsFolder, lab).NeededNames(), sourcePaths)),
+        SlnFile.Create([.. sourcePaths, .. BundledFiles.Documents().Select(file => file.Path)]),
         .. SettingsFiles(labs),
     ];
 

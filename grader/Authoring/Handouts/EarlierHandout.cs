@@ -24,7 +24,7 @@ internal sealed class EarlierHandout
 
     /// <summary>Reads the handout in a folder; returns null if there is none.</summary>
     /// <exception cref="InputException">Its manifest can't be used.</exception>
-    public static EarlierHandout? In(UserPath folder)
+    public static EarlierHandout? FindIn(UserPath folder)
     {
         var path = folder.Combine(CourseRelease.ManifestName);
         if (!File.Exists(path)) return null;
@@ -46,9 +46,9 @@ internal sealed class EarlierHandout
     {
         if (_manifest.Framework != Release.Current || !Labs.ToHashSet().SetEquals(labs)) return false;
         var hashes = _manifest.Files.ToDictionary(file => file.Path, file => file.Hash, StringComparer.Ordinal);
-        return InputException.OnFileError($"{_folder} can't be read", () => Files().All(IsUnchanged));
+        return InputException.WrapFileErrors($"{_folder} can't be read", () => Files().All(IsUnchanged));
 
-        IEnumerable<string> Files() => HandoutFolder.FilesIn(_folder).Where(path => path != CourseRelease.ManifestName);
+        IEnumerable<string> Files() => FileSetWriter.FilesIn(_folder).Where(path => path != CourseRelease.ManifestName);
 
         bool IsUnchanged(string path) =>
             hashes.GetValueOrDefault(path) is { } hash && hash == FileContent.Hash(File.ReadAllBytes(_folder.Combine(path)));
@@ -61,7 +61,7 @@ internal sealed class EarlierHandout
     /// <summary>Creates the error that refuses to overwrite the handout, and suggests commands that update it safely instead.</summary>
     /// <param name="launcher">How the user starts the tool, such as <c>./lab</c> or <c>labs</c>.</param>
     /// <param name="options">The command-line options for the new handout, ready to paste into a shell.</param>
-    public InputException Refusal(string launcher, string options)
+    public InputException OverwriteError(string launcher, string options)
     {
         string newFolder = ShellWord.Quote(UnusedSiblingFolder().Shown);
         return new InputException(

@@ -10,22 +10,24 @@ namespace Labs.Grader.Authoring;
 /// Gradescope.</summary>
 /// <remarks>
 /// <para>Both consist of the labs (<see cref="CourseFiles"/>), the build setup with the NuGet feed for the Labs packages
-/// (<see cref="CourseSetup"/>), fixed files that ship with the tool (<see cref="Kit"/>), and a manifest of hashes for later updates.</para>
+/// (<see cref="CourseSetup"/>), fixed files that ship with the tool (<see cref="BundledFiles"/>), and a manifest of hashes for later
+/// updates.</para>
 /// <para>No solution and no hidden scenario may ever reach students. So files are chosen by an allowlist of folders and file types; with a
-/// denylist, any new private file would be handed out. The labs' files are also checked for leaks: by <see cref="SolutionLeak"/> for
-/// solutions, <see cref="HiddenLeak"/> for the names of hidden scenarios, <see cref="HiddenCopies"/> for their content, and
+/// denylist, any new private file would be handed out. The labs' files are also checked for leaks: by <see cref="SolutionLeakCheck"/> for
+/// solutions, <see cref="HiddenNameCheck"/> for the names of hidden scenarios, <see cref="HiddenCopyCheck"/> for their content, and
 /// <see cref="StrayFiles"/> for files that don't belong. <c>HandoutSlipTests</c> tests these checks.</para>
 /// <para>Hints, and the parts of a lab that a course has dropped, are removed only from the handout's copies (<see cref="LabPages"/>,
 /// <see cref="StudentsLabFile"/>; see <c>CutPagesTests</c>). The course's own pages stay unchanged, so they still merge with a newer
 /// release of Labs.</para>
 /// <para>To hand out a new file, put it into <c>Handouts/students</c>. If every repository that uses the packages needs it, put it into
-/// <c>Packages/course</c> instead. If the installed tool needs a file from the Labs repository, list that file in <see cref="Kit"/>.</para>
+/// <c>Packages/course</c> instead. If the installed tool needs a file from the Labs repository, list that file in
+/// <see cref="BundledFiles"/>.</para>
 /// <para>One of the students' files is a GitHub workflow that grades what has changed since the last graded commit. It asks GitHub for that
 /// commit (<c>students/.github/last-graded</c>), because the commit before a push may never have been graded. Remembering the commit in a
 /// cache would last only a week, and a tag would need write access.</para>
-/// <para>The neighbouring folders hold the other tools for lab authors. <c>Scaffolding</c> creates a new lab, and <c>Packages</c> writes
-/// the NuGet packages. <c>Mutants</c> checks that a suite fails wrong solutions, <c>Soaks</c> that it passes correct ones, and <c>Rules</c>
-/// that its checks match the lab's stated rules.</para>
+/// <para>The neighbouring folders hold the other tools for lab authors. <c>TemplatesFolder</c> creates a new lab, and <c>Packages</c>
+/// writes the NuGet packages. <c>Mutants</c> checks that a suite fails wrong solutions, <c>Soaks</c> that it passes correct ones, and
+/// <c>Rules</c> that its checks match the lab's stated rules.</para>
 /// </remarks>
 internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed feed)
 {
@@ -36,22 +38,23 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
     private static readonly string[] LinkedPages = ["labs/DEBUGGING.md", "labs/REFERENCE.md"];
 
     /// <summary>Lists the files of the students' repository, sorted by path.</summary>
-    /// <inheritdoc cref="CourseFiles.Of" path="/exception"/>
+    /// <inheritdoc cref="CourseFiles.Collect" path="/exception"/>
     public IReadOnlyList<SourceFile> ForStudents(IReadOnlyList<string> labs)
     {
-        var files = course.Of(labs);
+        var files = course.Collect(labs);
         CheckExamples(labs);
-        var extras = Kit.Files.ContentOf(Kit.Students).Select(file => file.Path == AgentsPath ? ChooseAgentsFile(file) : file);
+        var extras = BundledFiles.Files.ReadFolder(BundledFiles.StudentsFolder)
+            .Select(file => file.Path == AgentsPath ? ChooseAgentsFile(file) : file);
         var command = new FirstCommand(files, [.. labs.Select(catalog.LabOf)]);
         var withPages = files.UnionBy(LinkedPages.Select(StandardPage), file => file.Path, StringComparer.OrdinalIgnoreCase);
         return Complete(withPages.Select(command.WriteInto), extras.OfType<SourceFile>().Select(command.WriteInto));
     }
 
     /// <summary>Lists the files that Gradescope needs to grade a lab, including its hidden scenarios.</summary>
-    /// <inheritdoc cref="CourseFiles.Of" path="/exception"/>
+    /// <inheritdoc cref="CourseFiles.Collect" path="/exception"/>
     public IReadOnlyList<SourceFile> ForGradescope(string lab)
     {
-        List<SourceFile> extras = [.. Kit.Files.ContentOf(Kit.Gradescope), SourceFile.OfText("lab.txt", lab)];
+        List<SourceFile> extras = [.. BundledFiles.Files.ReadFolder(BundledFiles.GradescopeFolder), SourceFile.OfText("lab.txt", lab)];
         // Only a lab.json that was written for students has HiddenPoints. They stand for the hidden scenarios that were removed.
         int missingPoints = catalog.LabOf(lab).Parts.Sum(part => part.HiddenPoints);
         if (missingPoints > 0)
@@ -62,7 +65,7 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
             extras.Add(SourceFile.OfText("INCOMPLETE.txt", warning));
         }
 
-        return Complete(course.Of(new LabSourceFiles(catalog).WithNeeded(lab), isForStudents: false), extras);
+        return Complete(course.Collect(new LabSourceFiles(catalog).WithDependencies(lab), isForStudents: false), extras);
     }
 
     // Each lab comes with examples in my-tests, the folder for the students' own tests. No other command that an instructor runs compiles
@@ -85,7 +88,8 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
         }
     }
 
-    private static SourceFile StandardPage(string path) => Kit.Files.Read($"{Kit.Scaffolding}/course/{path}.template") with { Path = path };
+    private static SourceFile StandardPage(string path) =>
+        BundledFiles.Files.Read($"{BundledFiles.TemplatesFolder}/course/{path}.template") with { Path = path };
 
     // Chooses the students' AGENTS.md, which instructs coding assistants; null means that they get none. The instructor's labs/AGENTS.md
     // replaces the standard file, and a blank file turns it off.
@@ -110,8 +114,8 @@ internal sealed class HandoutFiles(LabCatalog catalog, CourseFiles course, Feed 
         List<SourceFile> files =
         [
             .. labFiles.Concat(CourseSetup.Files(feed, catalog.Course)).Concat(extras)
-                .Where(file => !Kit.IsForInstructors(file.Path) && file.Path != CustomAgentsPath)
-                .Select(file => PageLinks.Without(file, Kit.IsForInstructors)),
+                .Where(file => !BundledFiles.IsForInstructors(file.Path) && file.Path != CustomAgentsPath)
+                .Select(file => PageLinks.RemoveLinks(file, BundledFiles.IsForInstructors)),
         ];
         return [.. files.Concat(Manifest.FilesFor(files)).OrderBy(file => file.Path, StringComparer.Ordinal)];
     }

@@ -14,7 +14,7 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
     /// replaces, the parts that are due, and its hidden scenarios.</summary>
     public IEnumerable<string> ForStudents(string lab)
     {
-        var suite = catalog.Open(lab).Suite;
+        var suite = catalog.LoadSuite(lab).Suite;
         foreach (string line in DroppedParts.Name(suite)) yield return line;
         foreach (string earlierLab in suite.Lab.WithModel) yield return $"{lab} runs on the model of {earlierLab}.";
         if (Due(lab) is { } due) yield return $"A push to {lab} grades {due.Text}";
@@ -27,7 +27,7 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
     /// <summary>Says which parts of a lab Gradescope grades, and what it shows of the hidden scenarios.</summary>
     public IEnumerable<string> ForGradescope(string lab)
     {
-        var suite = catalog.Open(lab).Suite;
+        var suite = catalog.LoadSuite(lab).Suite;
         if (Due(lab) is { } due) yield return $"It grades {due.Text} On Gradescope, enter {due.Points} as the Autograder Points.";
         if (DescribeHidden(suite) is { } hidden) yield return $"It has {hidden}. {WhatStudentsSee(suite.Lab)}";
     }
@@ -35,11 +35,11 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
     /// <summary>Lists what this handout reveals that the previous handout from this repository didn't, such as "the hints of raft", and
     /// records what it reveals for the next comparison.</summary>
     /// <returns>An empty list for the first handout, and outside an instructor's repository.</returns>
-    public IReadOnlyList<string> RecordNews(IReadOnlyList<string> labs, IReadOnlyList<SourceFile> files)
+    public IReadOnlyList<string> RecordDisclosures(IReadOnlyList<string> labs, IReadOnlyList<SourceFile> files)
     {
-        if (!catalog.IsInstructors) return [];
+        if (!catalog.HasSolutions) return [];
         var contents = files.ToDictionary(file => file.Path, file => file.Content);
-        string[] revealed = [.. labs.Select(lab => $"the lab {lab}"), .. Disclosures.In(contents.Keys, path => contents[path])];
+        string[] revealed = [.. labs.Select(lab => $"the lab {lab}"), .. Disclosures.FindIn(contents.Keys, path => contents[path])];
         string recordPath = Path.Combine(catalog.Root, HandoutPath.LocalFolder, "last-handout.txt");
         try
         {
@@ -68,7 +68,7 @@ internal sealed class HandoutReport(LabCatalog catalog, CourseSettings settings)
     private (string Text, int Points)? Due(string lab)
     {
         if (settings.DueParts?.GetValueOrDefault(lab) is not { } parts) return null;
-        var built = catalog.Open(lab);
+        var built = catalog.LoadSuite(lab);
         Scenario[] due = [.. built.Suite.Scenarios.Where(scenario => parts.Contains(scenario.Part))];
         if (built.CoverageOf(due) is not { } coverage) return null;
         // If this copy of the lab lacks its hidden scenarios, their points still belong to the total.

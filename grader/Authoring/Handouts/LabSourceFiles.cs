@@ -18,7 +18,7 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
     /// <summary>Lists a lab together with the labs that it depends on, and that must therefore be handed out with it.</summary>
     /// <remarks>A course can supply a <i>model</i> in place of the student's solution to an earlier lab. That earlier lab is then not
     /// required.</remarks>
-    public IReadOnlyList<string> WithNeeded(string lab) =>
+    public IReadOnlyList<string> WithDependencies(string lab) =>
         [.. catalog.Labs().Intersect(DependenciesOf(lab)).Except(new LabsEntry(catalog.LabsFolder, lab).ReplacedByModels())];
 
     /// <summary>Reads the files of some labs, including the hidden ones, and the files that belong to no lab.</summary>
@@ -29,7 +29,7 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
         foreach (string lab in labs) RefuseIncomplete(lab, labs, [.. sources.Select(file => file.Path)]);
         var visible = sources.FindAll(file => !IsHidden(file));
         foreach (var file in visible) StrayFiles.RefuseMisplaced(file);
-        SolutionLeak.Refuse(visible, catalog.SolutionsFolder);
+        SolutionLeakCheck.ThrowIfLeaked(visible, catalog.SolutionsFolder);
         return sources;
     }
 
@@ -47,8 +47,9 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
             .Select(path => Path.GetRelativePath(catalog.Course, path).Replace(Path.DirectorySeparatorChar, '/')).ToHashSet();
         // The shared build files reach students in the package Labs.Sdk, and CourseFiles generates their copy of course.json.
         var sources = new FileTree(catalog.Course)
-            .Walk("labs", path => IsSource(path) && !Kit.IsBuildFile(path) && !IsLeftOut(path) && path != CourseSettings.FilePath);
-        return [.. sources.Select(new LeftOutLabs(leftOut, labs).RemoveFrom).Select(file => PageLinks.Without(file, IsLeftOut))];
+            .ReadMatching("labs",
+                path => IsSource(path) && !BundledFiles.IsBuildFile(path) && !IsLeftOut(path) && path != CourseSettings.FilePath);
+        return [.. sources.Select(new LeftOutLabs(leftOut, labs).RemoveFrom).Select(file => PageLinks.RemoveLinks(file, IsLeftOut))];
 
         bool IsLeftOut(string path) => path.Split('/') is ["labs", var lab, ..] && leftOut.Contains(lab) && !neededBySuites.Contains(path);
     }
@@ -56,7 +57,7 @@ internal sealed class LabSourceFiles(LabCatalog catalog)
     // Throws if the handout would lack a lab that this lab builds on, its README, one of its projects, or a folder that they refer to.
     private void RefuseIncomplete(string lab, IReadOnlyList<string> labs, string[] paths)
     {
-        if (WithNeeded(lab).Except(labs).ToList() is [_, ..] needed)
+        if (WithDependencies(lab).Except(labs).ToList() is [_, ..] needed)
         {
             string all = string.Join(',', needed.Concat(labs));
             string modelAdvice = string.Concat(needed.Intersect(catalog.LabOf(lab).Models).Select(name =>

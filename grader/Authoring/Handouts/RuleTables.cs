@@ -26,7 +26,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
     private HashSet<string?> HintAnchors =>
     [
         .. Pages.Where(page => Path.GetFileName(page) == Rule.HintsFile)
-            .SelectMany(page => TextOf(page).ReplaceLineEndings("\n").Split('\n')).Select(Handout.AnchorOf),
+            .SelectMany(page => TextOf(page).ReplaceLineEndings("\n").Split('\n')).Select(HandoutLinks.AnchorOf),
     ];
 
     /// <summary>Returns the name of the table if the line is a mark, and otherwise <see langword="null"/>.</summary>
@@ -57,7 +57,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
 
     /// <summary>Returns a page with regenerated tables, without writing to disk. A page that is up to date is returned unchanged.</summary>
     /// <exception cref="InputException">A table of rules has no mark, so it can't be regenerated.</exception>
-    public SourceFile Current(SourceFile page)
+    public SourceFile Regenerate(SourceFile page)
     {
         string text = page.Text();
         if (suite.Rules.Count > 0 && Table().Replace(text, "").Contains(Header, StringComparison.Ordinal))
@@ -68,7 +68,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
 
     /// <summary>Returns a message for each table with a rule that no page states. Rules of parts that the course dropped are
     /// ignored.</summary>
-    public IEnumerable<string> Missing()
+    public IEnumerable<string> FindUnstatedRules()
     {
         var marks = Marks.ToList();
         var unstated = suite.KeptRules.Where(rule => !marks.Exists(mark => mark.Accepts(rule)));
@@ -80,7 +80,7 @@ internal sealed partial class RuleTables(string folder, Suite suite)
     public IEnumerable<string> Problems()
     {
         var texts = Pages.ToDictionary(Name, TextOf);
-        foreach (string problem in Missing()) yield return problem;
+        foreach (string problem in FindUnstatedRules()) yield return problem;
         foreach (var (page, text) in texts)
         {
             foreach (string problem in MarksIn(text).SelectMany(ProblemsOf)) yield return $"{page}: {problem}";

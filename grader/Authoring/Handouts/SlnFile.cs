@@ -17,10 +17,10 @@ internal static class SlnFile
 
     /// <summary>Creates the solution from the paths of a repository's files, which are relative to its root. Each project must be below
     /// <c>labs/LAB/</c>.</summary>
-    public static SourceFile Of(IReadOnlyList<string> paths)
+    public static SourceFile Create(IReadOnlyList<string> paths)
     {
         string[] projects = [.. paths.Where(path => path.EndsWith(".csproj", StringComparison.Ordinal)).Order(StringComparer.Ordinal)];
-        string[] api = FilesIn(Kit.Api, ".cs");
+        string[] api = FilesIn(BundledFiles.ApiFolder, ".cs");
         string[] lines =
         [
             "Microsoft Visual Studio Solution File, Format Version 12.00",

@@ -12,7 +12,7 @@ internal static class SlnFilter
     /// <summary>Creates the file <c>labs/LAB/LAB.slnf</c>.</summary>
     /// <param name="needed">The names of the folders in <c>labs/</c> that the lab depends on, including its own.</param>
     /// <param name="paths">The paths of the files in the students' repository, relative to its root.</param>
-    public static SourceFile Of(string lab, IEnumerable<string> needed, IEnumerable<string> paths)
+    public static SourceFile Create(string lab, IEnumerable<string> needed, IEnumerable<string> paths)
     {
         // The dependencies must be listed too: Visual Studio doesn't build an unloaded project, even if a loaded project refers to it.
         string[] folders = [.. needed.Select(name => $"labs/{name}/")];

@@ -20,10 +20,10 @@ internal sealed class StudentsCut(IReadOnlyDictionary<string, SuiteCopy> suites,
         var cut = HandoutPages.Cut([.. sources.Where(IsGiven).Select(StudentsVersionOf)], pages);
         var files = StrayFiles.WithoutCutPictures(cut, uncut: sources);
 
-        warnings.UnionWith(HiddenCopies.Refuse(files, [.. sources.Where(IsWithheld)]));
+        warnings.UnionWith(HiddenCopyCheck.Check(files, [.. sources.Where(IsWithheld)]));
         foreach (var file in files) StrayFiles.RefuseSubmissionPath(file);
         warnings.UnionWith(StrayFiles.Warnings(files));
-        warnings.UnionWith(suites.Values.SelectMany(suite => suite.Tables.Missing()));
+        warnings.UnionWith(suites.Values.SelectMany(suite => suite.Tables.FindUnstatedRules()));
         return files;
     }
 
@@ -42,8 +42,8 @@ internal sealed class StudentsCut(IReadOnlyDictionary<string, SuiteCopy> suites,
     private SourceFile StudentsVersionOf(SourceFile file)
     {
         if (file.Path.Split('/') is not [_, var lab, var name] || SuiteOf(file) is not { } suite) return file;
-        if (name == Lab.FileName) return StudentsLabFile.Of(file, suite.Built.Suite, suite.Withheld);
-        var current = Path.GetExtension(name) == ".md" ? suite.Tables.Current(file) : file;
+        if (name == Lab.FileName) return StudentsLabFile.Create(file, suite.Built.Suite, suite.Withheld);
+        var current = Path.GetExtension(name) == ".md" ? suite.Tables.Regenerate(file) : file;
         if (current != file)
             warnings.Add($"{file.Path} differs from the suite's rules. Students get the current rules; to update your own page, run 'labs rules {lab} --write'.");
         return current;

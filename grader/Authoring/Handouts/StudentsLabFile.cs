@@ -23,7 +23,7 @@ internal static class StudentsLabFile
     /// <remarks>A rewritten file loses its comments. That is intended, because they may be about hidden scenarios.</remarks>
     /// <param name="suite">The instructor's suite, which includes the hidden scenarios but not those of dropped parts.</param>
     /// <param name="hidden">The scenarios that students don't get.</param>
-    public static SourceFile Of(SourceFile file, Suite suite, IReadOnlyList<Scenario> hidden)
+    public static SourceFile Create(SourceFile file, Suite suite, IReadOnlyList<Scenario> hidden)
     {
         var root = JsonNode.Parse(file.Text(), documentOptions: LenientParsing)!.AsObject();
         var keptNames = suite.Scenarios.Except(hidden).SelectMany(scenario => scenario.Names).ToHashSet();

@@ -13,7 +13,7 @@ namespace Labs.Grader.Authoring;
 internal sealed class SuiteCopy(LabCatalog catalog, string lab, bool isForStudents)
 {
     /// <summary>The instructor's full suite, including the hidden scenarios. It is not necessarily the build that ships.</summary>
-    public BuiltSuite Built { get; } = catalog.Open(lab);
+    public BuiltSuite Built { get; } = catalog.LoadSuite(lab);
 
     /// <summary>Whether the copy includes the lab's hidden scenarios, if any. Students get them only if the course has released
     /// them.</summary>
@@ -30,7 +30,7 @@ internal sealed class SuiteCopy(LabCatalog catalog, string lab, bool isForStuden
     /// <exception cref="InputException">The suite can't be built without its hidden scenarios.</exception>
     public SuiteFiles Build => field ??= SourcesHash == SuiteInputs.HashOf(catalog.LabsFolder, lab)
         ? Built.Files
-        : new SuiteBuild(catalog, lab, withHidden: false).Find();
+        : new SuiteBuild(catalog, lab, withHidden: false).FindOrBuild();
 
     private string SourcesHash => SuiteInputs.HashOf(catalog.LabsFolder, lab, HasHidden);
 
@@ -39,5 +39,5 @@ internal sealed class SuiteCopy(LabCatalog catalog, string lab, bool isForStuden
     public IEnumerable<SourceFile> Files() => Build.Binaries()
         .Select(path => new SourceFile(Path.GetFileName(path), File.ReadAllBytes(path)))
         .Append(SourceFile.OfText(CourseLayout.SuiteStamp, SourcesHash))
-        .Select(file => file.In($"{CourseLayout.Suites}/{lab}"));
+        .Select(file => file.UnderFolder($"{CourseLayout.Suites}/{lab}"));
 }

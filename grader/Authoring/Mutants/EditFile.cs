@@ -72,14 +72,14 @@ internal sealed class EditFile
     public string[] UnknownKeys(IReadOnlyList<string> known) =>
     [
         .. _keyLines.Where(entry => !known.Contains(entry.Key))
-            .Select(entry => $"{Path}:{entry.Line}: the unknown key '{entry.Key}' is ignored; {Nearest.Hint(entry.Key, known)}"),
+            .Select(entry => $"{Path}:{entry.Line}: the unknown key '{entry.Key}' is ignored; {DidYouMean.Hint(entry.Key, known)}"),
     ];
 
     /// <summary>Applies the edits in order, and returns all files of the changed solution, sorted by path.</summary>
     /// <remarks>Each edit sees the result of the earlier edits. All files come back in UTF-8 with LF line endings.</remarks>
     /// <param name="lab">The lab's name, which is the top folder of all paths.</param>
     /// <exception cref="InputException">An edit does not match the solution.</exception>
-    public IReadOnlyList<SourceFile> Change(IReadOnlyList<SourceFile> solution, string lab)
+    public IReadOnlyList<SourceFile> ApplyTo(IReadOnlyList<SourceFile> solution, string lab)
     {
         var texts = solution.ToDictionary(
             source => source.Path, source => SourceDecoder.TextOf(source).ToString().ReplaceLineEndings("\n"));
@@ -181,7 +181,7 @@ internal sealed class EditFile
         if (found.Length == 1) return found[0];
         var names = solution.Select(source => source.Path[(lab.Length + 1)..]);
         throw new InputException(found.Length == 0
-            ? $"{Path}:{edit.Line}: the reference has no file '{edit.File}'; {Nearest.Hint(edit.File, names, "its folder shows them all")}"
+            ? $"{Path}:{edit.Line}: the reference has no file '{edit.File}'; {DidYouMean.Hint(edit.File, names, "its folder shows them all")}"
             : $"{Path}:{edit.Line}: '{edit.File}' may be {string.Join(" or ", found)}; write more of the path");
     }
 

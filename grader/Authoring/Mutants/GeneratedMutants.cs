@@ -13,7 +13,7 @@ internal static class GeneratedMutants
 {
     /// <summary>Generates all mutants, in the order of files and positions.</summary>
     /// <remarks>Some of the mutants may not compile, and some may still be correct programs.</remarks>
-    public static IReadOnlyList<Mutant> Of(IReadOnlyList<SourceFile> solution)
+    public static IReadOnlyList<Mutant> Generate(IReadOnlyList<SourceFile> solution)
     {
         var nameCounts = new Dictionary<string, int>();
         var mutants = new List<Mutant>();

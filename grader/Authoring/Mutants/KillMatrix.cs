@@ -17,7 +17,7 @@ internal sealed record KillMatrix(IReadOnlyList<Scenario> Scenarios, IReadOnlyLi
     public IReadOnlyList<MutantResult> Survivors => [.. Results.Where(result => !result.IsDead)];
 
     /// <summary>The scenarios that detected no mutant.</summary>
-    public IReadOnlyList<Scenario> Idle => [.. Scenarios.Where(scenario => !Results.Any(result => result.IsKilledBy(scenario)))];
+    public IReadOnlyList<Scenario> IdleScenarios => [.. Scenarios.Where(scenario => !Results.Any(result => result.IsKilledBy(scenario)))];
 
     /// <summary>Estimates the probability that a grading with the usual number of trials takes points from a mutant.</summary>
     /// <remarks>The mutant escapes only if it passes every scenario. The estimate is cautious: it uses the lower 95 % confidence bounds of

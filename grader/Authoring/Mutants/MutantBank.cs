@@ -26,7 +26,7 @@ internal sealed class MutantBank
     private const string VariantExtension = ".variant";
     private const string StubsFolder = "stubs";
 
-    private static readonly string[] FailureKinds = [.. Enum.GetValues<FailureKind>().Select(FailureReport.Word)];
+    private static readonly string[] FailureKinds = [.. Enum.GetValues<FailureKind>().Select(FailureReport.KindName)];
 
     // The known header keys of each kind of file. Other keys cause a warning.
     private static readonly string[] MutantKeys = ["title", "rule", "expect", "breaks", "shows", "share"];
@@ -61,7 +61,7 @@ internal sealed class MutantBank
 
     /// <summary>Reads all mutants of the bank, sorted by name, without those in <c>advice</c>.</summary>
     /// <exception cref="InputException">The bank is empty, or a mutant is malformed or does not match the reference.</exception>
-    public IReadOnlyList<Mutant> All()
+    public IReadOnlyList<Mutant> ReadMutants()
     {
         string[] paths = Files(Folder, Extension);
         return paths.Length > 0
@@ -71,7 +71,7 @@ internal sealed class MutantBank
 
     /// <summary>Reads the mutants of the bank, and those in <c>advice</c>.</summary>
     /// <exception cref="InputException">A mutant is malformed or does not match the reference.</exception>
-    public IReadOnlyList<Mutant> WithAdvice() =>
+    public IReadOnlyList<Mutant> ReadMutantsAndAdvice() =>
         [.. Files(Folder, Extension).Concat(Files(Path.Combine(_solutionFolder, "advice"), Extension)).Select(path => LoadMutant(path))];
 
     /// <summary>Reads all variants, vacuous solutions and stubs.</summary>
@@ -118,7 +118,7 @@ internal sealed class MutantBank
         }
 
         if (File.Exists(nameOrFile)) return LoadMutant(nameOrFile);
-        string hint = Nearest.Hint(
+        string hint = DidYouMean.Hint(
             nameOrFile.Shown, Files(Folder, Extension).Select(path => Path.GetFileNameWithoutExtension(path)), $"the mutants are in {Folder}");
         throw new InputException($"there is no mutant or file '{nameOrFile}'; {hint}");
     }
@@ -146,7 +146,7 @@ internal sealed class MutantBank
         string? baseFolder = name is null ? null : Path.GetFullPath(Path.Combine(Path.GetDirectoryName(path)!, name));
         if (baseFolder is not null && !Directory.Exists(baseFolder))
             throw new InputException($"{path}: there is no folder '{name}' beside this file; correct or remove the line 'base:'");
-        var files = edits.Change(baseFolder is null ? Reference : LoadFolder(baseFolder).Files, _lab.Name);
+        var files = edits.ApplyTo(baseFolder is null ? Reference : LoadFolder(baseFolder).Files, _lab.Name);
         return new Mutant(Path.GetFileNameWithoutExtension(path), edits.Header["title"], "", [], files)
         {
             Warnings = edits.UnknownKeys(knownKeys),
@@ -171,7 +171,7 @@ internal sealed class MutantBank
         var header = file.Header;
         if (file.ListOf("expect").FirstOrDefault(kind => !FailureKinds.Contains(kind)) is { } unknown)
             throw new InputException($"{path}: 'expect' names an unknown kind '{unknown}'; kinds are {string.Join(", ", FailureKinds)}");
-        var files = file.Change(Reference, _lab.Name);
+        var files = file.ApplyTo(Reference, _lab.Name);
         return new Mutant(Path.GetFileNameWithoutExtension(path), header["title"], header["rule"], file.ListOf("expect"), files)
         {
             Warnings = file.UnknownKeys(MutantKeys),
@@ -189,7 +189,7 @@ internal sealed class MutantBank
 internal static class MutantSample
 {
     /// <summary>Picks up to <paramref name="count"/> mutants, and keeps their original order.</summary>
-    public static IReadOnlyList<Mutant> Of(IReadOnlyList<Mutant> mutants, int count, string key)
+    public static IReadOnlyList<Mutant> Pick(IReadOnlyList<Mutant> mutants, int count, string key)
     {
         var picked = mutants.OrderBy(Rank, StringComparer.Ordinal).Take(count).ToHashSet();
         return [.. mutants.Where(picked.Contains)];

@@ -20,12 +20,12 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
     /// <param name="kind">The noun for a mutant in an error message, such as "mutant" or "solution".</param>
     /// <exception cref="InputException">A mutant does not compile, uses forbidden code, or has a header that doesn't fit the
     /// suite.</exception>
-    public CompiledMutant[] All(IReadOnlyList<Mutant> mutants, string kind, CancellationToken cancel) =>
+    public CompiledMutant[] CompileAll(IReadOnlyList<Mutant> mutants, string kind, CancellationToken cancel) =>
         [.. TryCompile(mutants, cancel)
             .Select(outcome => outcome.Compiled ?? throw new InputException($"{kind} {outcome.Name}: {outcome.Error}"))];
 
     /// <summary>Compiles mutants, and silently leaves out those that don't compile, as is normal for generated mutants.</summary>
-    public CompiledMutant[] Some(IReadOnlyList<Mutant> mutants, CancellationToken cancel) =>
+    public CompiledMutant[] CompileValid(IReadOnlyList<Mutant> mutants, CancellationToken cancel) =>
         [.. TryCompile(mutants, cancel).Select(outcome => outcome.Compiled).OfType<CompiledMutant>()];
 
     /// <summary>Compiles a mutant, and loads it into this process.</summary>
@@ -34,7 +34,7 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
 
     /// <summary>Compiles the unchanged reference solution in the same way.</summary>
     /// <exception cref="InputException">The reference does not compile.</exception>
-    public WorkerJob Reference(MutantBank bank) => Compile(new Mutant("the reference", "", "", [], bank.Reference)).Job;
+    public WorkerJob CompileReference(MutantBank bank) => Compile(new Mutant("the reference", "", "", [], bank.Reference)).Job;
 
     private LoadedSubmission Compile(Mutant mutant) =>
         LoadedSubmission.Compile(suite, mutant.Name, mutant.Files, _earlierLabs, checksBans, models);
@@ -70,7 +70,7 @@ internal sealed class MutantCompiler(BuiltSuite suite, LabCatalog catalog, bool 
         if (found is not null || suite.Suite.DroppedParts.Count > 0)
             return found;
 
-        string hint = Nearest.Hint(name, suite.Suite.Scenarios.Select(scenario => scenario.Name));
+        string hint = DidYouMean.Hint(name, suite.Suite.Scenarios.Select(scenario => scenario.Name));
         throw new InputException($"'share:' names no scenario; {hint}");
     }
 }

@@ -37,7 +37,7 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
     /// too.</remarks>
     public IReadOnlyList<TestResult> Killers =>
     [
-        .. Tests.Where(test => test.Verdict == TestVerdict.Failed && !test.IsLeftOut && !ReferenceFailures.ContainsKey(test.Name))
+        .. Tests.Where(test => test.Verdict == TestVerdict.Failed && !test.IsUnwrittenOptional && !ReferenceFailures.ContainsKey(test.Name))
             .OrderByDescending(test => (double)test.Failed / test.Trials),
     ];
 
@@ -49,7 +49,7 @@ internal sealed record MutantResult(Mutant Mutant, IReadOnlyList<TestResult> Tes
     /// <summary>The kinds of the mutant's failures, such as <c>safety</c>, the most frequent first.</summary>
     public IReadOnlyList<string> Kinds =>
     [
-        .. Tests.Where(test => !test.IsLeftOut).SelectMany(test => test.Failures)
+        .. Tests.Where(test => !test.IsUnwrittenOptional).SelectMany(test => test.Failures)
             .CountBy(failure => failure.Kind)
             .OrderByDescending(kind => kind.Value)
             .Select(kind => kind.Key),

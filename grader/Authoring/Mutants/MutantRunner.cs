@@ -33,7 +33,7 @@ internal sealed class MutantRunner(Lab lab, MutantPlan plan, int jobs, WorkerLim
         // This estimate only chooses the kind of worker: a long run gets workers that start more slowly, but run each trial faster. A
         // mutant that runs only until it is killed usually needs few trials.
         int expectedTrials = (plan.StopsAtDeath ? MutantPlan.FirstTrials : plan.TrialsOfAll) * mutants.Count;
-        using var pool = new WorkerPool(jobs, limits, ExpectedWork.IsLong(lab, expectedTrials));
+        using var pool = new WorkerPool(jobs, limits, WorkerWarmUp.PaysOff(lab, expectedTrials));
         var results = new MutantResult[mutants.Count];
         // All mutants get the same seeds, so several may fail the same trial. The cache saves repeating that trial on the reference.
         var referenceRuns = new ConcurrentDictionary<(string Scenario, ulong Seed), TrialResult>();

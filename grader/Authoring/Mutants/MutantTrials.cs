@@ -104,7 +104,7 @@ internal sealed class MutantTrials(MutantPlan plan, CompiledMutant mutant, int s
 
     private MutantResult Combine()
     {
-        var tests = _scenarios.Select(trials => Scoring.Combine(trials.Scenario, trials.Results, mutant.Submission.Replay));
+        var tests = _scenarios.Select(trials => Scoring.Combine(trials.Scenario, trials.Results, mutant.Submission.Commands));
         var exceptions =
             from trials in _scenarios
             from trial in trials.Results

@@ -13,7 +13,7 @@ namespace Labs.Grader.Authoring;
 /// mutant that fails no scenario <i>survives</i>.</para>
 /// <para>In the other mode, the solutions are <i>variants</i> (correct, and must pass everything), <i>vacuous</i> solutions (do next to
 /// nothing, and must pass nothing) and <i>stubs</i> (omit a feature, and must lose the points for that feature).</para>
-/// <para>Only <see cref="Tried"/> and <see cref="Finished"/> may be called from several threads at once.</para>
+/// <para>Only <see cref="AdvanceProgress"/> and <see cref="ReportFinished"/> may be called from several threads at once.</para>
 /// </remarks>
 /// <param name="areVariants">Whether the solutions are variants, vacuous solutions and stubs, instead of mutants.</param>
 /// <param name="isQuiet">Whether to leave out the progress, the matrix and everything that goes through <see cref="PrintDetail"/>.</param>
@@ -42,7 +42,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         console.Print($"{count:N0} generated mutants are skipped because they are {list.Judgment}; see {list.FileName} for the reasons.");
 
     /// <summary>Advances the progress bar by one trial.</summary>
-    public void Tried()
+    public void AdvanceProgress()
     {
         lock (_lock) _progress?.Increment(1);
     }
@@ -50,7 +50,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     /// <summary>Reports a finished mutant: as the progress bar's label if there is a bar, and otherwise as a line with the
     /// outcome.</summary>
     /// <remarks>Mutants finish in any order, but are reported in the order of their indexes.</remarks>
-    public void Finished(int index, MutantResult result)
+    public void ReportFinished(int index, MutantResult result)
     {
         lock (_lock)
         {
@@ -66,7 +66,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
 
     /// <summary>Runs the action while showing a progress bar.</summary>
     /// <param name="trials">The number of trials that fill the bar.</param>
-    public void Watch(int trials, Action run) => console.Watch(isQuiet, "Starting workers", trials, bar =>
+    public void RunWithProgress(int trials, Action run) => console.RunWithProgress(isQuiet, "Starting workers", trials, bar =>
     {
         _progress = bar;
         run();
@@ -100,8 +100,8 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     /// <summary>Prints the scenarios that killed no mutant, unless only one mutant ran.</summary>
     public void PrintIdle(KillMatrix matrix)
     {
-        if (matrix.Results.Count > 1 && matrix.Idle.Count > 0)
-            PrintDetail($"kill no mutant: {string.Join(", ", matrix.Idle.Select(scenario => scenario.Name))}");
+        if (matrix.Results.Count > 1 && matrix.IdleScenarios.Count > 0)
+            PrintDetail($"kill no mutant: {string.Join(", ", matrix.IdleScenarios.Select(scenario => scenario.Name))}");
     }
 
     /// <summary>Prints the surviving mutants and other findings, and then the summary line.</summary>

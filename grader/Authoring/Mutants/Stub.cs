@@ -39,11 +39,11 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
     {
         string[] parts = [.. suite.Lab.Parts.Select(part => part.Name)];
         if (!parts.Contains(Part, StringComparer.Ordinal))
-            throw new InputException($"{File}: {suite.Lab.Name} has no part '{Part}'; {Nearest.Hint(Part, parts)}");
+            throw new InputException($"{File}: {suite.Lab.Name} has no part '{Part}'; {DidYouMean.Hint(Part, parts)}");
 
         string[] rules = [.. suite.Rules.Select(rule => rule.Id)];
         if (Breaks.Except(rules).FirstOrDefault() is { } unknown)
-            throw new InputException($"{File}: {suite.Lab.Name} has no rule '{unknown}'; {Nearest.Hint(unknown, rules, "the README lists them")}");
+            throw new InputException($"{File}: {suite.Lab.Name} has no rule '{unknown}'; {DidYouMean.Hint(unknown, rules, "the README lists them")}");
 
         Scenario[] ofPart = [.. suite.Scenarios.Where(scenario => scenario.Part == Part)];
         var mustLose = Fails.Count > 0 ? Matching(Fails, ofPart) : AllButExempted(ofPart);
@@ -80,7 +80,7 @@ internal sealed record Stub(string File, string Part, IReadOnlyList<string> Fail
             Scenario[] matches = [.. ofPart.Where(scenario => FileSystemName.MatchesSimpleExpression(pattern, scenario.Name))];
             if (matches.Length == 0)
             {
-                string hint = Nearest.Hint(pattern, ofPart.Select(scenario => scenario.Name));
+                string hint = DidYouMean.Hint(pattern, ofPart.Select(scenario => scenario.Name));
                 throw new InputException($"{File}: no scenario of part {Part} matches '{pattern}'; {hint}");
             }
 

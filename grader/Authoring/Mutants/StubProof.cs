@@ -23,7 +23,7 @@ internal abstract record StubProof
 
     // The kinds of failure that a lab's rules report, as opposed to an exception or a hang. Results store the kind as a word.
     private static readonly string[] RuleFailureKinds =
-        [.. new[] { FailureKind.Safety, FailureKind.Liveness, FailureKind.Budget }.Select(FailureReport.Word)];
+        [.. new[] { FailureKind.Safety, FailureKind.Liveness, FailureKind.Budget }.Select(FailureReport.KindName)];
 
     /// <summary>Looks for the evidence in the results of the scenarios that were run.</summary>
     public static StubProof Of(StubDemands stub, IReadOnlyList<TestResult> tests)

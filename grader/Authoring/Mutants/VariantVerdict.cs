@@ -11,7 +11,7 @@ namespace Labs.Grader.Authoring;
 /// </remarks>
 /// <param name="Unearned">The scenarios that the solution must lose, but passed.</param>
 /// <param name="Unfair">The scenarios that the solution must pass, but in which some trial didn't pass. An optional scenario whose code the
-/// solution doesn't implement (<see cref="TestResult.IsLeftOut"/>) is exempt.</param>
+/// solution doesn't implement (<see cref="TestResult.IsUnwrittenOptional"/>) is exempt.</param>
 /// <param name="Proof">Whether a stub works apart from the feature that it omits; null for other solutions.</param>
 internal sealed record VariantVerdict(IReadOnlyList<TestResult> Unearned, IReadOnlyList<TestResult> Unfair, StubProof? Proof = null)
 {
@@ -23,7 +23,7 @@ internal sealed record VariantVerdict(IReadOnlyList<TestResult> Unearned, IReadO
     public static VariantVerdict Of(MutantResult result)
     {
         var passed = result.Tests.Where(test => test.Verdict == TestVerdict.Passed);
-        var notAlwaysPassed = result.Tests.Where(test => test.Passed < test.Trials && !test.IsLeftOut);
+        var notAlwaysPassed = result.Tests.Where(test => test.Passed < test.Trials && !test.IsUnwrittenOptional);
         if (result.Mutant.IsVacuous) return new(Unearned: [.. passed], Unfair: []);
         // Only a stub has demands, so a solution without them is a variant.
         if (result.Demands is not { } stub) return new(Unearned: [], Unfair: [.. notAlwaysPassed]);

@@ -8,7 +8,7 @@ namespace Labs.Grader.Authoring;
 /// contains.</summary>
 /// <remarks>A clone of Labs builds the framework from source. The students' repository, and a course created by <c>labs new</c>, use the
 /// packages instead. Both get their setup from here, such as launcher scripts, build settings, and the feed and version of the packages.
-/// The fixed files come from <see cref="Kit"/>.</remarks>
+/// The fixed files come from <see cref="BundledFiles"/>.</remarks>
 internal static class CourseSetup
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
@@ -24,11 +24,11 @@ internal static class CourseSetup
         bool usesPackages = CourseLayout.VersionIn(course) is not null;
         return
         [
-            .. Kit.RootFiles().Select(PreferCourseCopy),
-            .. Kit.Files.ContentOf(Kit.Course)
+            .. BundledFiles.RootFiles().Select(PreferCourseCopy),
+            .. BundledFiles.Files.ReadFolder(BundledFiles.CourseFolder)
                 .Select(file =>
                     usesPackages && file.Path.StartsWith("Directory.Build.", StringComparison.Ordinal) ? PreferCourseCopy(file) : file),
-            .. Kit.Documents(),
+            .. BundledFiles.Documents(),
             .. feed.Files,
             feed.Configuration(),
             GlobalJson(feed.Version),
@@ -41,8 +41,8 @@ internal static class CourseSetup
     // Adds the version of Labs.Sdk to the global.json of Labs. MSBuild looks there for the version of an SDK that a project imports.
     private static SourceFile GlobalJson(string version)
     {
-        var settings = JsonNode.Parse(Kit.Files.Read(Kit.GlobalJson).Content)!;
+        var settings = JsonNode.Parse(BundledFiles.Files.Read(BundledFiles.GlobalJson).Content)!;
         settings["msbuild-sdks"] = new JsonObject { [PackageSet.SdkId] = version };
-        return SourceFile.OfText(Kit.GlobalJson, settings.ToJsonString(Indented));
+        return SourceFile.OfText(BundledFiles.GlobalJson, settings.ToJsonString(Indented));
     }
 }

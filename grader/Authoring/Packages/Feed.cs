@@ -36,7 +36,7 @@ internal sealed record Feed(string Source, string Version, IEnumerable<SourceFil
         var files = packages.Files.SelectMany(file => file.Path.StartsWith($"{PackageSet.ToolId}.", StringComparison.Ordinal)
             ? SplitIntoPieces(file)
             : [file with { Path = file.Path.Replace(packages.Version, "0", StringComparison.Ordinal) }]);
-        return new Feed(CourseLayout.Packages, packages.Version, [.. files.Select(file => file.In(CourseLayout.Packages))]);
+        return new Feed(CourseLayout.Packages, packages.Version, [.. files.Select(file => file.UnderFolder(CourseLayout.Packages))]);
     }
 
     /// <summary>Creates a reference to an external feed.</summary>
@@ -44,7 +44,7 @@ internal sealed record Feed(string Source, string Version, IEnumerable<SourceFil
     /// <param name="packages">The packages that the instructor will publish there; null if the feed should already contain the current
     /// release. That is checked only for a folder.</param>
     /// <exception cref="InputException">The URL is not HTTP or HTTPS, or contains credentials; or the folder lacks a package.</exception>
-    public static Feed Named(UserPath source, PackageSet? packages)
+    public static Feed External(UserPath source, PackageSet? packages)
     {
         string version = packages?.Version ?? Release.Current;
         if (Uri.TryCreate(source.Shown, UriKind.Absolute, out var address) && !address.IsFile)

@@ -34,8 +34,8 @@ internal sealed record Package(string Id, string Description, IReadOnlyList<Sour
         List<SourceFile> files =
         [
             .. Files,
-            Kit.Files.Read(Kit.Readme) with { Path = Readme },
-            Kit.Files.Read(Kit.License) with { Path = License },
+            BundledFiles.Files.Read(BundledFiles.Readme) with { Path = Readme },
+            BundledFiles.Files.Read(BundledFiles.License) with { Path = License },
             SourceFile.OfText($"{Id}.nuspec", Manifest(version).ToString()),
         ];
         files.Sort((one, other) => string.CompareOrdinal(one.Path, other.Path));
@@ -43,10 +43,10 @@ internal sealed record Package(string Id, string Description, IReadOnlyList<Sour
     }
 
     /// <summary>Creates the package's file. The same content always gives the same bytes.</summary>
-    public SourceFile Write(string version)
+    public SourceFile ToFile(string version)
     {
         using var archive = new MemoryStream();
-        HandoutFolder.WriteArchive(archive, Entries(version), TimestampOf(version));
+        FileSetWriter.WriteArchive(archive, Entries(version), TimestampOf(version));
         return new SourceFile($"{Id}.{version}.nupkg", archive.ToArray());
     }
 
@@ -54,7 +54,7 @@ internal sealed record Package(string Id, string Description, IReadOnlyList<Sour
     // size and date are unchanged, so with a fixed date an old DLL could survive an upgrade. To stay reproducible, derive the date from 28
     // bits of the version's hash. Zip stores only even seconds, hence the factor 2; the dates then span about 17 years.
     private static DateTimeOffset TimestampOf(string version) =>
-        HandoutFolder.Date.AddSeconds(2 * (BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(version))) >> 4));
+        FileSetWriter.Date.AddSeconds(2 * (BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(version))) >> 4));
 
     private XElement Manifest(string version) => Element("package", Element(
         "metadata",

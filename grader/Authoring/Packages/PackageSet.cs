@@ -9,7 +9,7 @@ namespace Labs.Grader.Authoring;
 /// <remarks>
 /// <para>The packages let instructors and students work without the sources of Labs. There is one for each library of the framework,
 /// <c>Labs.Sdk</c> with the build settings and analyzers, and <c>Labs.Tool</c> with the grader itself. The binaries come from
-/// <see cref="ProgramFiles"/>, and the other files from <see cref="Kit"/>.</para>
+/// <see cref="GraderBinaries"/>, and the other files from <see cref="BundledFiles"/>.</para>
 /// <para>The grader writes the packages itself, even for <c>dotnet pack</c>, because the installed tool must be able to put them into a
 /// <i>handout</i> (the students' repository), with the same bytes each time.</para>
 /// <para>The tool in a handout contains no lab. So a changed lab needs no new tool, and a handout with some labs reveals nothing about the
@@ -43,7 +43,7 @@ internal sealed class PackageSet
         ("Labs.Wire", "Serializes the messages and the saved state of servers."),
     ];
 
-    private readonly ProgramFiles _program = new();
+    private readonly GraderBinaries _program = new();
     private readonly IReadOnlyList<SourceFile> _bundledLabs;
 
     private PackageSet(IReadOnlyList<SourceFile> course, string? version)
@@ -59,7 +59,7 @@ internal sealed class PackageSet
     public string Version { get; }
 
     /// <summary>The <c>.nupkg</c> files, each named <c>ID.VERSION.nupkg</c>.</summary>
-    public IReadOnlyList<SourceFile> Files => field ??= [.. Packages(Version).Select(package => package.Write(Version))];
+    public IReadOnlyList<SourceFile> Files => field ??= [.. Packages(Version).Select(package => package.ToFile(Version))];
 
     /// <summary>Creates the packages to publish, whose version is the plain release number.</summary>
     /// <param name="course">The files of the labs to bundle with the tool, which it uses when it runs outside any repository.</param>
@@ -72,11 +72,11 @@ internal sealed class PackageSet
     /// <summary>Creates <c>Labs.Tool</c>, in the layout that <c>dotnet tool install</c> expects.</summary>
     public Package Tool()
     {
-        var files = _program.All()
+        var files = _program.ReadAll()
             .Append(SourceFile.OfText("DotnetToolSettings.xml", ToolSettings))
-            .Concat(Kit.All().Concat(_bundledLabs).Select(file => file.In(Installation.KitName)))
-            .Select(file => file.In($"tools/{Package.Framework}/any"));
-        var notices = Kit.Files.Read(Kit.Notices) with { Path = Path.GetFileName(Kit.Notices) };
+            .Concat(BundledFiles.ReadAll().Concat(_bundledLabs).Select(file => file.UnderFolder(Installation.KitName)))
+            .Select(file => file.UnderFolder($"tools/{Package.Framework}/any"));
+        var notices = BundledFiles.Files.Read(BundledFiles.Notices) with { Path = Path.GetFileName(BundledFiles.Notices) };
         return new Package(ToolId, "The labs command: hands out, grades and runs labs in distributed systems.", [.. files, notices])
         {
             Type = "DotnetTool",
@@ -97,7 +97,7 @@ internal sealed class PackageSet
         [.. Libraries.Select(library => Library(library.Id, library.Description)), Sdk(version), Tool()];
 
     private Package Library(string id, string description) =>
-        new(id, description, [.. _program.Of(id).Select(file => file.In($"lib/{Package.Framework}"))])
+        new(id, description, [.. _program.ReadAssembly(id).Select(file => file.UnderFolder($"lib/{Package.Framework}"))])
         {
             Dependencies = [.. _program.DependenciesOf(id)],
         };
@@ -113,10 +113,11 @@ internal sealed class PackageSet
               </PropertyGroup>
             </Project>
             """);
-        var sdkFolder = Kit.Files.ContentOf(Kit.Sdk).Concat(_program.Analyzers()).Append(properties)
-            .Select(file => file.In("Sdk"));
+        var sdkFolder = BundledFiles.Files.ReadFolder(BundledFiles.SdkFolder).Concat(_program.Analyzers()).Append(properties)
+            .Select(file => file.UnderFolder("Sdk"));
         return new Package(
-            SdkId, "Builds labs, with compile errors for code that would leave the simulation.", [.. sdkFolder, .. Kit.BuildFiles()])
+            SdkId, "Builds labs, with compile errors for code that would leave the simulation.",
+            [.. sdkFolder, .. BundledFiles.BuildFiles()])
         {
             Type = "MSBuildSdk",
         };

@@ -15,15 +15,15 @@ namespace Labs.Grader.Authoring;
 internal static partial class LooseChecks
 {
     /// <summary>Returns a message, with file and line, for each check without a rule in the suite's sources.</summary>
-    public static IEnumerable<string> In(BuiltSuite suite) => Find(
+    public static IEnumerable<string> FindIn(BuiltSuite suite) => Find(
         suite, suite.Sources, Check(), "checks without a rule; use a rule of the class Rules, which the README states");
 
     /// <summary>Does the same for the hidden scenarios only, and also reports any rule that is created there instead of in
     /// <c>Rules</c>.</summary>
-    public static IEnumerable<string> InHidden(BuiltSuite suite)
+    public static IEnumerable<string> FindInHidden(BuiltSuite suite)
     {
         SourceFile[] hidden = [.. suite.Sources.Where(file => SuiteInputs.IsHidden(file.Path))];
-        return In(suite with { Sources = hidden }).Concat(Find(
+        return FindIn(suite with { Sources = hidden }).Concat(Find(
             suite, hidden, NewRule(), "creates a rule among the hidden scenarios; move it to the class Rules, so that the README states it"));
     }
 

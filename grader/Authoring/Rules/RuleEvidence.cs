@@ -17,7 +17,7 @@ internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? 
     private const int ScenariosNamedMax = 4;
 
     // This includes the mutants that break only an advisory rule, which gives a warning and costs no points.
-    private readonly IReadOnlyList<Mutant> _mutants = MutantBank.Open(catalog, suite.Suite.Lab).WithAdvice();
+    private readonly IReadOnlyList<Mutant> _mutants = MutantBank.Open(catalog, suite.Suite.Lab).ReadMutantsAndAdvice();
 
     /// <summary>The warnings about the headers of the mutants' files.</summary>
     public IEnumerable<string> Warnings => _mutants.SelectMany(mutant => mutant.Warnings);
@@ -36,7 +36,7 @@ internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? 
         foreach (var mutant in _mutants)
         {
             foreach (string id in mutant.Breaks.Except(ids))
-                yield return $"the mutant {mutant.Name} breaks '{id}', but there is no such rule; {Nearest.Hint(id, ids, "the README lists them")}";
+                yield return $"the mutant {mutant.Name} breaks '{id}', but there is no such rule; {DidYouMean.Hint(id, ids, "the README lists them")}";
         }
     }
 
@@ -92,7 +92,7 @@ internal sealed class RuleEvidence(LabCatalog catalog, BuiltSuite suite, ulong? 
                 // An advisory rule doesn't fail the run, so its violation is in Advice.
                 if ((run.Failure?.Violation ?? run.Advice) is not { } broken) continue;
                 if (broken.Rule == rule.Id) return (true, $"  {rule.Id}: {mutant.Name} breaks it in trial {trial + 1} of {scenario.Name}");
-                brokenInstead.Add(broken.Rule ?? $"{FailureReport.Word(run.Failure!.Kind)} without a rule");
+                brokenInstead.Add(broken.Rule ?? $"{FailureReport.KindName(run.Failure!.Kind)} without a rule");
             }
         }
 

@@ -29,7 +29,7 @@ internal sealed class UnstatedTimeLimits
     private UnstatedTimeLimits(BuiltSuite suite) => (_suite, _compilation) = (suite, SuiteCompilation.Parse(suite));
 
     /// <summary>Returns a message, with file and line, for each such limit in the suite's hidden scenarios.</summary>
-    public static IEnumerable<string> InHidden(BuiltSuite suite) =>
+    public static IEnumerable<string> FindInHidden(BuiltSuite suite) =>
         suite.Sources.Any(file => SuiteInputs.IsHidden(file.Path)) ? new UnstatedTimeLimits(suite).Find() : [];
 
     private IEnumerable<string> Find() =>

@@ -12,7 +12,7 @@ internal static class UnusedProperties
     /// <summary>Returns a message for each property that applies in no trial of the suite's searches (its randomized scenarios).</summary>
     /// <remarks>If the solution fails a trial before all properties have applied, the only message says so.</remarks>
     /// <param name="load">Loads a correct solution. It is called only if the suite has properties.</param>
-    public static List<string> In(Suite suite, Func<Subject> load, CancellationToken cancel)
+    public static List<string> FindIn(Suite suite, Func<Subject> load, CancellationToken cancel)
     {
         List<string> unused = [.. suite.KeptRules.Where(rule => rule.IsProperty).Select(rule => rule.Id)];
         if (unused.Count == 0) return [];

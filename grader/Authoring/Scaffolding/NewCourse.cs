@@ -27,7 +27,7 @@ internal static class NewCourse
             throw new InputException($"a course can't be created here, because it would change the build of {project}; {Fix}");
 
         SourceFile[] files =
-            [.. CourseSetup.Files(Feed.InRepository(PackageSet.ForRepository()), folder), .. Kit.AuthorsGuides()];
+            [.. CourseSetup.Files(Feed.InRepository(PackageSet.ForRepository()), folder), .. BundledFiles.AuthorsGuides()];
         var existing = new FileTree(folder);
         var conflict = files.FirstOrDefault(file =>
             existing.Has(file.Path) && !existing.Read(file.Path).Content.SequenceEqual(file.Content));
@@ -36,6 +36,6 @@ internal static class NewCourse
         OutputFile.CreateFolder(Path.Combine(folder, Solutions));
         // Labs recognizes a repository by its .sln file. Write that last, so that an interrupted setup isn't mistaken for a course.
         // "isAlone: false" allows unrelated files in the folder.
-        HandoutFolder.Write(folder, [.. files, SlnFile.Of([])], isAlone: false);
+        FileSetWriter.Write(folder, [.. files, SlnFile.Create([])], isAlone: false);
     }
 }

@@ -9,9 +9,9 @@ namespace Labs.Grader.Authoring;
 /// <remarks>
 /// <para>The lab has two halves. <c>labs/NAME</c> is what students get: the README, interfaces, starter code and tests. The reference
 /// solution and its mutants go into the instructor's folder of solutions.</para>
-/// <para>The templates are under <see cref="Kit.Scaffolding"/>. Each half combines the files for the chosen kind of lab (such as
-/// <c>service/lab</c>) with project files that all kinds share (<c>lab</c>). Placeholders such as <c>$name$</c> are replaced in both paths
-/// and contents.</para>
+/// <para>The templates are under <see cref="BundledFiles.TemplatesFolder"/>. Each half combines the files for the chosen kind of lab (such
+/// as <c>service/lab</c>) with project files that all kinds share (<c>lab</c>). Placeholders such as <c>$name$</c> are replaced in both
+/// paths and contents.</para>
 /// </remarks>
 internal sealed partial class Scaffold(LabCatalog catalog)
 {
@@ -41,7 +41,7 @@ internal sealed partial class Scaffold(LabCatalog catalog)
         // Prepare the new README first, so that a README that can't be edited is refused before any file is written.
         string readme = Path.Combine(catalog.LabsFolder, "README.md");
         byte[]? newReadme = WithLabListed(EditedText.Read(readme), name);
-        return InputException.OnFileError<IReadOnlyList<string>>("the lab can't be written", () =>
+        return InputException.WrapFileErrors<IReadOnlyList<string>>("the lab can't be written", () =>
         {
             List<string> studentFiles = [.. WriteTemplates($"{kind}/lab", lab, name), .. WriteTemplates("lab", lab, name)];
             List<string> instructorFiles =
@@ -61,7 +61,7 @@ internal sealed partial class Scaffold(LabCatalog catalog)
     // nothing until it is enumerated.
     private IEnumerable<string> WriteTemplates(string template, string target, LabName name)
     {
-        var files = Kit.Files.ContentOf($"{Kit.Scaffolding}/{template}");
+        var files = BundledFiles.Files.ReadFolder($"{BundledFiles.TemplatesFolder}/{template}");
         foreach (var file in files.Where(file => file.Path.EndsWith(Extension, StringComparison.Ordinal)))
         {
             string path = Path.Combine(target, name.FillIn(file.Path[..^Extension.Length]).Replace('/', Path.DirectorySeparatorChar));

@@ -30,8 +30,8 @@ internal sealed class PhantomSearch(LabCatalog catalog, BuiltSuite suite, int at
     /// <returns>Whether no phantom was found.</returns>
     public bool Run(int every, TrialThreads threads)
     {
-        Mutant[] mutants = [.. _bank.All().Where((_, index) => index % every == 0)];
-        var reference = Subject.Load(_compiler.Reference(_bank).Images);
+        Mutant[] mutants = [.. _bank.ReadMutants().Where((_, index) => index % every == 0)];
+        var reference = Subject.Load(_compiler.CompileReference(_bank).Images);
         try
         {
             threads.Run("Mutants", mutants.Length, index => Check(index, mutants[index].Name, _compiler.Load(mutants[index]), reference));

@@ -73,7 +73,7 @@ internal sealed record Soak(Subject Subject, Func<Scenario, int> TrialsOf, ulong
     // to give the same run after it has been saved as text and parsed again. Checks that, and prints the result.
     private bool CanSavePlans(TextWriter output, Scenario search, SoakTally tally)
     {
-        var check = new PlanCheck(search, Subject);
+        var check = new PlanRoundTripCheck(search, Subject);
         int plans = Math.Min(TrialsOf(search), PlansMax);
         var seeds = Enumerable.Range(0, plans).Select(i => Seeds.Derive(Seed, search.SeedName, i)).ToList();
         // The first few plans seldom contain a rare step. If any trial of the soak had a step that can't be parsed, check its plan too.

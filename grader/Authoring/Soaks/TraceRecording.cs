@@ -56,7 +56,7 @@ internal sealed class TraceRecording(Suite suite, Func<Subject> load, TrialThrea
             throw new InputException($"{location}: expected a scenario, a seed, a verdict and a hash; write the file with labs record");
         var scenario = suite.Find(name) ?? throw new InputException(
             $"{location}: {suite.Lab.Name} has no scenario '{PlainText.Line(name, most: 100)}'; name the lab that was recorded, or remove the scenario's lines");
-        return (name, scenario, InputException.OnFormatError($"{location}: ", () => Seeds.Parse(seed)));
+        return (name, scenario, InputException.WrapFormatErrors($"{location}: ", () => Seeds.Parse(seed)));
     }
 
     // Runs the trials in parallel, and returns their lines in the given order. Name is separate from Scenario because a renamed scenario is

@@ -18,7 +18,7 @@ internal sealed class TrialThreads(int jobs, CommandContext context)
     /// calls.</summary>
     /// <exception cref="OperationCanceledException">The work was canceled. Some calls may still be running.</exception>
     public void Run(string title, int count, Action<int> step) =>
-        Screen.Open(context).Watch(isQuiet: false, Spectre.Console.Markup.Escape(title), count, bar =>
+        Screen.Open(context).RunWithProgress(isQuiet: false, Spectre.Console.Markup.Escape(title), count, bar =>
         {
             int done = 0;
             var allSteps = Task.Run(() => Threads.ForEach(Enumerable.Range(0, count), jobs, Work, context.Cancel), context.Cancel);

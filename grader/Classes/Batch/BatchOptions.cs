@@ -36,13 +36,13 @@ internal record BatchOptions : GradeSettings
 
     /// <summary>The submissions named with <c>--only</c>, which are graded even if they already have results; null to grade all that need
     /// it.</summary>
-    public IReadOnlyList<ClassSubmission>? Only { get; init; }
+    public IReadOnlyList<ClassSubmission>? NamedSubmissions { get; init; }
 
     /// <summary>The submissions that this run is responsible for, including those whose stored results it will keep.</summary>
-    public IReadOnlyList<ClassSubmission> Share => Only ?? Shard?.Of(Submissions) ?? Submissions;
+    public IReadOnlyList<ClassSubmission> AssignedSubmissions => NamedSubmissions ?? Shard?.Of(Submissions) ?? Submissions;
 
     /// <summary>Whether students can run the same seeds at home, because the default seeds are used.</summary>
-    public bool HasOpenSeeds => Secret is null && BaseSeed == Seeds.OfLab(Suite.Suite.Lab.Name);
+    public bool HasPublicSeeds => Secret is null && BaseSeed == Seeds.OfLab(Suite.Suite.Lab.Name);
 
     /// <summary>The points of the hidden scenarios that can't be graded, because this is a student's copy of the course, which lacks them.
     /// It is 0 in the instructor's copy.</summary>

@@ -33,22 +33,22 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     /// <param name="checklist">The students whose scores will be unusual, for example because of a late penalty.</param>
     public void PrintDryRun(ImportReport import, bool hasFolder, Checklist checklist)
     {
-        foreach (string line in import.Facts.Append("").Concat(import.Table.Lines()).Concat(import.Warnings())) Print(line);
-        foreach (string line in checklist.Lines()) Print(line);
-        foreach (string line in import.QuestionLines(hasFolder ? folder : null)) Write(line);
-        foreach (string line in OpenQuestion.Shortcut(import.Questions)) Write(line);
+        foreach (string line in import.Facts.Append("").Concat(import.Table.Lines()).Concat(import.Warnings())) PrintUnlessQuiet(line);
+        foreach (string line in checklist.Lines()) PrintUnlessQuiet(line);
+        foreach (string line in import.QuestionLines(hasFolder ? folder : null)) PrintAlways(line);
+        foreach (string line in OpenQuestion.SuggestAttemptsBest(import.Questions)) PrintAlways(line);
         string table = hasFolder ? $" {Path.Combine(folder, MatchingTable.FileName)} has the whole table." : "";
-        Write($"{request.Suite.Suite.Lab.Name}: {Count(request.Submissions.Count, "submission")} to grade; no trial was run.{table}");
+        PrintAlways($"{request.Suite.Suite.Lab.Name}: {Count(request.Submissions.Count, "submission")} to grade; no trial was run.{table}");
     }
 
     /// <summary>Prints the work ahead, with an estimate of the time if it will take long.</summary>
     /// <param name="pending">The names of the submissions that need trials.</param>
-    public void Begin(IReadOnlySet<string> pending)
+    public void PrintWorkAhead(IReadOnlySet<string> pending)
     {
         _pending = pending;
-        _timeLeft = new TimeLeft(request.Share.Count, kept: request.Share.Count - pending.Count);
-        Print(
-            $"Grading {Count(request.Share.Count, "submission")} for {request.Suite.Suite.Lab.Name}: "
+        _timeLeft = new TimeLeft(request.AssignedSubmissions.Count, kept: request.AssignedSubmissions.Count - pending.Count);
+        PrintUnlessQuiet(
+            $"Grading {Count(request.AssignedSubmissions.Count, "submission")} for {request.Suite.Suite.Lab.Name}: "
             + $"{Count(request.Scenarios.Count, "scenario")}, "
             + $"{(request.Secret is null ? "base seed" : "secret seed set")} {Seeds.Format(request.BaseSeed)}, "
             + $"{Count(request.Jobs, "submission")} at a time.");
@@ -59,9 +59,9 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
         // If the lab doesn't state what a trial costs, assume a tenth of the time allowed for an average trial.
         var trialTime = request.Suite.Suite.Lab.TrialCost ?? TimeLimits.TrialMean / 10;
         var time = ((trials * trialTime) + (pending.Count * StartupCost)) / Math.Min(request.Jobs, Environment.ProcessorCount);
-        string which = pending.Count == request.Share.Count ? "all submissions" : "all submissions that still need trials";
+        string which = pending.Count == request.AssignedSubmissions.Count ? "all submissions" : "all submissions that still need trials";
         if (time >= TimeSpan.FromMinutes(2))
-            Print($"If {which} were correct, their {trials:N0} trials would take about {TimeLeft.InWords(time)}; submissions that hang take longer.");
+            PrintUnlessQuiet($"If {which} were correct, their {trials:N0} trials would take about {TimeLeft.InWords(time)}; submissions that hang take longer.");
     }
 
     /// <summary>Runs the preview, a quick first pass with few trials, while showing its progress. Then says where its results
@@ -70,13 +70,13 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     /// <param name="run">Does the work, and calls the given action for each finished submission.</param>
     public void WatchPreview(int trials, Action<Action<ClassSubmission>> run)
     {
-        Print($"First each submission gets {Count(trials, "trial")} of each scenario, for preliminary results.");
-        console.Watch(isQuiet, "Preliminary results", request.Share.Count, bar => run(_ => bar?.Increment(1)));
-        Print($"{Path.Combine(folder, "index.html")} has preliminary results after {TimeLeft.InWords(_watch.Elapsed)}; the full grade continues from there.");
+        PrintUnlessQuiet($"First each submission gets {Count(trials, "trial")} of each scenario, for preliminary results.");
+        console.RunWithProgress(isQuiet, "Preliminary results", request.AssignedSubmissions.Count, bar => run(_ => bar?.Increment(1)));
+        PrintUnlessQuiet($"{Path.Combine(folder, "index.html")} has preliminary results after {TimeLeft.InWords(_watch.Elapsed)}; the full grade continues from there.");
     }
 
-    /// <summary>Runs the full grading while showing its progress, which <see cref="Finished"/> advances.</summary>
-    public void Watch(Action run) => console.Watch(isQuiet, "Starting", request.Share.Count, bar =>
+    /// <summary>Runs the full grading while showing its progress, which <see cref="ReportFinished"/> advances.</summary>
+    public void Watch(Action run) => console.RunWithProgress(isQuiet, "Starting", request.AssignedSubmissions.Count, bar =>
     {
         _progressBar = bar;
         run();
@@ -84,19 +84,19 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
 
     /// <summary>Reports that a submission is finished, by advancing the bar or by printing its score. Any thread may call this.</summary>
     /// <param name="existed">Whether the result of an earlier run was kept.</param>
-    public void Finished(GradedSubmission graded, bool existed)
+    public void ReportFinished(GradedSubmission graded, bool existed)
     {
         var (submission, result) = graded;
         lock (_lock)
         {
             if (_progressBar is null)
             {
-                Print($"{++_finishedCount}/{request.Share.Count} {submission.Name}: {Outcome(graded)}");
+                PrintUnlessQuiet($"{++_finishedCount}/{request.AssignedSubmissions.Count} {submission.Name}: {Outcome(graded)}");
                 // A kept result takes no time, and nor does a refusal (a submission that can't be run, as after a compile error). So these
                 // say nothing about how long the other submissions will take.
                 bool isQuick = existed || result is { Refusal: not null };
-                string? left = _pending.Contains(submission.Name) ? _timeLeft?.Finished(isQuick) : null;
-                if (left is not null) Print(left);
+                string? left = _pending.Contains(submission.Name) ? _timeLeft?.RecordFinished(isQuick) : null;
+                if (left is not null) PrintUnlessQuiet(left);
                 return;
             }
 
@@ -109,45 +109,46 @@ internal sealed class BatchReport(IAnsiConsole console, BatchRequest request, st
     public void PrintSummary(IReadOnlyList<GradedSubmission> rows)
     {
         int withFullPoints = rows.Count(row =>
-            row.Result is { } result && row.Question is null && (row.FinalScore ?? row.Lateness.ScoreOf(result.Score)) >= result.MaxScore);
+            row.Result is { } result && row.Question is null
+                && (row.FinalScore ?? row.Lateness.ScoreAfterPenalty(result.Score)) >= result.MaxScore);
         int refused = rows.Count(row => row.Result?.Refusal is not null);
-        int failed = rows.Count(row => row.Absence == GradeState.Failed);
-        int notGraded = rows.Count(row => row.Absence == GradeState.NotGraded);
+        int failed = rows.Count(row => row.NoResultReason == GradeState.Failed);
+        int notGraded = rows.Count(row => row.NoResultReason == GradeState.NotGraded);
         string aboutFailures = failed == 0 ? "" : $"; the grader failed on {failed:N0}";
-        if (notGraded > 0) Write($"{Count(notGraded, "submission")} {(notGraded == 1 ? "has" : "have")} no result yet; --resume without --only grades them.");
-        Write(
+        if (notGraded > 0) PrintAlways($"{Count(notGraded, "submission")} {(notGraded == 1 ? "has" : "have")} no result yet; --resume without --only grades them.");
+        PrintAlways(
             $"{request.Suite.Suite.Lab.Name}: {Count(rows.Count, "submission")}, {withFullPoints:N0} with all points, {refused:N0} not run{aboutFailures}; "
             + $"in {_watch.Elapsed.TotalSeconds:0.0} s.");
         var questions = request.Rules.Questions(rows);
         if (questions.Count > 0)
-            Write($"{Count(questions.Count, "unresolved case")}: see the top of {Path.Combine(folder, "index.html")}, decide, then repeat the command with --resume.");
-        foreach (string line in OpenQuestion.Shortcut(questions)) Write(line);
-        if (request.HasOpenSeeds)
+            PrintAlways($"{Count(questions.Count, "unresolved case")}: see the top of {Path.Combine(folder, "index.html")}, decide, then repeat the command with --resume.");
+        foreach (string line in OpenQuestion.SuggestAttemptsBest(questions)) PrintAlways(line);
+        if (request.HasPublicSeeds)
         {
-            Print(
+            PrintUnlessQuiet(
                 $"The seeds are the lab's default ones ({Seeds.Format(request.BaseSeed)}), which students can run at "
                 + "home; to use secret seeds, add --seed-secret FILE.");
         }
 
-        Print(request.Shard is null
+        PrintUnlessQuiet(request.Shard is null
             ? $"{Path.Combine(folder, "index.html")} shows the class, {Path.Combine(folder, "gradebook.csv")} has the points."
             : $"This is share {request.Shard}: when all shares have finished, repeat the command with --resume and without --shard to write the overview.");
     }
 
     /// <summary>Prints a line, unless <c>--quiet</c> is given.</summary>
-    public void Print(string line)
+    public void PrintUnlessQuiet(string line)
     {
-        if (!isQuiet) Write(line);
+        if (!isQuiet) PrintAlways(line);
     }
 
     /// <summary>Prints a line, even with <c>--quiet</c>.</summary>
-    public void Write(string line) => console.Print(line);
+    public void PrintAlways(string line) => console.Print(line);
 
     // Describes a submission's score, followed by anything unusual about it.
     private string Outcome(GradedSubmission graded)
     {
-        string standing = Standing.Of(graded);
+        string standing = StatusNotes.Describe(graded);
         if (graded.Result is not { } result) return standing;
-        return new ReportTerms(request.Rules, graded, result).Heading + (standing.Length == 0 ? "" : $"; {standing}");
+        return new ScoreExplanation(request.Rules, graded, result).Heading + (standing.Length == 0 ? "" : $"; {standing}");
     }
 }

@@ -8,38 +8,39 @@ namespace Labs.Grader.Classes;
 internal sealed record BatchRequest : BatchOptions
 {
     [SetsRequiredMembers]
-    public BatchRequest(BatchOptions options, CourseRules rules, KeptResults kept)
-        : base(options) => (Rules, Kept) = (rules, kept);
+    public BatchRequest(BatchOptions options, CourseRules rules, ResultReusePolicy kept)
+        : base(options) => (Rules, ReusePolicy) = (rules, kept);
 
     /// <summary>The rules that turn results into scores: who wrote a submission, which of its versions counts, and the late
     /// penalty.</summary>
     public CourseRules Rules { get; }
 
     /// <summary>Decides which results of earlier runs are still valid, and so need no new trials.</summary>
-    public KeptResults Kept { get; }
+    public ResultReusePolicy ReusePolicy { get; }
 
     /// <summary>Returns a builder of the command lines that replay a submission's failures; null if there is no result, or if only the
     /// result has survived and the sources are lost.</summary>
     /// <remarks>The commands stored in a result can't be used, because the folder that they name may since have been overwritten by a newer
     /// upload.</remarks>
-    public SuggestedCommands? ReplayOf(GradedSubmission graded)
+    public SuggestedCommands? ReplayCommandsFor(GradedSubmission graded)
     {
-        if (graded is not { Result: { } result, Counted.StandInResult: null }) return null;
-        var commands = new SuggestedCommands(result.Lab, Rules.PathOf(graded.Submission, graded.Counted).Shown, Course.WithReference);
+        if (graded is not { Result: { } result, CountedVersion.StandInResult: null }) return null;
+        var commands =
+            new SuggestedCommands(result.Lab, Rules.PathOf(graded.Submission, graded.CountedVersion).Shown, Course.WithReference);
         return commands.WithModels(Suite.Suite.Lab, result.Models) with { Plans = Suite.Plans, NamedRelease = result.Framework };
     }
 
     /// <summary>Makes the report that the student gets, with the final score and its explanation. The submission must have a
     /// result.</summary>
-    public StudentReport Report(GradedSubmission graded)
+    public StudentReport BuildReport(GradedSubmission graded)
     {
-        var terms = new ReportTerms(Rules, graded, graded.Result!);
-        return StudentReports.Of(graded.Result!, this, Course.WithReference) with
+        var terms = new ScoreExplanation(Rules, graded, graded.Result!);
+        return StudentReports.Create(graded.Result!, this, Course.WithReference) with
         {
             ShowsSeeds = ShowsSeeds,
             HasSecretSeeds = Secret is not null,
             FinalPoints = terms.Heading,
-            Terms = [.. terms.Sentences()],
+            PolicyNotes = [.. terms.Sentences()],
         };
     }
 }

@@ -28,7 +28,8 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
     public IVersionGrader? Grader { get; init; }
 
     /// <summary>Lists the names of the submissions that need trials, because no stored result is kept for them.</summary>
-    public IReadOnlySet<string> Pending() => request.Share.Where(NeedsTrials).Select(submission => submission.Name).ToHashSet();
+    public IReadOnlySet<string> PendingNames() =>
+        request.AssignedSubmissions.Where(NeedsTrials).Select(submission => submission.Name).ToHashSet();
 
     /// <summary>Runs a few trials of each submission, to give the instructor early results.</summary>
     /// <remarks>The full grading reuses these trials.</remarks>
@@ -47,7 +48,8 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
             cancel);
         // The full grading tries these submissions again.
         Failed.Clear();
-        return [.. request.Share.Select(one => request.Rules.Apply(one, previews[one.Name], absence: GradeState.Failed))];
+        return [.. request.AssignedSubmissions.Select(one =>
+            request.Rules.ComputeGrades(one, previews[one.Name], absence: GradeState.Failed))];
     }
 
     /// <summary>Grades this run's submissions, keeping the stored results that are still valid.</summary>
@@ -59,24 +61,27 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
             bool existed = false;
             var result = TryGrade(submission, () => grading.Run(submission, out existed, stop));
             finished(
-                request.Rules.Apply(submission, result, result is null ? null : results.Of(submission).Find, GradeState.Failed), existed);
+                request.Rules.ComputeGrades(submission, result, result is null ? null : results.FolderOf(submission).ReadResult,
+                    GradeState.Failed), existed);
         },
         cancel);
 
     /// <summary>Reads the stored results, including those of earlier runs, and computes each submission's scores for the
     /// gradebook.</summary>
     /// <remarks>A run with <c>--only</c> rewrites the gradebook of the whole class, so it gets a row for every submission.</remarks>
-    public IReadOnlyList<GradedSubmission> Rows() => [.. (request.Only is null ? request.Share : request.Submissions).Select(RowOf)];
+    public IReadOnlyList<GradedSubmission> ReadGradedRows() =>
+        [.. (request.NamedSubmissions is null ? request.AssignedSubmissions : request.Submissions).Select(RowOf)];
 
     /// <summary>Returns a note that names the submissions that were changed or removed during the batch, if there are any.</summary>
-    public IEnumerable<string> Changes(CancellationToken cancel)
+    public IEnumerable<string> ChangedSubmissionsNote(CancellationToken cancel)
     {
-        var changed = request.Share.Where(submission =>
+        var changed = request.AssignedSubmissions.Where(submission =>
         {
             cancel.ThrowIfCancellationRequested();
-            return !Failed.ContainsKey(submission.Name) && submission.First.CheckIfChanged();
+            return !Failed.ContainsKey(submission.Name) && submission.DefaultVersion.CheckIfChanged();
         });
-        return NameList.Note("These submissions were changed or removed while the batch ran", changed.Select(submission => submission.Name))
+        return NameList.SentenceIfAny("These submissions were changed or removed while the batch ran",
+            changed.Select(submission => submission.Name))
             .Select(note => $"{note} Their scores and times are for the sources at its start. A resume reads them again.");
     }
 
@@ -84,20 +89,20 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
     // decision.
     private bool NeedsTrials(ClassSubmission submission)
     {
-        var folder = results.Of(submission);
-        if (request.Only is not null || !folder.HasResult) return true;
+        var folder = results.FolderOf(submission);
+        if (request.NamedSubmissions is not null || !folder.HasResult) return true;
         try
         {
-            var stored = folder.Find();
-            var row = request.Rules.Apply(submission, stored, folder.Find);
+            var stored = folder.ReadResult();
+            var row = request.Rules.ComputeGrades(submission, stored, folder.ReadResult);
 
             // A submission may have several versions (uploads or commits), of which one counts. Its result may be in result.json, in a file
             // for that version, or among the recorded work of its students. A version whose sources are lost can't be graded, and has a
-            // stand-in result. IsWaiting means that some version that could change the score has no result yet.
-            LabResult?[] candidates = [stored, folder.Find(row.Counted), row.Counted.Recorded?.Result];
-            bool isKept = row.Counted.StandInResult is not null
-                || candidates.OfType<LabResult>().Any(result => request.Kept.Keeps(result, row.Counted));
-            return row.IsWaiting || !isKept;
+            // stand-in result. AwaitsResult means that some version that could change the score has no result yet.
+            LabResult?[] candidates = [stored, folder.ReadResult(row.CountedVersion), row.CountedVersion.PastRecord?.LatestResult];
+            bool isKept = row.CountedVersion.StandInResult is not null
+                || candidates.OfType<LabResult>().Any(result => request.ReusePolicy.CanReuse(result, row.CountedVersion));
+            return row.AwaitsResult || !isKept;
         }
         catch (InputException)
         {
@@ -110,19 +115,19 @@ internal sealed class BatchRun(BatchRequest request, ResultsFolder results)
     // --only has skipped a submission with new work, because the result may then be for the wrong sources.
     private GradedSubmission RowOf(ClassSubmission submission)
     {
-        if (Failed.ContainsKey(submission.Name)) return request.Rules.Apply(submission, null, absence: GradeState.Failed);
-        var folder = results.Of(submission);
-        var row = request.Rules.Apply(submission, folder.Find(), folder.Find, GradeState.NotGraded);
-        bool needsTrials = row.Result is { } old && (row.IsWaiting || !row.Counted.IsSourceOf(old));
-        bool wasSkipped = request.Only?.Contains(submission) == false && needsTrials;
-        return wasSkipped ? request.Rules.Apply(submission, null, folder.Find, GradeState.NotGraded) : row;
+        if (Failed.ContainsKey(submission.Name)) return request.Rules.ComputeGrades(submission, null, absence: GradeState.Failed);
+        var folder = results.FolderOf(submission);
+        var row = request.Rules.ComputeGrades(submission, folder.ReadResult(), folder.ReadResult, GradeState.NotGraded);
+        bool needsTrials = row.Result is { } old && (row.AwaitsResult || !row.CountedVersion.IsSourceOf(old));
+        bool wasSkipped = request.NamedSubmissions?.Contains(submission) == false && needsTrials;
+        return wasSkipped ? request.Rules.ComputeGrades(submission, null, folder.ReadResult, GradeState.NotGraded) : row;
     }
 
     private void ForEachSubmission(Action<SubmissionGrading, ClassSubmission, CancellationToken> grade, CancellationToken cancel)
     {
         using var compiler = new CompilerClient(ProcessLimits.Default);
         var grading = new SubmissionGrading(request, results, Grader ?? new VersionGrader(request, results, compiler));
-        Threads.ForEach(request.Share, request.Jobs, (submission, _, stop) => grade(grading, submission, stop), cancel);
+        Threads.ForEach(request.AssignedSubmissions, request.Jobs, (submission, _, stop) => grade(grading, submission, stop), cancel);
     }
 
     // Returns null if the grader fails, and records the error in Failed. An unexpected exception is recorded with its stack trace.

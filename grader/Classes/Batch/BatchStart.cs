@@ -5,9 +5,9 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Starts or resumes a batch (the grading of one lab for a whole class) in a results folder, and refuses a run whose results would
 /// not be comparable with those already there.</summary>
-/// <remarks>The folder records the <see cref="BatchSettings"/> of earlier runs in <see cref="ResultsFolder.Batches"/>, with one entry for
-/// each release of Labs and each version of the suite. Other options for the trials, such as other seeds, need a new folder. Changed tests
-/// need <c>--regrade</c>. A new release or changed points are accepted, and add an entry.</remarks>
+/// <remarks>The folder records the <see cref="BatchSettings"/> of earlier runs in <see cref="ResultsFolder.SettingsHistory"/>, with one
+/// entry for each release of Labs and each version of the suite. Other options for the trials, such as other seeds, need a new folder.
+/// Changed tests need <c>--regrade</c>. A new release or changed points are accepted, and add an entry.</remarks>
 internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
 {
     private readonly BatchSettings _settings = request.Settings();
@@ -23,11 +23,11 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
     {
         // MissingPoints usually reveals a handout. But a handout made before the hidden scenarios were written doesn't know that it lacks
         // them, so the stored results must be searched for scenarios that it doesn't have.
-        bool mayLackHidden = !request.Course.Catalog.IsInstructors && !Suite.Scenarios.Any(scenario => scenario.IsHidden);
+        bool mayLackHidden = !request.Course.Catalog.HasSolutions && !Suite.Scenarios.Any(scenario => scenario.IsHidden);
         if (request.MissingPoints == 0 && !mayLackHidden)
             return;
 
-        var stored = results.Graded().Select(name => new SubmissionFolder(results, name).Find()).OfType<LabResult>();
+        var stored = results.NamesWithResult().Select(name => new SubmissionFolder(results, name).ReadResult()).OfType<LabResult>();
         var complete = stored.Where(result => result.Lab == _settings.Lab && result.HiddenPoints == 0);
         if (!complete.Any(HasScenariosThatSuiteLacks))
             return;
@@ -44,22 +44,22 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
     public void Open(bool resume)
     {
         results.Open(_settings.ToString(), resume);
-        foreach (var earlier in results.Batches)
+        foreach (var earlier in results.SettingsHistory)
         {
             if (_settings.DifferenceFrom(earlier) is { } difference) throw AnotherBatch(difference, $"\n  then: {earlier}\n  now:  {_settings}");
         }
 
-        if (results.Batches.Contains(_settings))
+        if (results.SettingsHistory.Contains(_settings))
             return;
 
         // If the release or the suite's code is new, DifferenceFrom could not compare the scenarios, so other checks are needed.
-        if (!results.Batches.Any(_settings.HasSameReleaseAndCode))
+        if (!results.SettingsHistory.Any(_settings.HasSameReleaseAndCode))
         {
             RefuseChangedSuite();
             RefuseOtherParts();
         }
 
-        results.Add(_settings);
+        results.AppendSettings(_settings);
     }
 
     private bool HasScenariosThatSuiteLacks(LabResult complete) =>
@@ -69,10 +69,10 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
     // the instructor has changed them, and must regrade so that all students get the same tests.
     private void RefuseChangedSuite()
     {
-        if (request.Regrade || !results.Batches.Any(settings => settings.Release == Release.Current))
+        if (request.Regrade || !results.SettingsHistory.Any(settings => settings.Release == Release.Current))
             return;
 
-        string cause = request.MissingPoints == 0 && request.Kept.AllCounted().Any(result => result.HiddenPoints > 0)
+        string cause = request.MissingPoints == 0 && request.ReusePolicy.AllCounted().Any(result => result.HiddenPoints > 0)
             ? $"{results.Folder} was graded without the hidden scenarios"
             : $"the suite of {_settings.Lab} has changed since {results.Folder} was graded";
         throw new InputException($"{cause}; add --regrade to grade all submissions again");
@@ -82,7 +82,7 @@ internal sealed class BatchStart(BatchRequest request, ResultsFolder results)
     // a stored result to see which parts were graded.
     private void RefuseOtherParts()
     {
-        if (request.Kept.AllCounted().FirstOrDefault() is not { } stored)
+        if (request.ReusePolicy.AllCounted().FirstOrDefault() is not { } stored)
             return;
 
         // Ignore the parts that today's suite no longer has, because the instructor can't select them any more.

@@ -29,9 +29,9 @@ internal sealed class CourseSources
 
     /// <summary>Combines the course's files with one version of a student's work, which gives all sources that the compiler
     /// needs.</summary>
-    public ReadSubmission With(SubmittedVersion version) => new([.. _labs.Select(lab => SourcesOf(lab, version))], Root: null);
+    public SourcesToCompile CombineWith(SubmittedVersion version) => new([.. _labs.Select(lab => SourcesOf(lab, version))], Root: null);
 
     private LabSources SourcesOf(Lab lab, SubmittedVersion version) => _references.TryGetValue(lab.Name, out var reference)
-        ? ReadSubmission.Reference(lab, reference)
-        : ReadSubmission.Submitted(lab, version.Sources[lab.Name], _skeletons[lab.Name]);
+        ? SourcesToCompile.PrepareReference(lab, reference)
+        : SourcesToCompile.PrepareSubmitted(lab, version.Sources[lab.Name], _skeletons[lab.Name]);
 }

@@ -12,9 +12,9 @@ namespace Labs.Grader.Classes;
 /// <para>There is one exception. Suppose that release 1.10.0 graded a class, and the instructor then raised a scenario from 2 to 5 points,
 /// and resumed. The gradebook had 5, but the stored results still have 2. After an upgrade, only <c>lab.json</c> knows the 5. So such
 /// results get today's points, provided that they contain every scenario that has points today.</para>
-/// <para>Such an edit is recognized from <see cref="ResultsFolder.Batches"/>, which has an entry for each release and each version of the
-/// suite that has graded the class. An entry has one hash of the whole suite, and another that leaves out the points. If only the first
-/// hash differs between two entries, only the points have changed. A result names its release in <c>Framework</c>.</para>
+/// <para>Such an edit is recognized from <see cref="ResultsFolder.SettingsHistory"/>, which has an entry for each release and each version
+/// of the suite that has graded the class. An entry has one hash of the whole suite, and another that leaves out the points. If only the
+/// first hash differs between two entries, only the points have changed. A result names its release in <c>Framework</c>.</para>
 /// </remarks>
 /// <param name="scenarios">The scenarios that this release grades.</param>
 internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenario> scenarios)
@@ -31,7 +31,8 @@ internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenari
             return false;
 
         // If only the points have changed, and today's points can be applied, then the result is as good as a later one.
-        bool hasSameCode = results.Batches.Any(settings => settings.Suite == result.SuiteHash && settings.HasSameReleaseAndCode(last));
+        bool hasSameCode =
+            results.SettingsHistory.Any(settings => settings.Suite == result.SuiteHash && settings.HasSameReleaseAndCode(last));
         return !hasSameCode || !HasTodaysScenarios(result);
     }
 
@@ -57,7 +58,7 @@ internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenari
 
         // Even a result with the last entry's hash may be outdated. Each version of the suite is listed only once, so if the instructor
         // changed the points from A to B and back to A, the last entry is still B. Any change of points is therefore a reason for doubt.
-        bool hadOtherPoints = results.Batches.Any(settings => settings.Suite != last.Suite && settings.HasSameReleaseAndCode(last));
+        bool hadOtherPoints = results.SettingsHistory.Any(settings => settings.Suite != last.Suite && settings.HasSameReleaseAndCode(last));
         return last.Suite != result.SuiteHash || hadOtherPoints;
     }
 
@@ -68,5 +69,7 @@ internal sealed class EarlierPoints(ResultsFolder results, IReadOnlyList<Scenari
 
     // Finds the last entry of the release that graded a result. Returns null if that is this release, or if it has no entry.
     private BatchSettings? LastSettingsOf(LabResult result) =>
-        result.Framework == Release.Current ? null : results.Batches.LastOrDefault(settings => settings.Release == result.Framework);
+        result.Framework == Release.Current
+            ? null
+            : results.SettingsHistory.LastOrDefault(settings => settings.Release == result.Framework);
 }

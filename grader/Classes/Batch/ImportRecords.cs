@@ -7,7 +7,7 @@ namespace Labs.Grader.Classes;
 /// <list type="bullet">
 /// <item><c>attempts.csv</c> lists the uploads (<see cref="AttemptLog"/>).</item>
 /// <item><c>times.csv</c> keeps a newer upload from inheriting an older one's time (<see cref="TimeBindings"/>).</item>
-/// <item><c>versions.csv</c> shows whether work arrived after the instructor chose a version (<see cref="SeenWork"/>).</item>
+/// <item><c>versions.csv</c> shows whether work arrived after the instructor chose a version (<see cref="VersionRounds"/>).</item>
 /// </list>
 /// <para>A batch may be killed, so it writes the records before its first trial. It writes them again after the grading, because results
 /// can raise questions and settle times. A batch with <c>--shard</c> doesn't write the records, but any dry run with a results folder
@@ -30,7 +30,7 @@ internal sealed class ImportRecords(ClassImport import, CourseRules rules, Resul
         if (rules.Stored is { } stored)
             results.Write(ResultsLayout.Attempts, new AttemptLogWriter(stored.Log).ToCsv(report.Rows, rules.MaxScore));
 
-        if (!File.Exists(ResultsLayout.Find(results.Folder, ResultsLayout.Adjustments)))
+        if (!File.Exists(ResultsLayout.PathOf(results.Folder, ResultsLayout.Adjustments)))
             results.Write(ResultsLayout.Adjustments, AdjustmentFile.Empty);
 
         // Also add the questions that matter only if "labs course" later spends the term's free late days on this lab.

@@ -34,18 +34,18 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
     public IEnumerable<string> Warnings()
     {
         List<string> warnings = [.. import.Warnings()];
-        if (rules.Attempts == AttemptPolicy.Best && import.Listing.Platform is GradescopePlatform) warnings.Add(GradescopeWarning);
+        if (rules.AttemptsOption == AttemptPolicy.Best && import.Listing.Platform is GradescopePlatform) warnings.Add(GradescopeWarning);
 
         // A Git clone may come with a note, for example that its time is unknown. Clones with the same note share one warning.
-        var byNoteOfClone = rows.Where(row => row.Counted.Git?.Value.Note is not null)
-            .GroupBy(row => row.Counted.Git!.Value.Note, row => row.Submission.Name);
-        warnings.AddRange(byNoteOfClone.Select(names => $"{NameList.Of(names)}: {names.Key}"));
+        var byNoteOfClone = rows.Where(row => row.CountedVersion.Git?.Value.Note is not null)
+            .GroupBy(row => row.CountedVersion.Git!.Value.Note, row => row.Submission.Name);
+        warnings.AddRange(byNoteOfClone.Select(names => $"{NameList.JoinShortened(names)}: {names.Key}"));
 
         // In Canvas's gradebook, N/A means that the lab is not assigned to a student. That excuses only students without work, which may
-        // surprise the instructor. Skip students who are excused, or whose score was set by hand (IsSet).
+        // surprise the instructor. Skip students who are excused, or whose score was set by hand (IsSetOrExcused).
         var unassigned = rows.SelectMany(row => row.Grades).Select(grade => grade.Recipient)
-            .Where(student => !student.IsSet && student.Member?.Rows().Any(row => row.IsUnassigned) == true);
-        warnings.AddRange(NameList.Note(
+            .Where(student => !student.IsSetOrExcused && student.Member?.Rows().Any(row => row.IsUnassigned) == true);
+        warnings.AddRange(NameList.SentenceIfAny(
             $"The gradebook has N/A for these students, but their work counts, unless you excuse them in {ResultsLayout.Adjustments}",
             unassigned.Select(student => student.Name)));
         warnings.AddRange(Ineffective.Warnings());
@@ -78,7 +78,7 @@ internal sealed class ImportReport(ClassImport import, CourseRules rules, IReadO
     {
         var open = rows.Where(row => row.Question is not null).Select(row => row.Submission.Name);
         var settled = graded.Where(row => row is { Question: null, Result: not null }).Select(row => row.Submission.Name);
-        return NameList.Note(
+        return NameList.SentenceIfAny(
             "These cases need no answer after all, because the results show that it would change no score", open.Intersect(settled));
     }
 

@@ -17,7 +17,7 @@ namespace Labs.Grader.Classes;
 /// <param name="rows">The submissions that this run grades.</param>
 /// <param name="questions">The questions that are still open. The <c>Rows</c> of a question are the names that need an answer.</param>
 internal sealed class IneffectiveDecisions(
-    ClassImport import, StoredWork? stored, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<OpenQuestion> questions)
+    ClassImport import, WorkArchive? stored, IReadOnlyList<GradedSubmission> rows, IReadOnlyList<OpenQuestion> questions)
 {
     /// <summary>Returns a sentence for each row that has no effect, with the reason.</summary>
     public IEnumerable<string> Warnings() =>
@@ -40,16 +40,16 @@ internal sealed class IneffectiveDecisions(
 
     private bool IsKnown(Decision decision) =>
         NamesAnyOf(decision, NamesInDownload()) || NamesDownloadedAttemptByHash(decision) || NamesCommit(decision)
-        || NamesAnyOf(decision, questions.SelectMany(question => question.Rows)) || NamesReplacedUpload(decision)
+        || NamesAnyOf(decision, questions.SelectMany(question => question.DecisionRowNames)) || NamesReplacedUpload(decision)
         || NamesAnyOf(decision, stored?.NamesOfAll() ?? []);
 
     // If the name identifies a student, returns that student's submission. Otherwise returns a similarly spelled name, or null.
     private string? GuessIntendedName(string name)
     {
-        var student = import.Settings.Roster.Index.Find(Person.Called(name)).Rows is [var only] ? only : null;
+        var student = import.Settings.Roster.Index.Find(Person.FromNameOrId(name)).Candidates is [var only] ? only : null;
         var ofStudent = import.Submissions
             .FirstOrDefault(one => import.Authorship.StudentsOf(one).Any(author => author.Login == student?.Login));
-        return ofStudent?.Name ?? Spelling.Nearest(name, [.. NamesInDownload()]);
+        return ofStudent?.Name ?? Spelling.FindNearest(name, [.. NamesInDownload()]);
     }
 
     // All names in the current download, including those of work that is left out or ignored.
@@ -63,7 +63,7 @@ internal sealed class IneffectiveDecisions(
     {
         // If a question about this name is still open, the row has failed to answer it. The exception is a question that is being asked
         // again, for example because of newer work, and so needs a new row.
-        if (questions.FirstOrDefault(question => NamesAnyOf(decision, question.Rows)) is { } open)
+        if (questions.FirstOrDefault(question => NamesAnyOf(decision, question.DecisionRowNames)) is { } open)
             return open.IsRepeated ? null : $"doesn't answer the question about {PlainText.Line(decision.Submission)}; {open.Fix}";
 
         if (NamesReplacedUpload(decision))
@@ -85,7 +85,7 @@ internal sealed class IneffectiveDecisions(
 
     // Whether the row has a name such as lab.zip~3f2a91c for an upload (an attempt) that is still in the download.
     private bool NamesDownloadedAttemptByHash(Decision decision) =>
-        NamesAnyOf(decision, import.Submissions.SelectMany(submission => submission.Versions).Select(version => version.LastingName));
+        NamesAnyOf(decision, import.Submissions.SelectMany(submission => submission.Versions).Select(version => version.LabelWithHash));
 
     // Whether the row has a name such as ana~3f2a91c that was matched with a commit of that submission's Git clone.
     private bool NamesCommit(Decision decision) => import.Submissions

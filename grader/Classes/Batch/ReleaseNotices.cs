@@ -6,21 +6,21 @@ namespace Labs.Grader.Classes;
 
 /// <summary>Tells the instructor if some results of a class were graded by another release of Labs, or with an earlier version of the
 /// suite.</summary>
-/// <remarks>After an upgrade, a resumed batch keeps the old results and grades only new work (see <see cref="KeptResults"/>). Students may
-/// then have been graded by different tests, which the instructor should know, and can fix with <c>--regrade</c>. A result names its
-/// release in <c>Framework</c>, and is <i>current</i> if both its release and its suite's code are those of this run.</remarks>
+/// <remarks>After an upgrade, a resumed batch keeps the old results and grades only new work (see <see cref="ResultReusePolicy"/>).
+/// Students may then have been graded by different tests, which the instructor should know, and can fix with <c>--regrade</c>. A result
+/// names its release in <c>Framework</c>, and is <i>current</i> if both its release and its suite's code are those of this run.</remarks>
 internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results)
 {
     // Since this release, the best commit of a Git clone counts by default. Before it, the latest commit did.
     private const string BestCommitSince = "1.19.0";
 
-    private readonly KeptResults _kept = request.Kept;
+    private readonly ResultReusePolicy _kept = request.ReusePolicy;
     private readonly EarlierPoints _points = new(results, request.Scenarios);
 
     /// <summary>Says whether this run will keep or replace the results that are not current; null if there are none.</summary>
     public string? BeforeGrading()
     {
-        if (results.Batches.All(request.Settings().HasSameReleaseAndCode))
+        if (results.SettingsHistory.All(request.Settings().HasSameReleaseAndCode))
             return null;
 
         LabResult[] older = [.. _kept.AllCounted().Where(result => !_kept.IsCurrent(result))];
@@ -38,8 +38,8 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
     public IEnumerable<string> AfterGrading(IReadOnlyList<GradedSubmission> rows)
     {
         // A stand-in result is all that is left of work whose sources are lost. These are listed apart, because --regrade can't help.
-        var withoutSources = rows.Where(row => row.Counted.StandInResult is { } only && !_kept.IsCurrent(only)).ToList();
-        var aboutLostSources = NameList.Note(
+        var withoutSources = rows.Where(row => row.CountedVersion.StandInResult is { } only && !_kept.IsCurrent(only)).ToList();
+        var aboutLostSources = NameList.SentenceIfAny(
             "These results are from an earlier release or suite, and can't be regraded, because the folder lacks their sources",
             withoutSources.Select(row => row.Submission.Name));
         var aboutOrigins = DescribeOrigins([.. rows.Except(withoutSources).Where(row => row.Result is not null)]);
@@ -52,13 +52,13 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
     /// <param name="rescored">The submissions whose final scores this run has changed.</param>
     public IEnumerable<string> AboutDefaultForClones(IReadOnlyList<GradedSubmission> rows, IEnumerable<string> rescored)
     {
-        if (results.Batches.All(settings => ReleaseOrder.OldestFirst.Compare(settings.Release, BestCommitSince) >= 0)) return [];
+        if (results.SettingsHistory.All(settings => ReleaseOrder.OldestFirst.Compare(settings.Release, BestCommitSince) >= 0)) return [];
 
         // A submission's rule differs from the value of --attempts only if the default for clones applies. That default has made a
         // difference if there is an open question, or if the sources that count are not the latest ones handed in.
-        var affected = rows.Where(row => request.Rules.AttemptsOf(row.Submission) != request.Rules.Attempts)
-            .Where(row => row.Question is not null || row.Counted.ResultKey != row.HandedIn[0].Open().ResultKey);
-        return NameList.Note(
+        var affected = rows.Where(row => request.Rules.AttemptPolicyFor(row.Submission) != request.Rules.AttemptsOption)
+            .Where(row => row.Question is not null || row.CountedVersion.ResultKey != row.HandedIn[0].LoadSources().ResultKey);
+        return NameList.SentenceIfAny(
                 $"Since release {BestCommitSince}, a clone's best commit counts by default, which has changed the scores of",
                 affected.Select(row => row.Submission.Name).Intersect(rescored))
             .Select(note => $"{note} To count the latest commits again, add --attempts latest.");
@@ -76,9 +76,9 @@ internal sealed class ReleaseNotices(BatchRequest request, ResultsFolder results
         string origins = byOrigin is [var only]
             ? $"All results are from {only.Key}, and this is release {Release.Current}; --regrade grades them again."
             : "These results are mixed, so the students were not all graded in the same way: "
-                + string.Join(", and ", byOrigin.Select(rows => $"{rows.Key} graded {NameList.Of(rows.Select(row => row.Submission.Name))}"))
+                + string.Join(", and ", byOrigin.Select(rows => $"{rows.Key} graded {NameList.JoinShortened(rows.Select(row => row.Submission.Name))}"))
                 + $". --regrade grades all of them with release {Release.Current}.";
-        var aboutMissingHashes = NameList.Note(
+        var aboutMissingHashes = NameList.SentenceIfAny(
             "Release 1.0.0 didn't record the files of submissions that it could not run; if these students have resubmitted, add --only NAME",
             graded.Where(row => SubmittedVersion.LacksHash(row.Result!)).Select(row => row.Submission.Name));
         return aboutMissingHashes.Prepend(origins);

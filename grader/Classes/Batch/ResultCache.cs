@@ -16,7 +16,7 @@ internal sealed class ResultCache(
     private readonly List<SubmittedVersion> _unsaved = [];
 
     /// <summary>The result that counted in the last run; null if there is none.</summary>
-    public LabResult? LastResult { get; } = folder.Find();
+    public LabResult? LastResult { get; } = folder.ReadResult();
 
     /// <summary>Returns a version's result. It runs the version's trials unless a stored result can be kept.</summary>
     public CachedResult GetOrGrade(SubmittedVersion version)
@@ -26,7 +26,7 @@ internal sealed class ResultCache(
 
         // Save the previous version's result before its journal is overwritten.
         SavePending();
-        var inOwnFile = folder.Find(version);
+        var inOwnFile = folder.ReadResult(version);
         var found = ReuseOrGrade(version, FindKept(version, inOwnFile));
         _byResultKey[version.ResultKey] = found;
 
@@ -34,7 +34,7 @@ internal sealed class ResultCache(
         bool isSaved = found.Origin != ResultOrigin.New && CanKeep(inOwnFile, version);
         if (version.Hash.Length > 0 && !isSaved) _unsaved.Add(version);
 
-        bool hasSeveralVersions = _byResultKey.Count > 1 || submission.Candidates.Count > 1 || version.IsOtherCommit;
+        bool hasSeveralVersions = _byResultKey.Count > 1 || submission.Candidates.Count > 1 || version.IsCommitNotCheckedOut;
         if (hasSeveralVersions) SavePending();
         return found;
     }
@@ -50,24 +50,24 @@ internal sealed class ResultCache(
     private CachedResult? FindKept(SubmittedVersion version, LabResult? inOwnFile)
     {
         if (LastResult is not null && CanKeep(LastResult, version))
-            return new CachedResult(new Graded(LastResult), ResultOrigin.CountedInLastRun);
+            return new CachedResult(new GradingOutcome(LastResult), ResultOrigin.CountedInLastRun);
 
-        var other = new[] { inOwnFile, version.Recorded?.Result }.FirstOrDefault(result => CanKeep(result, version));
-        return other is null ? null : new CachedResult(new Graded(other), ResultOrigin.Stored);
+        var other = new[] { inOwnFile, version.PastRecord?.LatestResult }.FirstOrDefault(result => CanKeep(result, version));
+        return other is null ? null : new CachedResult(new GradingOutcome(other), ResultOrigin.Stored);
     }
 
     // With --only, the instructor has asked to grade this submission again, so nothing is kept.
     private bool CanKeep(LabResult? result, SubmittedVersion version) =>
-        request.Only is null
+        request.NamedSubmissions is null
         && result is not null
-        && request.Kept.Keeps(result, version)
-        && !request.Kept.IsLeftOverFromRegrade(result, LastResult);
+        && request.ReusePolicy.CanReuse(result, version)
+        && !request.ReusePolicy.IsLeftOverFromRegrade(result, LastResult);
 
     private CachedResult ReuseOrGrade(SubmittedVersion version, CachedResult? kept)
     {
         // The version's sources are lost, so it can't be graded, and its old result must do.
         if (version.StandInResult is { } standIn)
-            return kept ?? new CachedResult(new Graded(standIn), ResultOrigin.New);
+            return kept ?? new CachedResult(new GradingOutcome(standIn), ResultOrigin.New);
 
         // A valid stored result is normally reused. The exception is a refusal (the version could not be run, as after a compile error)
         // during --regrade: it may have been the machine's fault, and compiling again costs little. If the same refusal comes back, the
@@ -82,7 +82,7 @@ internal sealed class ResultCache(
 }
 
 /// <summary>A version's result, and where this run got it from.</summary>
-internal sealed record CachedResult(Graded Graded, ResultOrigin Origin);
+internal sealed record CachedResult(GradingOutcome Graded, ResultOrigin Origin);
 
 /// <summary>The places from which a run can get a version's result.</summary>
 internal enum ResultOrigin

@@ -17,8 +17,8 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     /// <returns>The result that counts.</returns>
     public LabResult Run(ClassSubmission submission, out bool existed, CancellationToken cancel)
     {
-        var folder = results.Of(submission);
-        string journal = folder.Journal();
+        var folder = results.FolderOf(submission);
+        string journal = folder.PrepareJournalPath();
         var cache = new ResultCache(submission, folder, request, grader, cancel);
 
         var counted = GradeAndChoose(submission, cache);
@@ -29,7 +29,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
 
         var (graded, origin) = cache.GetOrGrade(counted);
         existed = origin == ResultOrigin.CountedInLastRun;
-        if (counted.IsOtherCommit) WriteSourcesOfCommit(counted);
+        if (counted.IsCommitNotCheckedOut) WriteSourcesOfCommit(counted);
         if (!existed) WriteFiles(submission, counted, graded, cancel);
 
         File.Delete(journal);
@@ -41,8 +41,8 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     /// <returns>The preliminary result of the version that would count if none had a result, or its final result if that exists.</returns>
     public LabResult Preview(ClassSubmission submission, int trials, CancellationToken cancel)
     {
-        var version = request.Rules.GradeAndChoose(submission, grade: _ => null).Counted.Open();
-        if (results.Of(submission).Find() is { } stored && request.Kept.Keeps(stored, version))
+        var version = request.Rules.GradeAndChoose(submission, grade: _ => null).Counted.LoadSources();
+        if (results.FolderOf(submission).ReadResult() is { } stored && request.ReusePolicy.CanReuse(stored, version))
             return stored;
 
         return version.StandInResult ?? grader.Grade(submission, version, trials, cancel).Result;
@@ -60,7 +60,7 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
     // whose meaning depends on the deadline's zone.
     private static DateTimeOffset? TimeToStore(SubmittedVersion version) => version.At switch
     {
-        { Zone: { } zone } at => at.In(zone),
+        { Zone: { } zone } at => at.ToInstant(zone),
         null => version.Git?.Value.At,
         _ => null,
     };
@@ -70,11 +70,12 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
         OutputFile.WriteAll(version.Path, version.Files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
 
     private SubmittedVersion GradeAndChoose(ClassSubmission submission, ResultCache cache) =>
-        request.Rules.GradeAndChoose(submission, version => cache.GetOrGrade(version).Graded.Result, cache.LastResult).Counted.Open();
+        request.Rules.GradeAndChoose(submission, version => cache.GetOrGrade(version).Graded.Result, cache.LastResult)
+            .Counted.LoadSources();
 
-    private void WriteFiles(ClassSubmission submission, SubmittedVersion counted, Graded graded, CancellationToken cancel)
+    private void WriteFiles(ClassSubmission submission, SubmittedVersion counted, GradingOutcome graded, CancellationToken cancel)
     {
-        var folder = results.Of(submission);
+        var folder = results.FolderOf(submission);
         graded = graded with { Result = WithCommitAndTime(graded.Result, counted) };
 
         // Replay the failures to explain and draw them. If the sources are lost, that is impossible, but any pictures of another version
@@ -85,17 +86,17 @@ internal sealed class SubmissionGrading(BatchRequest request, ResultsFolder resu
             folder.WritePictures(new Dictionary<string, byte[]>());
 
         var log = Log(request.Rules.PathOf(submission, counted), graded);
-        var report = request.Report(request.Rules.Apply(submission, graded.Result, folder.Find));
+        var report = request.BuildReport(request.Rules.ComputeGrades(submission, graded.Result, folder.ReadResult));
         folder.Write(graded.Result, report, log);
     }
 
     // The lines of log.txt, which is for the instructor. "compiled" is null if this run didn't compile the version.
-    private IEnumerable<string> Log(UserPath sources, Graded graded)
+    private IEnumerable<string> Log(UserPath sources, GradingOutcome graded)
     {
         var (result, compiled) = graded;
         yield return $"submission: {PlainText.Line(Path.GetFileName(sources))}";
         yield return $"graded as: {request.Settings()}";
-        if (compiled is not null) yield return $"sources: {compiled.Submission.Files} files, hash {compiled.Submission.SourceHash}";
+        if (compiled is not null) yield return $"sources: {compiled.Submission.FileCount} files, hash {compiled.Submission.SourceHash}";
         foreach (var (test, failure) in result.Tests.SelectMany(test => test.Failures, (test, failure) => (test, failure)))
             yield return $"{test.Name} trial {failure.Trial} seed {Hex.Format(failure.Seed)}: {failure.Kind}: {failure.Reason}";
         yield return result.Refusal is { } reason ? $"not run: {reason}" : $"trials: {result.Tests.Sum(test => test.Trials)}";

@@ -37,13 +37,13 @@ internal sealed record UndueParts(string Text, bool IsWarning)
     {
         string[] notDue = [.. all.Intersect(graded).Except(due)];
         if (notDue.Length == 0) return null;
-        string setting = $"\"dueParts\" in {CourseSettings.FilePath} lists only {Coverage.NameOf(due)}";
+        string setting = $"\"dueParts\" in {CourseSettings.FilePath} lists only {GradedScope.NameOf(due)}";
         // True if every graded part comes before the first part that is due.
         bool isEarlierWeek = !graded.Except(all.TakeWhile(part => !due.Contains(part))).Any();
-        string note = $"These grades are for {Coverage.NameOf(notDue)}, but {setting}. That is right if you grade an earlier week.";
+        string note = $"These grades are for {GradedScope.NameOf(notDue)}, but {setting}. That is right if you grade an earlier week.";
         if (isEarlierWeek) return new UndueParts(note, IsWarning: false);
 
         string fix = $"To grade what is due, run again with --part {string.Join(',', due)} and a new --out folder.";
-        return new UndueParts($"Warning: these grades include {Coverage.NameOf(notDue)}, but {setting}. {fix}", IsWarning: true);
+        return new UndueParts($"Warning: these grades include {GradedScope.NameOf(notDue)}, but {setting}. {fix}", IsWarning: true);
     }
 }

@@ -26,14 +26,14 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
         select (student, cell.Column, cell.Text);
 
     // The students for whom an extension could matter: the authors of work that is late by the class's deadline or, if it has no time, that
-    // Canvas marks as late. A submission is skipped only if each of its authors is excused or has a score set by hand (IsSet), because one
-    // member's extension holds for the whole team. A student with a known extension stays on the list, because an unknown column may say
-    // that this extension is for another lab.
+    // Canvas marks as late. A submission is skipped only if each of its authors is excused or has a score set by hand (IsSetOrExcused),
+    // because one member's extension holds for the whole team. A student with a known extension stays on the list, because an unknown
+    // column may say that this extension is for another lab.
     private HashSet<string> LateLogins => field ??= DeadlineWithPenalty is null ? [] :
     [
         .. from row in rows.Value
            where row.HandedIn.Any(version => version.Lateness.At is { } at ? CostsPoints(at) : version.Lateness.Version.IsLate == true)
-           where row.Grades.Any(grade => !grade.Recipient.IsSet)
+           where row.Grades.Any(grade => !grade.Recipient.IsSetOrExcused)
            from student in rules.Authorship.CopiesOf(row.Submission).SelectMany(rules.Authorship.StudentsOf)
            select student.Login,
     ];
@@ -44,7 +44,7 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
 
     /// <summary>Lists the unknown columns that could change a score, each with its first such cell as an example.</summary>
     /// <param name="mayAnyoneBeLate">True if the submission times are not known yet, so that any student's extension could matter.</param>
-    public IEnumerable<(RosterStudent Student, UnknownColumn Column, string Text)> Columns(bool mayAnyoneBeLate)
+    public IEnumerable<(RosterStudent Student, UnknownColumn Column, string Text)> ColumnsThatMatter(bool mayAnyoneBeLate)
     {
         var relevant =
             from cell in UnknownCells
@@ -58,7 +58,7 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
 
     /// <summary>Whether the unread sheets of a workbook could change a score. Their rows can't be tied to students, so any late student is
     /// enough.</summary>
-    /// <inheritdoc cref="Columns"/>
+    /// <inheritdoc cref="ColumnsThatMatter"/>
     public bool SheetsMatter(RosterSource source, bool mayAnyoneBeLate)
     {
         var cells = source.UnreadSheets.SelectMany(sheet => Table.Read(source.File, sheet).Rows).SelectMany(row => row.Cells);
@@ -81,11 +81,11 @@ internal sealed class UnreadInput(ImportSettings settings, CourseRules rules, La
     private bool MayBeLateTime(string text, string zone)
     {
         if (DeadlineWithPenalty is not { } deadline) return false;
-        var times = TimesIn(text).Concat(TimesIn($"{text} {zone}")).Select(time => time.In(deadline.Zone)).ToList();
+        var times = TimesIn(text).Concat(TimesIn($"{text} {zone}")).Select(time => time.ToInstant(deadline.Zone)).ToList();
         return times.Count == 0
             ? RosterCell.HasYear(text) && RosterCell.HasTimeOfDay(text)
             : times.Exists(at => CostsPoints(at) && at - deadline.End <= TermLength);
     }
 
-    private bool CostsPoints(DateTimeOffset at) => DeadlineWithPenalty?.ScoreOf(rules.MaxScore, at) < rules.MaxScore;
+    private bool CostsPoints(DateTimeOffset at) => DeadlineWithPenalty?.ScoreAfterPenalty(rules.MaxScore, at) < rules.MaxScore;
 }

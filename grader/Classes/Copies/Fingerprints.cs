@@ -28,7 +28,7 @@ internal sealed class Fingerprints
     private readonly Dictionary<ulong, List<SourceLines>> _places = [];
 
     /// <summary>Computes the fingerprints of a submission.</summary>
-    /// <param name="known">The hashes of the starter code's pieces, from <see cref="AllOf"/>.</param>
+    /// <param name="known">The hashes of the starter code's pieces, from <see cref="HashAllPieces"/>.</param>
     public Fingerprints(IReadOnlyList<SourceFile> files, IReadOnlySet<ulong> known)
     {
         foreach (var (index, file) in files.Index())
@@ -63,7 +63,7 @@ internal sealed class Fingerprints
     public IReadOnlyList<SourceLines> PlacesOf(ulong hash) => _places[hash];
 
     /// <summary>Returns the hashes of all pieces of some files, without selecting among them.</summary>
-    public static IReadOnlySet<ulong> AllOf(IReadOnlyList<SourceFile> files) =>
+    public static IReadOnlySet<ulong> HashAllPieces(IReadOnlyList<SourceFile> files) =>
         files.SelectMany(PiecesOf).Select(piece => piece.Hash).ToHashSet();
 
     // Returns each piece's hash with its first and last line. Only the kinds of tokens are hashed, so renamed variables and changed numbers

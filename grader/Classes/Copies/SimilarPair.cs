@@ -13,18 +13,18 @@ internal sealed record SimilarPair(ComparedSubmission First, ComparedSubmission 
     public int Percent => Shared * 100 / Math.Max(FingerprintsMin, Math.Min(First.Prints.Count, Second.Prints.Count));
 
     /// <summary>Compares the submissions with each other and with the course's solutions, and lists the most similar pair first.</summary>
-    /// <remarks>Two submissions of the same team are not compared. Those from outside the class (<see cref="ComparedSubmission.IsKnown"/>)
-    /// are compared only with the class's submissions.</remarks>
+    /// <remarks>Two submissions of the same team are not compared. Those from outside the class
+    /// (<see cref="ComparedSubmission.IsFromOutsideClass"/>) are compared only with the class's submissions.</remarks>
     /// <param name="solutions">The reference solution and its variants. They resemble each other, so each submission is paired only with
     /// the most similar solution.</param>
-    public static IReadOnlyList<SimilarPair> Among(
+    public static IReadOnlyList<SimilarPair> RankPairs(
         IReadOnlyList<ComparedSubmission> submissions, IReadOnlyList<ComparedSubmission>? solutions = null) =>
     [
         .. submissions.Index()
             .SelectMany(one => submissions.Skip(one.Index + 1), (one, other) => (First: one.Item, Second: other))
-            .Where(pair => pair.First.Group != pair.Second.Group && !(pair.First.IsKnown && pair.Second.IsKnown))
+            .Where(pair => pair.First.Group != pair.Second.Group && !(pair.First.IsFromOutsideClass && pair.Second.IsFromOutsideClass))
             .Select(pair => Of(pair.First, pair.Second))
-            .Concat(submissions.Where(one => !one.IsKnown)
+            .Concat(submissions.Where(one => !one.IsFromOutsideClass)
                 .Select(one => solutions?.Select(solution => Of(one, solution)).MaxBy(pair => (pair.Percent, pair.Shared)))
                 .OfType<SimilarPair>())
             .OrderByDescending(pair => pair.Percent)
@@ -47,5 +47,5 @@ internal sealed record ComparedSubmission(string Name, string Group, IReadOnlyLi
 
     /// <summary>Whether this is work from outside the class, such as last year's. It is not under suspicion, but may have been
     /// copied.</summary>
-    public bool IsKnown { get; init; }
+    public bool IsFromOutsideClass { get; init; }
 }

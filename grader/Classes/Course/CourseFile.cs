@@ -38,13 +38,13 @@ internal sealed class CourseFile
         return new CourseFile(path, columns, problems).ReadLabs();
     }
 
-    private static decimal? NumberIn(string cell) => PointsText.Read(cell.TrimEnd('%', ' '));
+    private static decimal? NumberIn(string cell) => PointsText.TryParse(cell.TrimEnd('%', ' '));
 
     private List<CourseLab> ReadLabs()
     {
         // Refuse a table in which something would be overlooked, such as a lab above the header. A row with a single cell could be a title,
         // so the lambda checks whether that cell names a results folder.
-        WrittenTable.Check(
+        TableValidator.Check(
             _path.Shown, _columns, ["results", "weight", "name", RepeatedParts.Column], cell => new ResultsFolder(FolderAt(cell)).HasBatch);
         TableRow[] rows = [.. _columns.Rows];
         if (rows.Length is 0 or > LabsMax)
@@ -74,7 +74,7 @@ internal sealed class CourseFile
     // may be the weights under another heading.
     private void RefuseMisnamedWeights(TableRow[] rows)
     {
-        foreach (var (index, heading) in _columns.Head.Cells.Index())
+        foreach (var (index, heading) in _columns.HeaderRow.Cells.Index())
         {
             bool isUnknown = index != _columns.IndexOf("results") && index != _columns.IndexOf("name") && heading.Trim().Length > 0;
             if (isUnknown && rows.Any(row => NumberIn(row[index]) is not null))
@@ -95,7 +95,7 @@ internal sealed class CourseFile
         using var resultsLock = new ResultsLock(folder, isShared: true);
         decimal? weight = HasWeights ? WeightIn(row) : null;
         string name = PlainText.Line(_columns.Cell(row, "name"));
-        return LabGradebook.Read(results, name.Length > 0 ? name : results.Batches[0].Lab, weight, _problems) with
+        return LabGradebook.Read(results, name.Length > 0 ? name : results.SettingsHistory[0].Lab, weight, _problems) with
         {
             LineNumber = row.Line,
             IsRepeatMeant = _columns.Cell(row, RepeatedParts.Column).Equals("yes", StringComparison.OrdinalIgnoreCase),
@@ -107,7 +107,7 @@ internal sealed class CourseFile
         string cell = _columns.Cell(row, "weight", "weights");
 
         // A decimal comma without quotes, as in 12,5, gives the row one cell too many.
-        bool hasExtraCells = row.Cells.Skip(_columns.Head.Cells.Count).Any(extra => extra.Length > 0);
+        bool hasExtraCells = row.Cells.Skip(_columns.HeaderRow.Cells.Count).Any(extra => extra.Length > 0);
         if (NumberIn(cell) is not { } weight || weight < 0 || hasExtraCells)
             throw Wrong(row, $"the weight '{PlainText.Line(cell)}' is not one number; write one such as 20 or 12.5");
 
@@ -130,7 +130,7 @@ internal sealed class CourseFile
         if (_columns.Table.Separator != ',' || _columns.IndexOf("weight", "weights") is not { } column) return null;
         string next = row[column + 1].Trim();
         bool formsOneNumber = row[column].Trim().All(char.IsAsciiDigit) && next.TrimEnd('%', ' ').All(char.IsAsciiDigit);
-        bool isOutOfPlace = column + 1 == _columns.IndexOf(RepeatedParts.Column) || row.Cells.Count > _columns.Head.Cells.Count;
+        bool isOutOfPlace = column + 1 == _columns.IndexOf(RepeatedParts.Column) || row.Cells.Count > _columns.HeaderRow.Cells.Count;
         return formsOneNumber && isOutOfPlace && NumberIn(next) > 0 ? next : null;
     }
 

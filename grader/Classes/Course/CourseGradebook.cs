@@ -27,7 +27,7 @@ internal sealed class CourseGradebook
     {
         (_labs, _lateDays) = (labs, lateDays);
         _lms = gradeFile is null ? null : new LmsEntries(gradeFile, labs);
-        Repeats = RepeatedParts.In(labs);
+        Repeats = RepeatedParts.FindIn(labs);
         _lines = [.. MatchStudents().Select(Add).OrderBy(line => line.Name, StringComparer.OrdinalIgnoreCase)];
     }
 
@@ -41,28 +41,28 @@ internal sealed class CourseGradebook
     /// <summary>Lists the messages for the instructor: the weights, and then anything that needs attention.</summary>
     public IEnumerable<string> Notes() =>
     [
-        $"{Count(_lines.Length, "student")} can have {PointsText.Write(_labs.Sum(lab => lab.Weight))} points: "
-            + $"{string.Join(", ", _labs.Select(lab => $"{PointsText.Write(lab.Weight)} for {lab.Name}"))}. "
+        $"{Count(_lines.Length, "student")} can have {PointsText.Format(_labs.Sum(lab => lab.Weight))} points: "
+            + $"{string.Join(", ", _labs.Select(lab => $"{PointsText.Format(lab.Weight)} for {lab.Name}"))}. "
             + $"Each has {Count(_lateDays, "shared late day")}.",
         .. _labs.SelectMany(lab => lab.Notes),
-        .. _labs.SelectMany(lab => NameList.Note($"Unresolved in {lab.Name}, so they count for no student", lab.Unresolved)),
+        .. _labs.SelectMany(lab => NameList.SentenceIfAny($"Unresolved in {lab.Name}, so they count for no student", lab.Unresolved)),
         .. NotesOnMissingLines(),
         .. _lms?.Notes() ?? [],
         .. UnspendableDays.Notes(_labs, _lateDays),
-        .. NameList.Note("Excused, so the total leaves a lab out", NamesOf(line => line.Labs.Any(lab => lab.IsExcused))),
-        .. NameList.Note("No total, because a lab has no final score", NamesOf(line => line is { Total: null, MaxTotal: > 0 })),
+        .. NameList.SentenceIfAny("Excused, so the total leaves a lab out", NamesOf(line => line.Labs.Any(lab => lab.IsExcused))),
+        .. NameList.SentenceIfAny("No total, because a lab has no final score", NamesOf(line => line is { Total: null, MaxTotal: > 0 })),
         .. _labs.SelectMany(QuestionsIn),
     ];
 
     /// <summary>Returns the table of totals as CSV, with one line for each student.</summary>
-    public string Write()
+    public string ToCsv()
     {
         string[] head =
         [
             "id", "login", "name", "email", "section", "total", "max_total", "percent", "late_days_left", "note",
             .. _labs.SelectMany(lab => (string[])[lab.Name, $"{lab.Name}_late_days"]), "arithmetic",
         ];
-        return CsvFile.Write(_lines.Select(Cells).Prepend(head).Select(row => row.Select(CsvFile.Plain)));
+        return CsvFile.Write(_lines.Select(Cells).Prepend(head).Select(row => row.Select(CsvFile.EscapeFormula)));
     }
 
     private IEnumerable<string> NotesOnMissingLines()
@@ -72,7 +72,7 @@ internal sealed class CourseGradebook
         if (lacking.Count == 0) return [];
         return
         [
-            .. lacking.SelectMany(one => NameList.Note($"Not in the gradebook of {one.Lab.Name}", one.Names)),
+            .. lacking.SelectMany(one => NameList.SentenceIfAny($"Not in the gradebook of {one.Lab.Name}", one.Names)),
             "These students have no total, because they may have done that lab under another id. To settle this:",
             "  - If two of them are one student, give that student the same login, e-mail address or student number in each lab's roster.",
             "  - If a student joined late or left early, add the student to the lab's roster. The lab then counts as 0. To leave it out "
@@ -102,7 +102,7 @@ internal sealed class CourseGradebook
         Text(line.Total), Text(line.MaxTotal), Text(line.Total * 100 / line.MaxTotal), Text(_lateDays - line.Days.Sum()),
         string.Join("; ", line.Labs.Zip(_labs).Where(lab => lab.First.Note.Length > 0)
             .Select(lab => $"{lab.Second.Name}: {lab.First.Note}").Concat(Repeats.Select(repeat => repeat.Note))),
-        .. line.Labs.Zip(line.Days).SelectMany(lab => (string[])[Text(lab.First.With(lab.Second)), Text(lab.Second)]),
+        .. line.Labs.Zip(line.Days).SelectMany(lab => (string[])[Text(lab.First.ScoreWithLateDays(lab.Second)), Text(lab.Second)]),
         line.Total is null ? "" : $"{Text(line.Total)} = {string.Join(" + ", _labs.Select((_, i) => ArithmeticTerm(line, i)).OfType<string>())}",
     ];
 
@@ -111,13 +111,13 @@ internal sealed class CourseGradebook
     {
         var score = line.Labs[i];
         if (score.IsExcused) return null;
-        string share = score.MaxScore > 0 ? $"{Text(score.With(line.Days[i]))}/{Text(score.MaxScore)}" : "0";
+        string share = score.MaxScore > 0 ? $"{Text(score.ScoreWithLateDays(line.Days[i]))}/{Text(score.MaxScore)}" : "0";
         return $"{share} x {Text(_labs[i].Weight)} ({_labs[i].Name})";
     }
 
     private IEnumerable<string> NamesOf(Func<Line, bool> fits) => _lines.Where(fits).Select(line => line.Name);
 
-    private static string Text(decimal? number) => number is { } known ? PointsText.Write(PointsText.Round(known)) : "";
+    private static string Text(decimal? number) => number is { } known ? PointsText.Format(PointsText.Round(known)) : "";
 
     // Returns an array for each student, indexed like _labs, with null where a gradebook has no row for the student. Rows belong to the
     // same student if they share a login, an e-mail address or a student number. Names are never compared.

@@ -48,10 +48,11 @@ internal static class LabColumns
     {
         string? filledHeading = lab.Results is null ? null : BatchInputs.FilledColumnIn(lab.Results.Folder);
         // Formerly recognizes the column even if it has been renamed since.
-        if (filledHeading is not null && GradeColumn.Formerly(columns, filledHeading) is { } same) return same;
+        if (filledHeading is not null && GradeColumn.FindByOldHeading(columns, filledHeading) is { } same) return same;
 
-        string name = Names.Letters(lab.Name);
-        var named = columns.Where(column => Names.Letters(column.Name) == name || Names.Letters(column.Heading) == name);
+        string name = NameText.LettersAndDigits(lab.Name);
+        var named =
+            columns.Where(column => NameText.LettersAndDigits(column.Name) == name || NameText.LettersAndDigits(column.Heading) == name);
         return named.ToArray() is [var only] ? only : null;
     }
 }

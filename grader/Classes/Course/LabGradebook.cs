@@ -21,7 +21,7 @@ internal sealed class LabGradebook
         (_results, _path, _columns) = (results, path, columns);
 
     // Every row with a result shows the maximum points, even if it has no final score yet.
-    private decimal MaxScore => _columns.Rows.Max(row => PointsText.Read(_columns.Cell(row, "max_score"))) ?? 0;
+    private decimal MaxScore => _columns.Rows.Max(row => PointsText.TryParse(_columns.Cell(row, "max_score"))) ?? 0;
 
     // Min skips the rows without a result, for which MissingPointsIn is null.
     private bool AreAllResultsIncomplete => _columns.Rows.Min(MissingPointsIn) > 0;
@@ -39,7 +39,7 @@ internal sealed class LabGradebook
             throw new InputException($"{results.Folder} has no gradebook of this release; run its 'labs batch' again with --resume, which keeps all results");
 
         var lab = new LabGradebook(results, path, columns).ToLab(name, weight);
-        if (BatchInputs.ChangeIn(results.Folder) is { } change)
+        if (BatchInputs.FindChange(results.Folder) is { } change)
             problems.Add($"{path} is out of date: {change}; resume its batch, which keeps all results: {lab.ResumeCommand}");
 
         return lab;
@@ -79,14 +79,14 @@ internal sealed class LabGradebook
         // The releases of the grader that produced the results.
         string[] releases =
             [.. _columns.Rows.Select(row => PlainText.Line(_columns.Cell(row, "framework"))).Except([""]).Order(ReleaseOrder.OldestFirst)];
-        var batches = _results.Batches;
+        var batches = _results.SettingsHistory;
         if (releases.Length > 1)
             yield return $"The results of {name} come from the releases {string.Join(" and ", releases)}.";
 
         if (releases is [var release] && HasResultsOfSeveralSuites(release, batches))
             yield return $"The results of {name} are mixed from several versions of its suite; 'labs batch' with --regrade grades them all with the current one.";
 
-        if (!File.Exists(ResultsLayout.Find(_results.Folder, ResultsLayout.Inputs)))
+        if (!File.Exists(ResultsLayout.PathOf(_results.Folder, ResultsLayout.Inputs)))
             yield return $"An earlier release wrote the gradebook of {name}, so it shows neither later changes nor excused students; 'labs batch --resume' renews it.";
     }
 
@@ -115,11 +115,11 @@ internal sealed class LabGradebook
 
     private LabResult? FirstReadableResult()
     {
-        foreach (string student in _results.Graded())
+        foreach (string student in _results.NamesWithResult())
         {
             try
             {
-                return new SubmissionFolder(_results, student).Find();
+                return new SubmissionFolder(_results, student).ReadResult();
             }
             catch (InputException)
             {
@@ -132,7 +132,7 @@ internal sealed class LabGradebook
 
     private LabScore ScoreIn(TableRow row)
     {
-        var score = LabScore.Read(_path.Shown, _results.Batches[0].Lab, _columns, row);
+        var score = LabScore.Read(_path.Shown, _results.SettingsHistory[0].Lab, _columns, row);
         if (score.IsExcused)
             return score;
 
@@ -145,6 +145,6 @@ internal sealed class LabGradebook
     // The points of the hidden scenarios that were not run; null if the row has no result. Before release 1.5.0, the gradebook had no
     // column for them, so they are read from the result.
     private decimal? MissingPointsIn(TableRow row) => _columns.IndexOf("missing_points") is null
-        ? new SubmissionFolder(_results, _columns.Text(row, "student")).Find()?.HiddenPoints
-        : PointsText.Read(_columns.Cell(row, "missing_points"));
+        ? new SubmissionFolder(_results, _columns.UnescapedCell(row, "student")).ReadResult()?.HiddenPoints
+        : PointsText.TryParse(_columns.Cell(row, "missing_points"));
 }

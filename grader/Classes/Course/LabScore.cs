@@ -47,7 +47,7 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
 
     /// <summary>Returns the score with this many late days, which must be an index into <see cref="Scores"/>; null if there are no
     /// scores.</summary>
-    public decimal? With(int lateDays) => Scores.Count > 0 ? Scores[lateDays] : null;
+    public decimal? ScoreWithLateDays(int lateDays) => Scores.Count > 0 ? Scores[lateDays] : null;
 
     /// <summary>Whether a row belongs to a student, and not to a submission whose author is unresolved.</summary>
     /// <remarks>A row without ids can still be a student's: if the lab was graded without a roster, the submission's name identifies the
@@ -75,22 +75,23 @@ internal sealed record LabScore(RosterStudent Member, IReadOnlyList<decimal> Sco
             string note = StateOf(columns, row) is (GradeState.NoSubmission or GradeState.Excused) and var state ? state : "no final score";
             return new LabScore(member, note == GradeState.NoSubmission ? [0] : [], MaxScore: 0, note)
             {
-                HasWorkDespiteMark = note == GradeState.Excused && PointsText.Read(Cell("score")) > 0 && Cell("adjustments").Length == 0,
+                HasWorkDespiteMark = note == GradeState.Excused && PointsText.TryParse(Cell("score")) > 0
+                    && Cell("adjustments").Length == 0,
             };
         }
 
         string[] scores = [Cell("final_score"), .. Cell("with_late_days").Split('|', StringSplitOptions.RemoveEmptyEntries)];
         return new LabScore(member, [.. scores.Select(Number)], Number(Cell("max_score")))
         {
-            DaysLate = PointsText.Read(Cell("days_late")),
+            DaysLate = PointsText.TryParse(Cell("days_late")),
             IsSet = HasSetScore(columns, row),
             OpenLateDays = Cell("open_late_days").Length > 0 ? Number(Cell("open_late_days")) : null,
-            OpenQuestion = PlainText.Line(columns.Text(row, "open_question"), most: 2000),
+            OpenQuestion = PlainText.Line(columns.UnescapedCell(row, "open_question"), most: 2000),
         };
 
-        string Cell(string name) => PlainText.Line(columns.Text(row, name));
+        string Cell(string name) => PlainText.Line(columns.UnescapedCell(row, name));
 
-        decimal Number(string text) => PointsText.Read(text) is >= 0 and var number
+        decimal Number(string text) => PointsText.TryParse(text) is >= 0 and var number
             ? number
             : throw new InputException($"{path}, line {row.Line}: '{text}' is not a number of points; 'labs batch --resume' writes the file again");
     }

@@ -21,7 +21,7 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
     /// <summary>Lists the findings so far, each with the students it concerns, and then says how to settle the contradictions.</summary>
     public IEnumerable<string> Notes() =>
     [
-        .. _remarks.GroupBy(remark => remark.Topic, remark => remark.Student).SelectMany(same => NameList.Note(same.Key, same)),
+        .. _remarks.GroupBy(remark => remark.Topic, remark => remark.Student).SelectMany(same => NameList.SentenceIfAny(same.Key, same)),
         .. labs.Where(_contradicted.Contains).Select(HowToSettle),
     ];
 
@@ -74,7 +74,7 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
 
     // The number of LMS points per point of the lab. As when scores are uploaded, nothing is scaled if either maximum is unknown.
     private static decimal ScaleOf(CourseLab lab, LabScore score) =>
-        PointsText.Read(lab.Column!.Possible) is > 0 and var possible && MaxOf(lab, score) > 0 ? possible / MaxOf(lab, score) : 1;
+        PointsText.TryParse(lab.Column!.PointsPossible) is > 0 and var possible && MaxOf(lab, score) > 0 ? possible / MaxOf(lab, score) : 1;
 
     private static decimal MaxOf(CourseLab lab, LabScore score) => score.MaxScore > 0 ? score.MaxScore : lab.MaxScore;
 
@@ -83,7 +83,7 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
     private static bool Agrees(string cell, CourseLab lab, LabScore score)
     {
         decimal scale = ScaleOf(lab, score);
-        return PointsText.Read(cell) is { } entered && score.Scores is [var ours, ..]
+        return PointsText.TryParse(cell) is { } entered && score.Scores is [var ours, ..]
             && Math.Abs(entered - (ours * scale)) <= 0.0051m * Math.Max(1, scale);
     }
 
@@ -97,12 +97,12 @@ internal sealed class LmsEntries(GradeFile file, IReadOnlyList<CourseLab> labs)
 
     private LabScore Withhold(CourseLab lab, LabScore score, string cell, string name)
     {
-        string max = PointsText.Write(MaxOf(lab, score));
-        string lmsSide = PointsText.Read(cell) is { } entered
-            ? $"{cell} in {Lms} is {PointsText.Write(PointsText.Round(entered / ScaleOf(lab, score)))} of {max} points"
+        string max = PointsText.Format(MaxOf(lab, score));
+        string lmsSide = PointsText.TryParse(cell) is { } entered
+            ? $"{cell} in {Lms} is {PointsText.Format(PointsText.Round(entered / ScaleOf(lab, score)))} of {max} points"
             : $"{Lms} has '{cell}'";
         string contradiction =
-            $"{lmsSide}, but Labs has {(score.Note.Length > 0 ? $"'{score.Note}'" : PointsText.Write(score.Scores[0]))}";
+            $"{lmsSide}, but Labs has {(score.Note.Length > 0 ? $"'{score.Note}'" : PointsText.Format(score.Scores[0]))}";
         _remarks.Add(($"No total, because the column '{HeadingOf(lab)}' contradicts the gradebook of {lab.Name}", $"{name} ({contradiction})"));
         _contradicted.Add(lab);
         return score with { Scores = [], Note = contradiction };

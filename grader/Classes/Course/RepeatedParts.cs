@@ -17,14 +17,15 @@ internal sealed record RepeatedParts(CourseLab Earlier, CourseLab Later, IReadOn
     /// <summary>The remark for the column <c>note</c> of the totals.</summary>
     public string Note => $"{Later.Name}: {What} again, after {Earlier.Name}";
 
-    private string What => Parts.Count == 0 ? "may count a part" : $"counts {PlainText.Line(Coverage.NameOf(Parts))}";
+    private string What => Parts.Count == 0 ? "may count a part" : $"counts {PlainText.Line(GradedScope.NameOf(Parts))}";
 
     /// <summary>Finds the repetitions that the instructor has not confirmed. Lines with the weight 0 are ignored.</summary>
-    public static IReadOnlyList<RepeatedParts> In(IReadOnlyList<CourseLab> labs)
+    public static IReadOnlyList<RepeatedParts> FindIn(IReadOnlyList<CourseLab> labs)
     {
         List<RepeatedParts> found = [];
         // Group by the lab that was graded, such as 'raft', because the instructor gives each week's line a different name.
-        foreach (var lines in labs.Where(line => line is { Weight: > 0, Results: not null }).GroupBy(line => line.Results!.Batches[0].Lab))
+        foreach (var lines in labs.Where(line => line is { Weight: > 0, Results: not null })
+            .GroupBy(line => line.Results!.SettingsHistory[0].Lab))
         {
             foreach (var (index, line) in lines.Index())
             {
@@ -60,10 +61,10 @@ internal sealed record RepeatedParts(CourseLab Earlier, CourseLab Later, IReadOn
 
     private string Describe()
     {
-        string lab = Later.Results!.Batches[0].Lab;
+        string lab = Later.Results!.SettingsHistory[0].Lab;
         string both = $"both {Earlier.Name} and {Later.Name}";
         if (Parts.Count == 0) return $"a part of {lab} may be in {both}; one of them has no result that names its parts.";
         string verb = Parts.Count == 1 ? "counts" : "count";
-        return $"{PlainText.Line(Coverage.NameOf(Parts))} of {lab} {verb} more than once, in {both}.";
+        return $"{PlainText.Line(GradedScope.NameOf(Parts))} of {lab} {verb} more than once, in {both}.";
     }
 }

@@ -36,8 +36,8 @@ internal static class UnspendableDays
             select $"{score.Name} in {lab.Name}";
         string[] notes =
         [
-            .. NameList.Note("No late day can be spent on these labs", labs.Where(IsBlocked).Select(lab => lab.Name)),
-            .. NameList.Note("This work came after the lab's last day with points, so late days don't save it", tooLate),
+            .. NameList.SentenceIfAny("No late day can be spent on these labs", labs.Where(IsBlocked).Select(lab => lab.Name)),
+            .. NameList.SentenceIfAny("This work came after the lab's last day with points, so late days don't save it", tooLate),
         ];
         return notes.Length == 0 ? [] : [.. notes, $"Late days don't move a lab's last day; {Fix}."];
     }

@@ -38,7 +38,7 @@ internal sealed record ClassImport(ImportSettings Settings, ClassListing Listing
     /// <exception cref="InputException">The download can't be read, or a decision names an unknown student.</exception>
     public static ClassImport Read(UserPath path, ResultsLayout results, ImportSettings settings)
     {
-        var listing = ClassFolder.List(path, results, settings);
+        var listing = SubmissionLister.List(path, results, settings);
         return new ClassImport(
             settings, listing, new Authorship(settings.Roster, listing.Submissions, settings.Decisions, settings.HasTeams));
     }
@@ -51,7 +51,7 @@ internal sealed record ClassImport(ImportSettings Settings, ClassListing Listing
     [
         .. Listing.LeftOut.Concat(Settings.Roster.LeftOut).Where(item => !item.IsRoutine)
             .GroupBy(item => item.Reason, item => item.Name)
-            .Select(names => $"{NameList.Of(names)} {(names.Count() == 1 ? "is" : "are")} skipped: {names.Key}."),
+            .Select(names => $"{NameList.JoinShortened(names)} {(names.Count() == 1 ? "is" : "are")} skipped: {names.Key}."),
         .. Settings.Roster.Notes,
         .. Authorship.Notes,
     ];
@@ -94,7 +94,7 @@ internal sealed record ImportSettings
 
     /// <summary>Returns a copy with the <see cref="Lab"/> and the <see cref="Inspector"/> for the given lab.</summary>
     /// <inheritdoc cref="SourceInspector"/>
-    public ImportSettings For(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference) => this with
+    public ImportSettings WithLab(LabCatalog catalog, Lab lab, IReadOnlyList<string> withReference) => this with
     {
         Lab = lab.Name,
         Inspector = new SourceInspector(catalog, lab, withReference),

@@ -10,10 +10,10 @@ namespace Labs.Grader.Classes;
 internal sealed record ClassSubmission(string Name, IReadOnlyList<SubmittedVersion> Candidates)
 {
     /// <summary>The default version, which counts unless there is a reason to prefer another.</summary>
-    public SubmittedVersion First => Candidates[0];
+    public SubmittedVersion DefaultVersion => Candidates[0];
 
     /// <summary>The authors, as the download names them.</summary>
-    public IReadOnlyList<Person> Authors { get; init; } = [Person.Called(Name)];
+    public IReadOnlyList<Person> Authors { get; init; } = [Person.FromNameOrId(Name)];
 
     /// <summary>Why the instructor must confirm the submission, such as a file name that fits two students; usually null.</summary>
     public string? Doubt { get; init; }
@@ -45,5 +45,5 @@ internal sealed record ClassSubmission(string Name, IReadOnlyList<SubmittedVersi
     public bool IsUnchanged => Candidates.All(version => version.IsUnchanged);
 
     /// <summary>Whether the submission may contain code by the student: it has sources, and they are not just the skeleton.</summary>
-    public bool MayHaveWork => !IsUnchanged && !First.IsEmpty;
+    public bool MayHaveWork => !IsUnchanged && !DefaultVersion.IsEmpty;
 }

@@ -32,8 +32,8 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
 
     /// <summary>Reads the adjustments of a results folder from the CSV file or the workbook, whichever has rows.</summary>
     /// <exception cref="InputException">The table is invalid, or both files have rows.</exception>
-    public static AdjustmentFile In(UserPath folder) =>
-        Names.Select(name => ResultsLayout.Find(folder, name)).Where(path => File.Exists(path))
+    public static AdjustmentFile ReadFromFolder(UserPath folder) =>
+        Names.Select(name => ResultsLayout.PathOf(folder, name)).Where(path => File.Exists(path))
             .Select(path => Read(path.Shown, Table.Read(path))).Where(file => file.Rows.Count > 0).ToArray() switch
         {
             [] => None,
@@ -52,18 +52,19 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
             ?? throw new InputException($"{path} has no header; write {Header} in its first line");
 
         // Reject entries that would be skipped unnoticed: above the header, in a repeated column, or on another sheet.
-        WrittenTable.Check(path, columns, Header.Split(','));
-        if (columns.Head.Cells.FirstOrDefault(IsPercentHeading) is { } heading)
-            throw file.Wrong(columns.Head.Line, $"'{PlainText.Line(heading)}' asks for percentages, but adjustments are points; remove the %, and write points");
+        TableValidator.Check(path, columns, Header.Split(','));
+        if (columns.HeaderRow.Cells.FirstOrDefault(IsPercentHeading) is { } heading)
+            throw file.ErrorAt(columns.HeaderRow.Line, $"'{PlainText.Line(heading)}' asks for percentages, but adjustments are points; remove the %, and write points");
         return file with { Rows = [.. columns.Rows.Select(row => file.Read(columns, row))] };
     }
 
     /// <summary>Creates the exception for a problem in a line of this file.</summary>
-    public InputException Wrong(int line, string problem) => new($"{Path}, line {line}: {problem}");
+    public InputException ErrorAt(int line, string problem) => new($"{Path}, line {line}: {problem}");
 
     // Headings are matched without their punctuation, so "add (%)" would otherwise be read as a column of points.
     private static bool IsPercentHeading(string heading) =>
-        Classes.Names.Letters(heading) is "add" or "set" && Typography.Plain(heading).Contains('%', StringComparison.Ordinal);
+        Classes.NameText.LettersAndDigits(heading) is "add" or "set"
+            && Typography.Normalize(heading).Contains('%', StringComparison.Ordinal);
 
     private Adjustment Read(NamedColumns columns, TableRow row)
     {
@@ -71,21 +72,21 @@ internal sealed record AdjustmentFile(string Path, IReadOnlyList<Adjustment> Row
         var (student, scenario, add, set, reason) = (Cell("student"), Cell("scenario"), Cell("add"), Cell("set"), Cell("reason"));
 
         // Cells beyond the last column suggest an unquoted comma. "a > 0 == b > 0" is true if both cells are filled in, or neither is.
-        if (row.Cells.Skip(columns.Head.Cells.Count).Any(cell => cell.Trim().Length > 0) || student.Length > 0 == scenario.Length > 0)
-            throw Wrong(row.Line, "name either a student or a scenario, and put a text that has commas in quotation marks");
-        if (add.Length > 0 == set.Length > 0) throw Wrong(row.Line, "write a number in either 'add' or 'set'");
+        if (row.Cells.Skip(columns.HeaderRow.Cells.Count).Any(cell => cell.Trim().Length > 0) || student.Length > 0 == scenario.Length > 0)
+            throw ErrorAt(row.Line, "name either a student or a scenario, and put a text that has commas in quotation marks");
+        if (add.Length > 0 == set.Length > 0) throw ErrorAt(row.Line, "write a number in either 'add' or 'set'");
 
         // Exactly one of the two cells is filled in, so the concatenation "add + set" is the text of that cell.
         bool excuses = student.Length > 0 && set.ToUpperInvariant() is "EXCUSED" or "EX";
-        if ((excuses ? 0 : PointsText.Read(add + set)) is not { } points || (set.Length > 0 && points < 0))
-            throw Wrong(row.Line, $"'{add}{set}' is not a number of points; write one such as {(set.Length > 0 ? "25 or 27.5, or the word excused" : "3 or -1.5")}");
+        if ((excuses ? 0 : PointsText.TryParse(add + set)) is not { } points || (set.Length > 0 && points < 0))
+            throw ErrorAt(row.Line, $"'{add}{set}' is not a number of points; write one such as {(set.Length > 0 ? "25 or 27.5, or the word excused" : "3 or -1.5")}");
         if (Math.Abs(points) >= PointsMax)
-            throw Wrong(row.Line, $"'{add}{set}' is too large; write a number of points below {PointsMax:N0}");
-        if (Typography.Plain(set).StartsWith('+'))
-            throw Wrong(row.Line, $"'{set}' in 'set' may be the new points or points to add; leave out the sign, or move the number to 'add'");
+            throw ErrorAt(row.Line, $"'{add}{set}' is too large; write a number of points below {PointsMax:N0}");
+        if (Typography.Normalize(set).StartsWith('+'))
+            throw ErrorAt(row.Line, $"'{set}' in 'set' may be the new points or points to add; leave out the sign, or move the number to 'add'");
         if (scenario.Length > 0 && (add.Length > 0 || !decimal.IsInteger(points)))
-            throw Wrong(row.Line, "write a scenario's new points in 'set', as a whole number; 0 drops it");
-        if (reason.Length == 0) throw Wrong(row.Line, "the reason is missing; write one sentence, which the report will show");
+            throw ErrorAt(row.Line, "write a scenario's new points in 'set', as a whole number; 0 drops it");
+        if (reason.Length == 0) throw ErrorAt(row.Line, "the reason is missing; write one sentence, which the report will show");
         return new Adjustment(row.Line, student, scenario, points, IsOverride: set.Length > 0, reason)
         {
             Excuses = excuses,
@@ -114,7 +115,7 @@ internal sealed record Adjustment(int Line, string Student, string Scenario, dec
     /// <summary>Describes the change of a score, with its reason.</summary>
     public override string ToString()
     {
-        string points = $"{PointsText.Write(Math.Abs(Points))} point{(Math.Abs(Points) == 1 ? "" : "s")}";
+        string points = $"{PointsText.Format(Math.Abs(Points))} point{(Math.Abs(Points) == 1 ? "" : "s")}";
         if (Excuses) return $"excused: {Reason}";
         if (IsOverride) return $"set to {points}: {Reason}";
         return Points < 0 ? $"{points} taken off: {Reason}" : $"{points} added: {Reason}";

@@ -6,13 +6,13 @@ namespace Labs.Grader.Classes;
 /// the wrong person. For example, <c>lee</c> is rejected if it is both a student's login and the name of a group with other
 /// members.</remarks>
 /// <param name="recipients">The students of the gradebook, without adjustments so far.</param>
-internal sealed class AdjustmentMatcher(Recipient[] recipients, Authorship authorship, AdjustmentFile file)
+internal sealed class AdjustmentMatcher(GradeRecipient[] recipients, Authorship authorship, AdjustmentFile file)
 {
-    private PersonIndex<Recipient> Index => field ??= new(recipients, recipient => recipient.Person);
+    private PersonIndex<GradeRecipient> Index => field ??= new(recipients, recipient => recipient.Person);
 
     /// <summary>Returns the recipients with their adjustments. A row that sets the score is listed before rows that add to it.</summary>
     /// <exception cref="InputException">A row matches no student, is ambiguous, or sets a score that another row already sets.</exception>
-    public IReadOnlyList<Recipient> AddAdjustments()
+    public IReadOnlyList<GradeRecipient> AddAdjustments()
     {
         // A row without a student changes the points of a scenario, and Rubric applies it.
         var rowsOf = file.Rows.Where(row => row.Student.Length > 0)
@@ -21,7 +21,7 @@ internal sealed class AdjustmentMatcher(Recipient[] recipients, Authorship autho
         foreach (var rows in rowsOf)
         {
             if (rows.Where(row => row.IsOverride).ToArray() is [var first, var second, ..])
-                throw file.Wrong(second.Line, $"line {first.Line} already sets the score of {rows.Key.Name}; keep one of them");
+                throw file.ErrorAt(second.Line, $"line {first.Line} already sets the score of {rows.Key.Name}; keep one of them");
         }
 
         return [.. recipients.Select(recipient => recipient with { Adjustments = [.. rowsOf[recipient].OrderBy(row => !row.IsOverride)] })];
@@ -29,21 +29,22 @@ internal sealed class AdjustmentMatcher(Recipient[] recipients, Authorship autho
 
     private static bool IsSameName(string text, string? name) => text.Equals(name, StringComparison.OrdinalIgnoreCase);
 
-    private IReadOnlyList<Recipient> StudentsOf(Adjustment row)
+    private IReadOnlyList<GradeRecipient> StudentsOf(Adjustment row)
     {
         string place = $"{file.Path}, line {row.Line}";
-        // Meaning.Only ignores interpretations without students, and throws if the remaining ones disagree.
-        var students = Meaning.Only(place, row.Student, student => student.Member?.Label ?? student.Name, MeaningsOf(row.Student));
+        // NameResolver.ResolveUnambiguous ignores interpretations without students, and throws if the remaining ones disagree.
+        var students =
+            NameResolver.ResolveUnambiguous(place, row.Student, student => student.Member?.Label ?? student.Name, MeaningsOf(row.Student));
         return students.Count > 0 ? students : throw Unknown(row);
     }
 
     // Lists each interpretation of the text with the students that it selects. "What" describes it in the error about an ambiguity.
-    private List<(string What, IReadOnlyList<Recipient> Students)> MeaningsOf(string text)
+    private List<(string What, IReadOnlyList<GradeRecipient> Students)> MeaningsOf(string text)
     {
         var withId = CertainMatches(new Person("", [new(IdKind.Any, text)]));
         // Names are normally matched loosely. But if the text is also an id, a name competes with it only if it differs at most in case.
         var withName = CertainMatches(new Person(text, [])).Where(student => withId.Count == 0 || IsSameName(text, student.Name));
-        List<(string What, IReadOnlyList<Recipient> Students)> meanings =
+        List<(string What, IReadOnlyList<GradeRecipient> Students)> meanings =
         [
             .. withId.Select(student => ("an id of", new[] { student })),
             .. withName.Select(student => ("the name of", new[] { student })),
@@ -59,19 +60,21 @@ internal sealed class AdjustmentMatcher(Recipient[] recipients, Authorship autho
     }
 
     // Discards matches that the index considers a guess. Several students may still match, such as two with the same name.
-    private IReadOnlyList<Recipient> CertainMatches(Person person) => Index.Find(person) is { Doubt: null } match ? match.Rows : [];
+    private IReadOnlyList<GradeRecipient> CertainMatches(Person person) => Index.Find(person) is { Doubt: null } match
+        ? match.Candidates
+        : [];
 
-    private Recipient[] RecipientsIn(IEnumerable<RosterStudent> team) =>
+    private GradeRecipient[] RecipientsIn(IEnumerable<RosterStudent> team) =>
         Array.FindAll(recipients, student => team.Any(member => member.Login == student.Member?.Login));
 
     private InputException Unknown(Adjustment row)
     {
         // The submission exists but has no recipients, because its authors are not settled.
         if (authorship.Submissions.Any(submission => IsSameName(row.Student, submission.Name)))
-            return file.Wrong(row.Line, $"the submission '{row.Student}' counts for no student yet; write the student's login");
+            return file.ErrorAt(row.Line, $"the submission '{row.Student}' counts for no student yet; write the student's login");
 
         var known = recipients.Select(student => student.Member?.Login ?? student.Submission?.Name).OfType<string>().Distinct();
-        string hint = Nearest.Hint(row.Student, known, "write the student's login");
-        return file.Wrong(row.Line, $"'{row.Student}' is not exactly one student, group or submission; {hint}");
+        string hint = DidYouMean.Hint(row.Student, known, "write the student's login");
+        return file.ErrorAt(row.Line, $"'{row.Student}' is not exactly one student, group or submission; {hint}");
     }
 }

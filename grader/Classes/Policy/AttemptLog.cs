@@ -35,10 +35,10 @@ internal sealed class AttemptLog(IReadOnlyList<LoggedAttempt> entries)
     /// <exception cref="InputException">The file is damaged.</exception>
     public static AttemptLog Read(UserPath folder, Moment? deadline = null)
     {
-        var path = ResultsLayout.Find(folder, ResultsLayout.Attempts);
+        var path = ResultsLayout.PathOf(folder, ResultsLayout.Attempts);
         var rows = File.Exists(path)
-            ? TimeRecord.Read(path, deadline, needsTimes: false)
-            : TimeRecord.ReadGradebook(folder, deadline).FindAll(WasScoredFromWork);
+            ? TimeTableReader.Read(path, deadline, needsTimes: false)
+            : TimeTableReader.ReadGradebook(folder, deadline).FindAll(WasScoredFromWork);
         var attempts =
             from row in rows
             where row.Hash.Length > 0
@@ -65,8 +65,8 @@ internal sealed record LoggedAttempt(string Submission, string Login, string Lab
     /// <summary>The label, or the submission's name if the label is unknown.</summary>
     public string LabelOrSubmission => Label.Length > 0 ? Label : Submission;
 
-    /// <inheritdoc cref="SubmittedVersion.LastingName"/>
-    public string LastingName => SubmittedVersion.NameWithHash(LabelOrSubmission, Hash);
+    /// <inheritdoc cref="SubmittedVersion.LabelWithHash"/>
+    public string LabelWithHash => SubmittedVersion.NameWithHash(LabelOrSubmission, Hash);
 
     /// <summary>Whether a downloaded version may be this very attempt, rather than a second, late upload of the same sources.</summary>
     /// <param name="version">A version whose sources are already known to equal this attempt's.</param>

@@ -23,11 +23,11 @@ internal sealed class AttemptLogWriter(AttemptLog log)
         List<CurrentAttempt> attempts =
         [
             .. from row in rows
-               from work in row.HandedIn.Union(row.SetAside).OrderByDescending(work => work.Open().AttemptsAgo)
+               from work in row.HandedIn.Union(row.SetAside).OrderByDescending(work => work.LoadSources().AttemptsAgo)
                select new CurrentAttempt(row, work, IsTimeSettled(work, row, maxScore)),
         ];
         var lines = UpdatedEntries(attempts).Select(CellsOf).Prepend(Header);
-        return "\uFEFF" + CsvFile.Write(lines.Select(line => line.Select(CsvFile.Plain)));
+        return "\uFEFF" + CsvFile.Write(lines.Select(line => line.Select(CsvFile.EscapeFormula)));
     }
 
     private static string[] CellsOf(LoggedAttempt entry)
@@ -45,7 +45,7 @@ internal sealed class AttemptLogWriter(AttemptLog log)
         if (overrideMayBeForOtherAttempt || wasReadWithOtherSources)
             return false;
 
-        return work.Lateness.Question(maxScore, othersHaveTimes: false) is null;
+        return work.Lateness.FindQuestion(maxScore, othersHaveTimes: false) is null;
     }
 
     // Collects the times that gone attempts get from the instructor's override for a whole submission, by names such as lab.zip~3f2a91c.
@@ -56,7 +56,7 @@ internal sealed class AttemptLogWriter(AttemptLog log)
         foreach (var attempt in attempts.Where(attempt => attempt.IsTimeSettled && attempt.IsGone))
         {
             var lateness = attempt.Work.Lateness;
-            if (lateness.Times.Override.MayBeForOtherAttempt) byLastingName[attempt.Version.LastingName] = lateness.Time;
+            if (lateness.Times.Override.MayBeForOtherAttempt) byLastingName[attempt.Version.LabelWithHash] = lateness.Time;
         }
 
         return byLastingName;
@@ -69,7 +69,7 @@ internal sealed class AttemptLogWriter(AttemptLog log)
         var all = ofGoneAttempts.Union(downloaded.SelectMany(NewEntriesOf));
 
         var overrides = OverridesOfGoneAttempts(attempts);
-        return all.Select(entry => entry with { At = overrides.GetValueOrDefault(entry.LastingName, entry.At) });
+        return all.Select(entry => entry with { At = overrides.GetValueOrDefault(entry.LabelWithHash, entry.At) });
     }
 
     private IEnumerable<LoggedAttempt> OldEntriesOf(CurrentAttempt attempt) => log.BySubmission[attempt.Row.Submission.Name]
@@ -89,9 +89,9 @@ internal sealed class AttemptLogWriter(AttemptLog log)
     // An attempt that this run has considered, whether it is in the download or was recorded earlier.
     private sealed record CurrentAttempt(GradedSubmission Row, WorkVersion Work, bool IsTimeSettled)
     {
-        public SubmittedVersion Version => Work.Open();
+        public SubmittedVersion Version => Work.LoadSources();
 
         // Recorded is set only on versions that were restored from the results folder. Of those, only gone ones are listed as handed in.
-        public bool IsGone => Version.Recorded is not null;
+        public bool IsGone => Version.PastRecord is not null;
     }
 }

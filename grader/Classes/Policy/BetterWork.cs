@@ -23,8 +23,8 @@ internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnP
         List<BetterWork> found = [];
         foreach (var recorded in allRecorded)
         {
-            if (recorded.Recorded is not { Result: { } result, IsIgnored: var isIgnored }) continue;
-            int storedScore = rules.Rubric.Apply(result).Score;
+            if (recorded.PastRecord is not { LatestResult: { } result, IsIgnored: var isIgnored }) continue;
+            int storedScore = rules.Rubric.Rescore(result).Score;
             if (storedScore <= pointsToBeat) continue;
 
             // The penalty depends on the time, so prefer this run's versions with the same sources. If there are none, use the record.
@@ -32,10 +32,10 @@ internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnP
             {
                 // If this run has graded the version again, its new score replaces the stored one.
                 int score = current.Recall() is { HasResult: true } grade ? grade.Score : storedScore;
-                decimal afterPenalty = current.Lateness.HighestScoreOf(score, lateDays: 0);
+                decimal afterPenalty = current.Lateness.ScoreUpperBound(score, lateDays: 0);
                 if (afterPenalty <= pointsToBeat) continue;
 
-                bool isOnPurpose = isIgnored || WasPassedOverKnowingly(current, versions, rules.Attempts);
+                bool isOnPurpose = isIgnored || WasPassedOverKnowingly(current, versions, rules.AttemptsOption);
                 found.Add(new BetterWork(afterPenalty, VersionText.WouldGet(current, score, afterPenalty), isOnPurpose));
             }
         }
@@ -46,7 +46,7 @@ internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnP
     // True if the instructor asked for the latest attempt, or chose another version when this one was already known. An "answer" is such a
     // choice in decisions.csv.
     private static bool WasPassedOverKnowingly(WorkVersion version, VersionList? versions, AttemptPolicy policy) =>
-        versions is not null && (policy == AttemptPolicy.Latest || versions.Answers.Any(answer => !answer.IsNewer(version)));
+        versions is not null && (policy == AttemptPolicy.Latest || versions.Answers.Any(answer => !answer.Predates(version)));
 
     // Finds this run's versions that have the same sources as the recorded work, even among those that the instructor has left out.
     private static IEnumerable<WorkVersion> CurrentVersionsOf(WorkVersion recorded, LabResult result, VersionList? versions)
@@ -54,14 +54,14 @@ internal sealed record BetterWork(decimal Points, string Text, bool IsLeftOutOnP
         if (versions is null)
             return [];
 
-        VersionList[] lists = [versions, .. versions.Answers.Select(answer => answer.LeftOut)];
+        VersionList[] lists = [versions, .. versions.Answers.Select(answer => answer.ExcludedVersions)];
         var handedIn = lists.SelectMany(list => list.HandedIn);
-        if (recorded.Recorded is { IsGone: false })
-            return handedIn.Where(version => version.Open().ResultKey == recorded.Open().ResultKey);
+        if (recorded.PastRecord is { IsMissingFromDownload: false })
+            return handedIn.Where(version => version.LoadSources().ResultKey == recorded.LoadSources().ResultKey);
 
         // The work is no longer among the download's uploads and folders, but may be in a clone's history. Opening a commit runs Git, so
         // the likely ones are tried first. A commit that the instructor has chosen is listed in HandedIn.
         var commits = handedIn.Concat(lists.SelectMany(list => list.CompetingCommits)).Concat(lists.SelectMany(list => list.AllCommits));
-        return commits.Where(version => version.Open().IsOtherCommit && version.Open().IsSourceOf(result)).Take(1);
+        return commits.Where(version => version.LoadSources().IsCommitNotCheckedOut && version.LoadSources().IsSourceOf(result)).Take(1);
     }
 }

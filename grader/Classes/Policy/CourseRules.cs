@@ -12,29 +12,29 @@ namespace Labs.Grader.Classes;
 /// roster, the download, a receipt and the commit's date (<see cref="VersionTimes"/>). If teammates handed in the same sources, the
 /// earliest time counts (<see cref="TeamTimes"/>).</item>
 /// <item><see cref="GradeAndChoose"/> picks the version that counts, and grades only the versions that could change the score.</item>
-/// <item><see cref="Apply"/> gives each author a <see cref="StudentGrade"/>, with the late penalty and the adjustments. Free late days that
-/// all labs share are spent later, by <c>labs course</c>.</item>
+/// <item><see cref="ComputeGrades"/> gives each author a <see cref="StudentGrade"/>, with the late penalty and the adjustments. Free late
+/// days that all labs share are spent later, by <c>labs course</c>.</item>
 /// <item><see cref="BetterWork"/> points out any other graded version that would get more points.</item>
 /// </list>
 /// <para>These rules must never guess silently. If information is missing, the instructor is told, usually by an
-/// <see cref="OpenQuestion"/>, which leaves the score empty. Every score in a gradebook must come from <see cref="StudentGrade.Of"/>, which
-/// stores the explanation with the score so that the two can't disagree. <c>TermTruthTests</c> compares the scores with a simple
-/// independent calculation on randomly generated semesters.</para>
+/// <see cref="OpenQuestion"/>, which leaves the score empty. Every score in a gradebook must come from
+/// <see cref="StudentGrade.Calculate"/>, which stores the explanation with the score so that the two can't disagree. <c>TermTruthTests</c>
+/// compares the scores with a simple independent calculation on randomly generated semesters.</para>
 /// </remarks>
 internal sealed class CourseRules
 {
     // If most submissions have a time, a missing time is suspicious, and may raise a question instead of counting as on time.
     private readonly bool _mostHaveTimes;
 
-    private readonly ILookup<string, Recipient> _authorsBySubmission;
-    private readonly List<Recipient> _withoutSubmission;
+    private readonly ILookup<string, GradeRecipient> _authorsBySubmission;
+    private readonly List<GradeRecipient> _withoutSubmission;
 
     /// <exception cref="InputException">An adjustment matches no student, is ambiguous, or contradicts another.</exception>
     public CourseRules(Authorship authorship, Deadline? deadline, AdjustmentFile? adjustments = null)
     {
         (Authorship, Deadline) = (authorship, deadline);
         _mostHaveTimes = authorship.Submissions.Count(HasTime) * 2 > authorship.Submissions.Count;
-        var recipients = Recipient.All(authorship, adjustments ?? AdjustmentFile.None);
+        var recipients = GradeRecipient.All(authorship, adjustments ?? AdjustmentFile.None);
         _authorsBySubmission = recipients.Where(recipient => recipient.Submission is not null)
             .ToLookup(recipient => recipient.Submission!.Name);
         _withoutSubmission = [.. recipients.Where(recipient => recipient.Submission is null)];
@@ -53,16 +53,16 @@ internal sealed class CourseRules
     public TimeBindings TimeBindings { get; init; } = TimeBindings.None;
 
     /// <summary>Remembers which versions existed when the instructor chose one, so that newer work is noticed.</summary>
-    public SeenWork Seen { get; init; } = SeenWork.None;
+    public VersionRounds Seen { get; init; } = VersionRounds.None;
 
     /// <summary>The work that earlier runs have recorded; null only in tests.</summary>
-    public StoredWork? Stored { get; init; }
+    public WorkArchive? Stored { get; init; }
 
     /// <summary>The points of the scenarios.</summary>
     public Rubric Rubric { get; init; } = new([], AdjustmentFile.None);
 
     /// <summary>The value of <c>--attempts</c>; <see cref="AttemptPolicy.Ask"/> if it isn't given.</summary>
-    public AttemptPolicy Attempts { get; init; }
+    public AttemptPolicy AttemptsOption { get; init; }
 
     /// <summary>Whether any input says when some work was handed in, or whether it was late. If not, no penalty can apply.</summary>
     /// <remarks>An unreadable time counts too, because it raises a question rather than passing as on time.</remarks>
@@ -82,8 +82,10 @@ internal sealed class CourseRules
     /// <summary>Returns the rule by which a version of a submission is chosen.</summary>
     /// <remarks>For a clone, the default is the best version. Students go on committing after the deadline, for example to begin the next
     /// part, and that must not make their on-time work late.</remarks>
-    public AttemptPolicy AttemptsOf(ClassSubmission submission) =>
-        Attempts == AttemptPolicy.Ask && submission.First is { Git: not null, IsTimedByDownload: false } ? AttemptPolicy.Best : Attempts;
+    public AttemptPolicy AttemptPolicyFor(ClassSubmission submission) =>
+        AttemptsOption == AttemptPolicy.Ask && submission.DefaultVersion is { Git: not null, IsTimedByDownload: false }
+            ? AttemptPolicy.Best
+            : AttemptsOption;
 
     /// <summary>Chooses the version of a submission that counts, grading versions as needed.</summary>
     /// <param name="grade">Returns a version's result, or null if it has none yet. When a class is graded, this compiles the version and
@@ -92,8 +94,8 @@ internal sealed class CourseRules
     public CountedWork GradeAndChoose(ClassSubmission submission, Func<SubmittedVersion, LabResult?> grade, LabResult? lastResult = null)
     {
         var results = new VersionResults(MaxScore, version => WithRubric(grade(version) ?? version.StandInResult));
-        var versions = Versions.Of(submission, results, lastResult, AttemptsOf(submission));
-        return CountedWork.GradeAndChoose(submission.Name, versions, results, AttemptsOf(submission), _mostHaveTimes);
+        var versions = Versions.Collect(submission, results, lastResult, AttemptPolicyFor(submission));
+        return CountedWork.GradeAndChoose(submission.Name, versions, results, AttemptPolicyFor(submission), _mostHaveTimes);
     }
 
     /// <summary>Computes the grades of a submission's authors from the results that already exist.</summary>
@@ -101,27 +103,27 @@ internal sealed class CourseRules
     /// <param name="countedResult">The result of the version that counts; null before the grading, or if the grader failed.</param>
     /// <param name="storedResultOf">Returns the stored result of any other version, or null if it has none.</param>
     /// <param name="absence">The <see cref="GradeState"/> to report if <paramref name="countedResult"/> is null.</param>
-    public GradedSubmission Apply(
+    public GradedSubmission ComputeGrades(
         ClassSubmission submission,
         LabResult? countedResult,
         Func<SubmittedVersion, LabResult?>? storedResultOf = null,
         string? absence = null)
     {
         LabResult? LookUp(SubmittedVersion version) =>
-            VersionCollector.IsFor(countedResult, version) ? countedResult : storedResultOf?.Invoke(version);
+            VersionCollector.IsResultOf(countedResult, version) ? countedResult : storedResultOf?.Invoke(version);
 
         var work = GradeAndChoose(submission, LookUp, lastResult: countedResult);
         var result = WithRubric(countedResult);
-        int score = result?.Score ?? AssumedScoreOf(work.Counted.Open());
+        int score = result?.Score ?? AssumedScoreOf(work.Counted.LoadSources());
 
         // Doubt about the authors takes precedence. Doubt about the score is moot if the instructor has set the score of every author.
         var authorQuestion = Authorship.QuestionAbout(submission.Name);
         var scoreQuestion = QuestionAboutScore(submission, work, score);
         var authors = _authorsBySubmission[submission.Name].ToList();
-        bool areAllScoresSet = authors.Count > 0 && authors.TrueForAll(author => author.IsSet);
+        bool areAllScoresSet = authors.Count > 0 && authors.TrueForAll(author => author.IsSetOrExcused);
         var row = RowOf(submission, work, result) with
         {
-            Absence = result is null ? absence : null,
+            NoResultReason = result is null ? absence : null,
             Facts = authorQuestion is null && scoreQuestion is null ? [.. ScoreFacts.OfSubmission(submission, work, score)] : [],
             Question = authorQuestion ?? (areAllScoresSet ? null : scoreQuestion),
         };
@@ -129,15 +131,16 @@ internal sealed class CourseRules
         // While a question is open, an author gets a score only if the instructor has set it. The other authors wait for the answer.
         int? points = scoreQuestion is null ? result?.Score : null;
         int maxScore = result?.MaxScore ?? MaxScore;
-        string stateWithoutScore = row.Absence ?? (scoreQuestion is null ? GradeState.NotGraded : GradeState.Unresolved);
+        string stateWithoutScore = row.NoResultReason ?? (scoreQuestion is null ? GradeState.NotGraded : GradeState.Unresolved);
         return row with
         {
             Grades = [.. authors.Select(GradeOf)],
             TeamGrade = authors.Count > 1 ? GradeOf(AsOneRecipient(authors, row)) : null,
         };
 
-        StudentGrade GradeOf(Recipient author) => WithBetterWork(
-            StudentGrade.Of(author, points, maxScore, work, ScoreFacts.OfRecipient(row, author, Authorship), stateWithoutScore), work);
+        StudentGrade GradeOf(GradeRecipient author) => WithBetterWork(
+            StudentGrade.Calculate(author, points, maxScore, work, ScoreFacts.OfRecipient(row, author, Authorship), stateWithoutScore),
+            work);
     }
 
     /// <summary>Returns a path from which a version's failures can be replayed. For an upload, this is the copy in the results folder,
@@ -161,17 +164,17 @@ internal sealed class CourseRules
 
     // Represents a whole team, for the report that its members share. A member's own adjustments are private, so only those that apply to
     // every member are kept.
-    private static Recipient AsOneRecipient(List<Recipient> team, GradedSubmission row) =>
+    private static GradeRecipient AsOneRecipient(List<GradeRecipient> team, GradedSubmission row) =>
         new(new Person(row.Names, []), Member: null, row.Submission)
         {
             Adjustments = [.. team[0].Adjustments.Where(adjustment => team.TrueForAll(member => member.Adjustments.Contains(adjustment)))],
         };
 
     private bool HasTime(ClassSubmission submission) =>
-        submission.First is { At: not null } or { Git: not null }
+        submission.DefaultVersion is { At: not null } or { Git: not null }
         || Authorship.StudentsOf(submission).Any(author => author.ListedTime() is not null);
 
-    private LabResult? WithRubric(LabResult? stored) => stored is null ? null : Rubric.Apply(stored);
+    private LabResult? WithRubric(LabResult? stored) => stored is null ? null : Rubric.Rescore(stored);
 
     // Questions must be asked before there is a result, as in a dry run. Assume that any real work earns full points.
     private int AssumedScoreOf(SubmittedVersion version) => version.IsUnchanged || version.IsCloneWithoutLab ? 0 : MaxScore;
@@ -181,16 +184,16 @@ internal sealed class CourseRules
         // An answer is the instructor's choice of a version. Its Submission is null if the versions that it leaves out belong to this
         // submission rather than to a competing one.
         var ownAnswers = work.Versions.Answers.Where(answer => answer.Submission is null);
-        var replaced = work.Versions.Recorded.Where(version => version.Recorded is { MayCount: true } or { IsIgnored: true });
+        var replaced = work.Versions.Recorded.Where(version => version.PastRecord is { MayCount: true } or { IsIgnored: true });
         return new GradedSubmission(submission, result)
         {
-            Counted = work.Counted.Open(),
+            CountedVersion = work.Counted.LoadSources(),
             Lateness = work.Counted.Lateness,
-            IsWaiting = work.IsWaiting,
+            AwaitsResult = work.AwaitsResult,
             HandedIn = work.Versions.HandedIn,
-            SetAside = [.. ownAnswers.SelectMany(answer => answer.LeftOut.HandedIn)],
+            SetAside = [.. ownAnswers.SelectMany(answer => answer.ExcludedVersions.HandedIn)],
             Replaced = [.. replaced.Select(version => version.Name)],
-            Uploads = [.. TeamTimes.LatestUploadsOf(submission).Select(upload => upload.Times)],
+            RosterUploadTimes = [.. TeamTimes.LatestUploadsOf(submission).Select(upload => upload.Times)],
             Authors = Authorship.StudentsOf(submission),
         };
     }
@@ -202,7 +205,7 @@ internal sealed class CourseRules
             return question;
 
         // A zero is final only if no other submission may hold the student's real work.
-        bool getsNothing = score == 0 || work.Counted.Open().IsUnchanged;
+        bool getsNothing = score == 0 || work.Counted.LoadSources().IsUnchanged;
         if (!getsNothing || Authorship.OtherWorkOf(submission) is not { } other)
             return null;
 
@@ -222,7 +225,8 @@ internal sealed class CourseRules
             return grade;
 
         RosterStudent[] onlyStudent = grade.Recipient.Member is { } student ? [student] : [];
-        var recorded = work?.Versions.Recorded ?? Versions.RecordedWithoutGrading(grade.Recipient.Question?.Rows ?? [], onlyStudent);
-        return grade.With(BetterWork.Find(grade.AfterPenalty, recorded, work?.Versions, this));
+        var recorded = work?.Versions.Recorded
+            ?? Versions.RecordedWithoutGrading(grade.Recipient.Question?.DecisionRowNames ?? [], onlyStudent);
+        return grade.WithBetterWork(BetterWork.Find(grade.AfterPenalty, recorded, work?.Versions, this));
     }
 }

@@ -7,9 +7,9 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>For example, under "10% a day, 3 days", work that earns 30 points and is 25 hours late is two days late and keeps 24. After the
 /// third day it gets nothing. An extension or extra free days produce a modified copy of the class's deadline.</para>
-/// <para>When you add a rule, keep <see cref="LatePeriodOf"/> in step with <see cref="ScoreOf"/>: two times with different penalties must
-/// fall into different periods. The search for a student's best commit starts from the last commit of each period, and could otherwise skip
-/// the one that should count.</para>
+/// <para>When you add a rule, keep <see cref="LatePeriodOf"/> in step with <see cref="ScoreAfterPenalty"/>: two times with different
+/// penalties must fall into different periods. The search for a student's best commit starts from the last commit of each period, and could
+/// otherwise skip the one that should count.</para>
 /// </remarks>
 /// <param name="Due">The last minute that is on time, before <see cref="ExtraDays"/> are added.</param>
 internal sealed record Deadline(Moment Due)
@@ -49,13 +49,15 @@ internal sealed record Deadline(Moment Due)
     /// <param name="given">The text of the deadline, or the path of a file that contains it.</param>
     /// <exception cref="InputException">The text is not a deadline.</exception>
     public static Deadline Read(UserPath given) =>
-        InputException.OnFormatError($"{(File.Exists(given) ? given.Shown : "--deadline")}: ", () => DeadlineParser.Parse(TextOf(given)));
+        InputException.WrapFormatErrors($"{(File.Exists(given) ? given.Shown : "--deadline")}: ",
+            () => DeadlineParser.Parse(TextOf(given)));
 
     /// <summary>Returns the content of the file if the argument names one, and otherwise the argument itself.</summary>
     public static string TextOf(UserPath given) => File.Exists(given) ? InputFile.ReadText(given) : given.Shown;
 
     /// <summary>Applies whichever of the extensions ends last. Extensions don't add up, and never make the deadline earlier.</summary>
-    public Deadline With(IEnumerable<Extension> extensions) => extensions.Select(ExtendedBy).Prepend(this).MaxBy(deadline => deadline.End)!;
+    public Deadline WithExtensions(IEnumerable<Extension> extensions) =>
+        extensions.Select(ExtendedBy).Prepend(this).MaxBy(deadline => deadline.End)!;
 
     /// <summary>Returns the deadline of a student who spends some of the term's allowance of free late days on this lab.</summary>
     public Deadline WithLateDays(int days) => this with { FreeDays = FreeDays + days };
@@ -74,7 +76,7 @@ internal sealed record Deadline(Moment Due)
     }
 
     /// <summary>Returns what is left of a score after the late penalty, which is never less than 0.</summary>
-    public decimal ScoreOf(int score, DateTimeOffset handedIn)
+    public decimal ScoreAfterPenalty(int score, DateTimeOffset handedIn)
     {
         int days = DaysLate(handedIn);
         if (days > DaysMax) return 0;
@@ -85,8 +87,8 @@ internal sealed record Deadline(Moment Due)
             PenaltyUnit.Day => days - FreeDays,
             _ => 1,
         };
-        decimal penaltyMax = Math.Min(score, Cap?.Of(score, 1) ?? score);
-        return score - Math.Min(Cost.Of(score, periods), penaltyMax);
+        decimal penaltyMax = Math.Min(score, Cap?.PointsLost(score, 1) ?? score);
+        return score - Math.Min(Cost.PointsLost(score, periods), penaltyMax);
     }
 
     /// <summary>Describes the deadline to students.</summary>
@@ -98,19 +100,19 @@ internal sealed record Deadline(Moment Due)
         string cap = Cap is null ? "" : $", but at most {Cap} in all";
         string cost = Cost.Amount == 0 ? "Late submissions keep their points" : $"{what} costs {Cost}{free}{cap}";
         string end = DaysMax is { } max ? $"; after {Count(max, "day")} no points are left" : "";
-        return $"The lab was due {Moment.Write(EndOfDay(0))}{grace}. {(DaysMax == 0 ? "Late submissions get no points" : cost + end)}.";
+        return $"The lab was due {Moment.Format(EndOfDay(0))}{grace}. {(DaysMax == 0 ? "Late submissions get no points" : cost + end)}.";
     }
 
     private Deadline ExtendedBy(Extension extension)
     {
         if (extension.Until is { } until)
-            return this with { Due = Moment.Of(until.In(Zone), Zone) };
+            return this with { Due = Moment.Of(until.ToInstant(Zone), Zone) };
 
         bool isWholeDays = extension.Duration == TimeSpan.FromDays(extension.Duration.Days);
         if (isWholeDays)
             return this with { ExtraDays = extension.Duration.Days };
 
-        return this with { Due = Moment.Of(Due.In(Zone) + extension.Duration, Zone) };
+        return this with { Due = Moment.Of(Due.ToInstant(Zone) + extension.Duration, Zone) };
     }
 
     // The hours that are charged, rounded up. They begin after the extension and the free days.
@@ -126,8 +128,8 @@ internal sealed record Deadline(Moment Due)
     // and the student gets the later of the two.
     private DateTimeOffset EndOfDay(int day)
     {
-        var byClock = (Due with { Clock = Due.Clock.PlusDays(day) }).In(Zone);
-        var byHours = Due.In(Zone).AddDays(day);
+        var byClock = (Due with { Clock = Due.Clock.PlusDays(day) }).ToInstant(Zone);
+        var byHours = Due.ToInstant(Zone).AddDays(day);
         return byClock > byHours ? byClock : byHours;
     }
 }
@@ -142,13 +144,13 @@ internal sealed record Penalty(decimal Amount, bool IsPercent)
 {
     /// <summary>Returns the points lost if the penalty is charged the given number of times. A percentage is rounded down to whole points,
     /// once for the total, in the student's favor.</summary>
-    public decimal Of(int score, decimal times) => IsPercent ? Math.Floor(score * Amount * times / 100) : Amount * times;
+    public decimal PointsLost(int score, decimal times) => IsPercent ? Math.Floor(score * Amount * times / 100) : Amount * times;
 
     /// <inheritdoc/>
     public override string ToString()
     {
         string points = Amount == 1 ? "point" : "points";
-        return $"{PointsText.Write(Amount)} {(IsPercent ? "% of the points" : points)}";
+        return $"{PointsText.Format(Amount)} {(IsPercent ? "% of the points" : points)}";
     }
 }
 

@@ -86,7 +86,7 @@ internal static partial class DeadlineParser
     // Drops comment lines, turns decimal commas into points, and splits the rest. '、' is the ideographic comma of Chinese and Japanese.
     private static string[] TermsOf(string text)
     {
-        string lines = string.Join('\n', Typography.Plain(text).Split('\n').Where(line => !line.TrimStart().StartsWith('#')));
+        string lines = string.Join('\n', Typography.Normalize(text).Split('\n').Where(line => !line.TrimStart().StartsWith('#')));
         if (UnclearComma().Match(lines) is { Success: true } unclear)
         {
             throw new FormatException(

@@ -5,14 +5,14 @@ namespace Labs.Grader.Classes;
 /// <summary>The outcome for one submission, from which the gradebook and the reports are written: the work that counts, its result, and
 /// each author's grade.</summary>
 /// <remarks>A submission may contain several <i>versions</i> (uploads, folders or commits), of which one counts.
-/// <see cref="CourseRules.Apply"/> also builds this record before any trials have run, so the result and the scores may be missing. A
-/// <i>decision</i> is a row that the instructor has filled in, in <c>decisions.csv</c>.</remarks>
+/// <see cref="CourseRules.ComputeGrades"/> also builds this record before any trials have run, so the result and the scores may be missing.
+/// A <i>decision</i> is a row that the instructor has filled in, in <c>decisions.csv</c>.</remarks>
 /// <param name="Result">The result of the version that counts, rescored with the scenarios' current points. It includes neither the late
 /// penalty nor a student's adjustments. Null before the grading, or if the grader failed.</param>
 internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? Result)
 {
     /// <summary>The version that counts, to which <see cref="Result"/> belongs.</summary>
-    public required SubmittedVersion Counted { get; init; }
+    public required SubmittedVersion CountedVersion { get; init; }
 
     /// <summary>The uploads and folders that may count, the latest first.</summary>
     public IReadOnlyList<WorkVersion> HandedIn { get; init; } = [];
@@ -22,7 +22,7 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
 
     /// <summary>The submission times that the roster gives for the latest upload, and for the latest upload of each teammate's submission
     /// that a decision leaves out in favor of this one.</summary>
-    public IReadOnlyList<RosterTimes> Uploads { get; init; } = [];
+    public IReadOnlyList<RosterTimes> RosterUploadTimes { get; init; } = [];
 
     /// <summary>The names of the uploads that earlier runs saw, but that the current download no longer contains.</summary>
     public IReadOnlyList<string> Replaced { get; init; } = [];
@@ -30,17 +30,17 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     /// <summary>The students of the roster who get the points.</summary>
     public IReadOnlyList<RosterStudent> Authors { get; init; } = [];
 
-    /// <summary>When <see cref="Counted"/> was handed in, and the late penalty for that time.</summary>
+    /// <summary>When <see cref="CountedVersion"/> was handed in, and the late penalty for that time.</summary>
     public required Lateness Lateness { get; init; }
 
     /// <summary>Whether a version that could change a score has no result yet.</summary>
-    public bool IsWaiting { get; init; }
+    public bool AwaitsResult { get; init; }
 
     /// <summary>Why there is no result, as a <see cref="GradeState"/> constant; null if there is one, or before grading.</summary>
-    public string? Absence { get; init; }
+    public string? NoResultReason { get; init; }
 
     /// <summary>The part of the score's explanation that all authors share: the submission time, and the choice of the version.</summary>
-    public IReadOnlyList<Fact> Facts { get; init; } = [];
+    public IReadOnlyList<ScoreFact> Facts { get; init; } = [];
 
     /// <summary>The grade of each author; empty while it is unclear who the authors are.</summary>
     public IReadOnlyList<StudentGrade> Grades { get; init; } = [];
@@ -62,7 +62,7 @@ internal sealed record GradedSubmission(ClassSubmission Submission, LabResult? R
     public string Names => Authors.Count == 0 ? Submission.Name : string.Join("; ", Authors.Select(author => author.Name));
 
     /// <summary>Lists the authors other than the given ones for a message, each as in "Ana Rivera (team-7)".</summary>
-    public IEnumerable<string> NamesExcept(IEnumerable<Recipient> leftOut) => Grades.Count == 0
+    public IEnumerable<string> NamesExcept(IEnumerable<GradeRecipient> leftOut) => Grades.Count == 0
         ? [$"the author of {Submission.Name}"]
         : Grades.Select(grade => grade.Recipient).Except(leftOut).Select(student => $"{student.Name} ({Submission.Name})");
 }

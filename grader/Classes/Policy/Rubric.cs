@@ -31,9 +31,10 @@ internal sealed class Rubric
             // Reports print a scenario's name with spaces in place of underscores, so accept that spelling too.
             string given = change.Scenario.Replace(' ', '_');
             var names = scenarios.FirstOrDefault(scenario => scenario.Names.Contains(given, StringComparer.OrdinalIgnoreCase)).Names
-                ?? throw adjustments.Wrong(change.Line, $"the lab has no scenario '{change.Scenario}'; {Nearest.Hint(given, newestNames)}");
+                ?? throw adjustments.ErrorAt(change.Line,
+                    $"the lab has no scenario '{change.Scenario}'; {DidYouMean.Hint(given, newestNames)}");
             if (_changes.TryGetValue(names[0], out var earlier))
-                throw adjustments.Wrong(change.Line, $"line {earlier.Line} already sets the points of this scenario; keep one of them");
+                throw adjustments.ErrorAt(change.Line, $"line {earlier.Line} already sets the points of this scenario; keep one of them");
             foreach (string name in names) _changes[name] = change;
         }
     }
@@ -44,10 +45,10 @@ internal sealed class Rubric
     public Func<LabResult, bool> GetsTodaysPoints { get; init; } = result => result.Framework == Release.Current;
 
     /// <summary>Returns a rescored copy of a result. Adjustments apply even to a result that otherwise keeps its stored points.</summary>
-    public LabResult Apply(LabResult result)
+    public LabResult Rescore(LabResult result)
     {
         bool usesLabJson = GetsTodaysPoints(result);
-        return result with { Tests = [.. result.Tests.Select(test => Apply(test, usesLabJson))] };
+        return result with { Tests = [.. result.Tests.Select(test => Rescore(test, usesLabJson))] };
     }
 
     /// <summary>Returns a scenario's current points, after the instructor's adjustments; 0 for an unknown scenario.</summary>
@@ -61,7 +62,7 @@ internal sealed class Rubric
         let worth = change.Points == 0 ? "does not count" : $"counts {Count((int)change.Points, "point")}"
         select $"{(test.IsHidden ? "A hidden scenario" : $"The scenario '{test.Name.Replace('_', ' ')}'")} {worth}: {change.Reason}";
 
-    private TestResult Apply(TestResult test, bool usesLabJson)
+    private TestResult Rescore(TestResult test, bool usesLabJson)
     {
         if (PointsOf(test.Name, usesLabJson) is not { } points || points == test.Points)
             return test;

@@ -5,10 +5,10 @@ namespace Labs.Grader.Classes;
 /// <summary>Collects the clauses that explain a score, so that the instructor can see why it isn't simply the points of a student's own,
 /// on-time work.</summary>
 /// <remarks>
-/// <para>Each clause is a <see cref="Fact"/>, such as "the branch fix has later work". The gradebook and the student's report show the
-/// facts beside the score. A fact that carries one of the <see cref="Reasons"/> also puts the student on the instructor's list "Check
-/// before you upload", under the first matching heading in <see cref="Reasons.All"/>.</para>
-/// <para>To add a reason, add it to <see cref="Reasons"/> and to <see cref="Reasons.All"/>. Create its fact in this class, in
+/// <para>Each clause is a <see cref="ScoreFact"/>, such as "the branch fix has later work". The gradebook and the student's report show the
+/// facts beside the score. A fact that carries one of the <see cref="ReviewReasons"/> also puts the student on the instructor's list "Check
+/// before you upload", under the first matching heading in <see cref="ReviewReasons.All"/>.</para>
+/// <para>To add a reason, add it to <see cref="ReviewReasons"/> and to <see cref="ReviewReasons.All"/>. Create its fact in this class, in
 /// <see cref="Lateness"/> if it is about a time, or in <see cref="VersionText"/> if it is about other versions. Then add a case to
 /// <c>CourseRulesTests</c>, make the generator of <c>TruthTests</c> produce the situation, and document the reason in
 /// <c>grader/reference/classes.md</c>.</para>
@@ -18,7 +18,7 @@ internal static class ScoreFacts
     /// <summary>Lists the facts that hold for all authors of a submission: its time, and which of its versions (uploads, folders or
     /// commits) counts.</summary>
     /// <param name="score">The points before the late penalty. If they are 0, the time doesn't matter and is left out.</param>
-    public static IEnumerable<Fact> OfSubmission(ClassSubmission submission, CountedWork work, int score)
+    public static IEnumerable<ScoreFact> OfSubmission(ClassSubmission submission, CountedWork work, int score)
     {
         if (score > 0 && work.Counted.Lateness.ToFact(score) is { } time)
             yield return time;
@@ -26,41 +26,44 @@ internal static class ScoreFacts
         foreach (var fact in work.FactsAboutOtherVersions())
             yield return fact;
 
-        var counted = work.Counted.Open();
+        var counted = work.Counted.LoadSources();
         if (submission.Labels.Count > 1)
-            yield return new($"{PlainText.Line(counted.Label)} counts, of {submission.Labels.Count} versions", Reasons.Version);
+            yield return new($"{PlainText.Line(counted.Label)} counts, of {submission.Labels.Count} versions", ReviewReasons.Version);
 
         if (counted.UngradedFiles.Count > 0)
-            yield return new($"not graded: {NameList.Of(counted.UngradedFiles, ", ")}", Reasons.Version);
+            yield return new($"not graded: {NameList.JoinShortened(counted.UngradedFiles, ", ")}", ReviewReasons.Version);
 
         if (counted.Git?.Value.LaterBranch is { } branch)
-            yield return new($"the branch {branch} has later work", Reasons.Version);
+            yield return new($"the branch {branch} has later work", ReviewReasons.Version);
     }
 
     /// <summary>Lists the facts for one author, including those that all authors share. If a question is open, or the row gives a reason
     /// why it has no result, that is the only fact.</summary>
-    public static List<Fact> OfRecipient(GradedSubmission row, Recipient recipient, Authorship authorship)
+    public static List<ScoreFact> OfRecipient(GradedSubmission row, GradeRecipient recipient, Authorship authorship)
     {
-        if (row.Question is not null || row.Absence is not null)
-            return [new(row.Absence ?? GradeState.Unresolved, Reasons.Open)];
+        if (row.Question is not null || row.NoResultReason is not null)
+            return [new(row.NoResultReason ?? GradeState.Unresolved, ReviewReasons.Open)];
 
         var ofStudent = recipient.Member is { } student ? OfStudent(row, student, authorship) : [];
         return [.. OfMissingPoints(row), .. row.Facts, .. ofStudent];
     }
 
-    private static IEnumerable<Fact> OfMissingPoints(GradedSubmission row)
+    private static IEnumerable<ScoreFact> OfMissingPoints(GradedSubmission row)
     {
         if (row.IsIncomplete)
             yield return new(IncompleteGrade.Describe(row.Result!.HiddenPoints));
 
         // Even before grading, it is certain that an unchanged skeleton, or a clone without this lab's sources, earns nothing.
-        bool getsNothing = row.Result is null ? row.Counted.IsUnchanged || row.Counted.IsCloneWithoutLab : row.Result.Score == 0;
+        bool getsNothing = row.Result is null
+            ? row.CountedVersion.IsUnchanged || row.CountedVersion.IsCloneWithoutLab
+            : row.Result.Score == 0;
         if (getsNothing)
-            yield return new(Standing.StateOf(row).Name is { Length: > 0 } state ? state : "fails in every scenario", Reasons.NoPoints);
+            yield return new(StatusNotes.StateOf(row).Name is { Length: > 0 } state ? state : "fails in every scenario",
+                ReviewReasons.NoPoints);
     }
 
     // The facts that can differ between teammates: why the submission counts for this student, and what other work the student has.
-    private static IEnumerable<Fact> OfStudent(GradedSubmission row, RosterStudent student, Authorship authorship)
+    private static IEnumerable<ScoreFact> OfStudent(GradedSubmission row, RosterStudent student, Authorship authorship)
     {
         string name = row.Submission.Name;
         var kind = authorship.WinningClaimsOf(row.Submission).First(claim => claim.Member.Login == student.Login).Kind;
@@ -68,15 +71,15 @@ internal static class ScoreFacts
         // The student gets a team's points as a co-author (Shared), as an author's teammate, or because the instructor assigned the
         // submission to several students (Decided). CopiesOf includes the submission itself, hence Skip(1).
         if (kind is ClaimKind.Shared or ClaimKind.Teammate || (kind == ClaimKind.Decided && row.Authors.Count > 1))
-            yield return new($"the points of {name}{SourceOfTeam(kind, student)}", Reasons.Team);
+            yield return new($"the points of {name}{SourceOfTeam(kind, student)}", ReviewReasons.Team);
         else if (authorship.CopiesOf(row.Submission).Skip(1).Any())
-            yield return new("the team submitted the same sources several times, and the earliest time counts", Reasons.Team);
+            yield return new("the team submitted the same sources several times, and the earliest time counts", ReviewReasons.Team);
 
         foreach (string other in authorship.OtherSubmissionsOf(student).Except([name]))
-            yield return new($"{name} counts, and {other} doesn't", Reasons.Version);
+            yield return new($"{name} counts, and {other} doesn't", ReviewReasons.Version);
 
-        foreach (var draft in student.Rows().Where(rosterRow => rosterRow.IsUnsent))
-            yield return new($"it is only a draft in Moodle ({draft.Place})", Reasons.Version);
+        foreach (var draft in student.Rows().Where(rosterRow => rosterRow.IsDraft))
+            yield return new($"it is only a draft in Moodle ({draft.Place})", ReviewReasons.Version);
     }
 
     private static string SourceOfTeam(ClaimKind kind, RosterStudent student)

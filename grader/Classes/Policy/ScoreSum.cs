@@ -14,12 +14,12 @@ internal sealed record ScoreSum(decimal Start, decimal AfterPenalty, IReadOnlyLi
     /// <summary>Writes the calculation, as in "24 = 30 - 6", or only the score if nothing was added or subtracted.</summary>
     public override string ToString()
     {
-        string total = PointsText.Write(Total);
+        string total = PointsText.Format(Total);
         decimal[] terms = [.. Added.Prepend(AfterPenalty - Start).Where(term => term != 0)];
-        string arithmetic = terms.Length == 0 ? "" : $" = {PointsText.Write(Start)}{string.Concat(terms.Select(WithSign))}";
+        string arithmetic = terms.Length == 0 ? "" : $" = {PointsText.Format(Start)}{string.Concat(terms.Select(WithSign))}";
         string floor = Unbounded < 0 ? ", but at least 0" : "";
         return total + arithmetic + floor;
     }
 
-    private static string WithSign(decimal term) => term < 0 ? $" - {PointsText.Write(-term)}" : $" + {PointsText.Write(term)}";
+    private static string WithSign(decimal term) => term < 0 ? $" - {PointsText.Format(-term)}" : $" + {PointsText.Format(term)}";
 }

@@ -10,7 +10,7 @@ namespace Labs.Grader.Classes;
 /// <param name="Recipient">The student, with any adjustments and excuse.</param>
 /// <param name="Score">The points after the penalty and the adjustments, or null if the student has no score.</param>
 /// <param name="State">Whether there is a score, or why there is none. It is a constant of <see cref="GradeState"/>.</param>
-internal sealed record StudentGrade(Recipient Recipient, decimal? Score, int MaxScore, string State)
+internal sealed record StudentGrade(GradeRecipient Recipient, decimal? Score, int MaxScore, string State)
 {
     /// <summary>The scores with one shared late day, with two, and so on, up to the last day that raises the score.</summary>
     public IReadOnlyList<decimal> WithLateDays { get; init; } = [];
@@ -30,7 +30,7 @@ internal sealed record StudentGrade(Recipient Recipient, decimal? Score, int Max
     public decimal? BetterPoints { get; init; }
 
     /// <summary>The facts behind the score.</summary>
-    public IReadOnlyList<Fact> Facts { get; init; } = [];
+    public IReadOnlyList<ScoreFact> Facts { get; init; } = [];
 
     /// <summary>The facts, in one line.</summary>
     public string Explanation => string.Join("; ", Facts.Select(fact => fact.Text));
@@ -38,19 +38,21 @@ internal sealed record StudentGrade(Recipient Recipient, decimal? Score, int Max
     /// <summary>The sum and the facts, as in "24 = 30 - 6 (2 days late)".</summary>
     public string Arithmetic => Sum.Length > 0 && Facts.Count > 0 ? $"{Sum} ({Explanation})" : Sum + Explanation;
 
-    /// <summary>The most important of the <see cref="Reasons"/> why the instructor should check this score. It is null if the score is
-    /// simply the points of the student's own work, handed in on time.</summary>
-    public string? Reason => Array.Find(Reasons.All, reason => Facts.Any(fact => fact.Reason == reason));
+    /// <summary>The most important of the <see cref="ReviewReasons"/> why the instructor should check this score. It is null if the score
+    /// is simply the points of the student's own work, handed in on time.</summary>
+    public string? ReviewReason => Array.Find(ReviewReasons.All, reason => Facts.Any(fact => fact.ReviewReason == reason));
 
     /// <summary>Calculates a student's grade. Every score in a gradebook, and so every total, comes from here.</summary>
     /// <param name="points">The points of the scenarios before the penalty, or null if no points count.</param>
     /// <param name="work">The chosen version of the student's work, which supplies the late penalty, or null if there is no work.</param>
     /// <param name="facts">Facts about the work. They are dropped if the instructor has set the score or excused the student.</param>
     /// <param name="state">The <see cref="GradeState"/> to report if there turns out to be no score.</param>
-    public static StudentGrade Of(Recipient recipient, int? points, int maxScore, CountedWork? work, IEnumerable<Fact> facts, string state)
+    public static StudentGrade Calculate(GradeRecipient recipient, int? points, int maxScore, CountedWork? work,
+        IEnumerable<ScoreFact> facts, string state)
     {
         if (recipient.Excuse is { } excuse)
-            return new StudentGrade(recipient, null, maxScore, GradeState.Excused) { Facts = [new Fact(excuse, Reasons.Excused)] };
+            return new StudentGrade(recipient, null, maxScore,
+                GradeState.Excused) { Facts = [new ScoreFact(excuse, ReviewReasons.Excused)] };
 
         // A score that the instructor has set replaces the work's points and the late penalty, but other adjustments still add to it.
         decimal[] added = [.. recipient.Adjustments.Where(adjustment => !adjustment.IsOverride).Select(adjustment => adjustment.Points)];
@@ -60,7 +62,7 @@ internal sealed record StudentGrade(Recipient Recipient, decimal? Score, int Max
         if (points is not { } earned)
             return new StudentGrade(recipient, null, maxScore, state) { Facts = WithAdjustments(facts, recipient) };
 
-        var sum = new ScoreSum(earned, AfterPenalty: work?.Counted.Lateness.ScoreOf(earned) ?? earned, added);
+        var sum = new ScoreSum(earned, AfterPenalty: work?.Counted.Lateness.ScoreAfterPenalty(earned) ?? earned, added);
         var lateDayScores = work?.WithLateDays ?? LateDayScores.None;
         return Graded(recipient, sum, maxScore, facts) with
         {
@@ -72,14 +74,14 @@ internal sealed record StudentGrade(Recipient Recipient, decimal? Score, int Max
     /// <summary>Adds a fact for each graded version of the student's work that would get more points than this grade.</summary>
     /// <remarks>Such a fact is flagged for checking unless the instructor left the version out on purpose. If the instructor has set the
     /// score, it is always flagged, because the better work may have arrived after the score was set.</remarks>
-    public StudentGrade With(IReadOnlyList<BetterWork> better)
+    public StudentGrade WithBetterWork(IReadOnlyList<BetterWork> better)
     {
         var facts = better.Select(work =>
-            new Fact(work.Text, work.IsLeftOutOnPurpose && Recipient.ScoreOverride is null ? null : Reasons.Better));
+            new ScoreFact(work.Text, work.IsLeftOutOnPurpose && Recipient.ScoreOverride is null ? null : ReviewReasons.Better));
         return this with { Facts = [.. Facts, .. facts], BetterPoints = better.Max(work => (decimal?)work.Points) };
     }
 
-    private static StudentGrade Graded(Recipient recipient, ScoreSum sum, int maxScore, IEnumerable<Fact> facts) =>
+    private static StudentGrade Graded(GradeRecipient recipient, ScoreSum sum, int maxScore, IEnumerable<ScoreFact> facts) =>
         new(recipient, sum.Total, maxScore, GradeState.Graded)
         {
             Sum = sum.ToString(),
@@ -88,10 +90,10 @@ internal sealed record StudentGrade(Recipient Recipient, decimal? Score, int Max
         };
 
     // Appends a fact for each adjustment, and moves the facts that need checking to the front.
-    private static Fact[] WithAdjustments(IEnumerable<Fact> facts, Recipient recipient)
+    private static ScoreFact[] WithAdjustments(IEnumerable<ScoreFact> facts, GradeRecipient recipient)
     {
-        var adjustments = recipient.Adjustments.Select(adjustment => new Fact(adjustment.Fact, Reasons.Adjusted));
-        return [.. facts.Concat(adjustments).OrderBy(fact => fact.Reason is null)];
+        var adjustments = recipient.Adjustments.Select(adjustment => new ScoreFact(adjustment.Fact, ReviewReasons.Adjusted));
+        return [.. facts.Concat(adjustments).OrderBy(fact => fact.ReviewReason is null)];
     }
 
     private static List<decimal> ScoresWithLateDays(ScoreSum sum, LateDayScores lateDayScores)
@@ -105,11 +107,12 @@ internal sealed record StudentGrade(Recipient Recipient, decimal? Score, int Max
 
 /// <summary>One item in the explanation of a score, such as the submission time or an adjustment.</summary>
 /// <param name="Text">The fact and its source, as a clause.</param>
-/// <param name="Reason">Why the instructor should check it, as a constant of <see cref="Reasons"/>, or null if it needs no check.</param>
-internal sealed record Fact(string Text, string? Reason = null);
+/// <param name="ReviewReason">Why the instructor should check it, as a constant of <see cref="ReviewReasons"/>, or null if it needs no
+/// check.</param>
+internal sealed record ScoreFact(string Text, string? ReviewReason = null);
 
 /// <summary>The reasons to check a score. Each is a heading in the list that the instructor reviews before uploading grades.</summary>
-internal static class Reasons
+internal static class ReviewReasons
 {
     public const string Open = "No final score yet";
     public const string Excused = "Excused";

@@ -3,16 +3,16 @@ namespace Labs.Grader.Classes;
 /// <summary>Grades the students for whom no submission counts, taking care not to overlook work that they did hand in.</summary>
 /// <remarks>A student's state is "no submission" only if it is certain that there is no work. The state is "unresolved" while the
 /// instructor has an open question about the student, or while any submission's author is unknown. An excuse, or a score that the
-/// instructor has set (both make <see cref="Recipient.IsSet"/> true), takes precedence over either state. These students can get points
-/// only through the instructor's adjustments.</remarks>
+/// instructor has set (both make <see cref="GradeRecipient.IsSetOrExcused"/> true), takes precedence over either state. These students can
+/// get points only through the instructor's adjustments.</remarks>
 /// <param name="versions">Used to find work that earlier runs recorded, but that the current download lacks.</param>
-internal sealed class StudentsWithoutSubmission(IReadOnlyList<Recipient> students, Authorship authorship, VersionCollector versions)
+internal sealed class StudentsWithoutSubmission(IReadOnlyList<GradeRecipient> students, Authorship authorship, VersionCollector versions)
 {
     /// <summary>The questions that hold up these students' grades: about an author, an excuse, or work that has vanished.</summary>
     public IEnumerable<OpenQuestion> Questions => WithAllQuestions.Select(student => student.Question).OfType<OpenQuestion>();
 
     // All the students, each with the first question that applies, if any. It is cached, because it reads the results folder.
-    private List<Recipient> WithAllQuestions => field ??=
+    private List<GradeRecipient> WithAllQuestions => field ??=
     [
         .. students.Select(student =>
             student with { Question = student.Question ?? student.QuestionAboutExcuse ?? QuestionAboutVanishedWork(student) }),
@@ -24,38 +24,39 @@ internal sealed class StudentsWithoutSubmission(IReadOnlyList<Recipient> student
     /// set a score for, each student here whom it concerns.</summary>
     public bool IsSettledBySetScores(OpenQuestion question)
     {
-        bool holdsBackSubmission = question.Rows.Any(name => authorship.QuestionAbout(name) is not null);
+        bool holdsBackSubmission = question.DecisionRowNames.Any(name => authorship.QuestionAbout(name) is not null);
         var affected = students.Where(student => ReferenceEquals(student.Question, question));
-        return !holdsBackSubmission && affected.All(student => student.IsSet);
+        return !holdsBackSubmission && affected.All(student => student.IsSetOrExcused);
     }
 
     // Asks about work that an earlier download had for this student, or returns null if there is none that may count. Work vanishes if the
     // instructor had added its files to the old download by hand, or if the submission was removed on the platform.
-    private OpenQuestion? QuestionAboutVanishedWork(Recipient recipient)
+    private OpenQuestion? QuestionAboutVanishedWork(GradeRecipient recipient)
     {
-        if (recipient is not { IsSet: false, Member: { } student })
+        if (recipient is not { IsSetOrExcused: false, Member: { } student })
             return null;
 
         var gone = versions.RecordedWithoutGrading([], [student])
-            .Where(version => version.Recorded is { MayCount: true })
-            .OrderBy(version => version.Open().AttemptsAgo)
+            .Where(version => version.PastRecord is { MayCount: true })
+            .OrderBy(version => version.LoadSources().AttemptsAgo)
             .ToList();
-        return gone.Count == 0 ? null : VersionText.Missing(student, gone);
+        return gone.Count == 0 ? null : VersionText.AskAboutMissingWork(student, gone);
     }
 
-    private StudentGrade GradeOf(Recipient student, int maxScore)
+    private StudentGrade GradeOf(GradeRecipient student, int maxScore)
     {
         if (student.Question is not null || authorship.HasUnmatchedWork)
         {
             string text = student.Question is null
                 ? "unresolved: a submission whose author is unknown may be theirs"
                 : GradeState.Unresolved;
-            return StudentGrade.Of(student, points: null, maxScore, work: null, [new Fact(text, Reasons.Open)], GradeState.Unresolved);
+            return StudentGrade.Calculate(student, points: null, maxScore, work: null, [new ScoreFact(text, ReviewReasons.Open)],
+                GradeState.Unresolved);
         }
 
         // An adjustment is added to 0 points. Without one, the score stays empty.
         int? points = student.Adjustments.Count > 0 ? 0 : null;
-        var fact = new Fact(GradeState.NoSubmission, Reasons.NoPoints);
-        return StudentGrade.Of(student, points, maxScore, work: null, [fact], GradeState.NoSubmission);
+        var fact = new ScoreFact(GradeState.NoSubmission, ReviewReasons.NoPoints);
+        return StudentGrade.Calculate(student, points, maxScore, work: null, [fact], GradeState.NoSubmission);
     }
 }

@@ -35,7 +35,7 @@ internal static class BatchInputs
     /// <param name="folder">The results folder. Its <c>decisions.csv</c> and adjustments are always included.</param>
     /// <param name="files">The other inputs, such as the roster.</param>
     /// <param name="gradeFile">Null if the batch has no grade file.</param>
-    public static string Of(UserPath folder, IEnumerable<UserPath> files, GradeFileUse? gradeFile)
+    public static string BuildCsv(UserPath folder, IEnumerable<UserPath> files, GradeFileUse? gradeFile)
     {
         string[] names = [Decisions.FileName, ResultsLayout.Adjustments, .. files.Select(file => file.RelativeTo(folder))];
         var columnInputs = gradeFile is null ? [] : InputsOfColumns(folder, gradeFile);
@@ -49,9 +49,9 @@ internal static class BatchInputs
 
     /// <summary>Says why a results folder's gradebook is out of date, or returns null if no change is found. Releases before 1.4.0 wrote no
     /// <c>inputs.csv</c>, so their gradebooks always pass.</summary>
-    public static string? ChangeIn(UserPath folder)
+    public static string? FindChange(UserPath folder)
     {
-        var path = ResultsLayout.Find(folder, ResultsLayout.Inputs);
+        var path = ResultsLayout.PathOf(folder, ResultsLayout.Inputs);
         if (!File.Exists(path)) return null;
         var inputs = Read(path);
         if (inputs.Count == 0) return "its last batch has not finished";
@@ -67,13 +67,13 @@ internal static class BatchInputs
     /// <summary>Returns the heading of the grade file's column that a folder's last batch has filled; null if it filled none.</summary>
     public static string? FilledColumnIn(UserPath folder)
     {
-        var path = ResultsLayout.Find(folder, ResultsLayout.Inputs);
+        var path = ResultsLayout.PathOf(folder, ResultsLayout.Inputs);
         return File.Exists(path) ? Read(path).Find(input => !input.IsWholeFile)?.Column : null;
     }
 
     /// <summary>Lists the files that a folder's last batch has read.</summary>
     public static IEnumerable<UserPath> FilesOf(UserPath folder) =>
-        ResultsLayout.Find(folder, ResultsLayout.Inputs) is var path && File.Exists(path)
+        ResultsLayout.PathOf(folder, ResultsLayout.Inputs) is var path && File.Exists(path)
             ? Read(path).Select(input => folder.Resolve(input.Name))
             : [];
 
@@ -82,7 +82,8 @@ internal static class BatchInputs
         if (NamedColumns.Find(Table.Read(path), head => head.IndexOf("hash") is not null) is not { } columns) return [];
         return [.. columns.Rows.Select(InputIn)];
 
-        Input InputIn(TableRow row) => new(columns.Text(row, "file"), columns.Cell(row, "hash"), columns.Text(row, "column"), row.Line);
+        Input InputIn(TableRow row) =>
+            new(columns.UnescapedCell(row, "file"), columns.Cell(row, "hash"), columns.UnescapedCell(row, "column"), row.Line);
     }
 
     // Makes the grade file's rows. Their order matters, because the filled column is later recognized by being first.
@@ -103,7 +104,7 @@ internal static class BatchInputs
     private static IEnumerable<Input> ChangedColumns(UserPath gradeFile, Input[] inputs)
     {
         if (IsMissingOrEmpty(gradeFile)) return [];
-        if (GradeSheet.Of(Table.Read(gradeFile)) is not { } sheet) return inputs;
+        if (GradeSheet.Recognize(Table.Read(gradeFile)) is not { } sheet) return inputs;
 
         string[] headings = [.. inputs.Select(input => input.Column)];
         bool hasOldFormat = !headings.Any(heading => heading is GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns);
@@ -117,9 +118,9 @@ internal static class BatchInputs
     // Computes the hash for one of the grade file's rows in inputs.csv. 'headings' has the 'column' cells of all those rows.
     private static string HashOfRow(GradeFileCells cells, string[] headings, int row) => headings[row] switch
     {
-        GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns => HashOf(cells.Outside(headings)),
+        GradeFileCells.OtherColumns or GradeFileCells.FormerOtherColumns => HashOf(cells.LinesOfOtherColumns(headings)),
         var filled when row == 0 => HashOf(cells.Excuses(filled, isFormer: headings.Contains(GradeFileCells.FormerOtherColumns))),
-        var read => HashOf(cells.In(read)),
+        var read => HashOf(cells.LinesOfColumn(read)),
     };
 
     // Of the decisions and adjustments, only what the instructor has filled in is hashed, and of lab.json, only the points and parts. Any
@@ -130,7 +131,7 @@ internal static class BatchInputs
         return name switch
         {
             Decisions.FileName => HashOf(Decisions.ReadToCompare(folder).All.SelectMany(RowsOf)),
-            ResultsLayout.Adjustments => HashOf(AdjustmentFile.In(folder).Rows
+            ResultsLayout.Adjustments => HashOf(AdjustmentFile.ReadFromFolder(folder).Rows
                 .Select(one => $"{one.Student}|{one.Scenario}|{one.IsOverride}|{one.Excuses}|{one.Points}")),
             _ when IsMissingOrEmpty(file) => null,
             _ when Path.GetFileName(name) == Lab.FileName => HashOf(PointsIn(Lab.Load(file))),
@@ -159,7 +160,7 @@ internal static class BatchInputs
         // Whether the row is for a column that the batch ignored.
         public bool IsPassedOver => !IsWholeFile && Hash.Length == 0;
 
-        public string[] Cells => [CsvFile.Plain(Name), Hash, CsvFile.Plain(Column)];
+        public string[] Cells => [CsvFile.EscapeFormula(Name), Hash, CsvFile.EscapeFormula(Column)];
     }
 }
 

@@ -12,31 +12,32 @@ internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roste
     // repeats the group's file for each member, so several submissions share a key.
     private readonly ILookup<(long Number, string Hash), ClassSubmission> _byFile = rows
         .SelectMany(FilesOf, (row, file) => (row.Submission, file.Number))
-        .ToLookup(one => (one.Number, one.Submission.First.Hash), one => one.Submission);
+        .ToLookup(one => (one.Number, one.Submission.DefaultVersion.Hash), one => one.Submission);
 
     /// <summary>Lists the other submissions that are copies of the same upload by a Canvas group.</summary>
     public IEnumerable<ClassSubmission> CopiesOf(GradedSubmission row) =>
-        FilesOf(row).SelectMany(file => _byFile[(file.Number, row.Submission.First.Hash)]).Where(copy => copy.Name != row.Submission.Name);
+        FilesOf(row).SelectMany(file => _byFile[(file.Number, row.Submission.DefaultVersion.Hash)])
+            .Where(copy => copy.Name != row.Submission.Name);
 
     /// <summary>Returns the downloaded file whose name the submission's report should take; null if there is no safe one.</summary>
-    public CanvasDownload? AddressOf(GradedSubmission row) =>
+    public CanvasFileName? CommentFileFor(GradedSubmission row) =>
         WouldExposePrivateChange(row) ? null : FilesOf(row).Where(file => RecipientsOf(row, file).Count > 0).MinBy(PreferenceOf);
 
     /// <summary>Lists the students who will get no report through Canvas, each with their submission's name. The list is empty if the
     /// download is not from Canvas.</summary>
     public IEnumerable<string> Unreached()
     {
-        bool isCanvas = rows.SelectMany(row => row.Submission.First.Uploads).Any(upload => upload.Canvas is not null);
-        return isCanvas ? rows.SelectMany(row => row.NamesExcept(AddressOf(row) is { } file ? RecipientsOf(row, file) : [])) : [];
+        bool isCanvas = rows.SelectMany(row => row.Submission.DefaultVersion.Uploads).Any(upload => upload.Canvas is not null);
+        return isCanvas ? rows.SelectMany(row => row.NamesExcept(CommentFileFor(row) is { } file ? RecipientsOf(row, file) : [])) : [];
     }
 
     // The number 0 marks a submitted text or link, which has no file that a comment could be named after.
-    private static IEnumerable<CanvasDownload> FilesOf(GradedSubmission row) =>
-        row.Submission.First.Uploads.Select(upload => upload.Canvas).OfType<CanvasDownload>().Where(file => file.Number > 0);
+    private static IEnumerable<CanvasFileName> FilesOf(GradedSubmission row) =>
+        row.Submission.DefaultVersion.Uploads.Select(upload => upload.Canvas).OfType<CanvasFileName>().Where(file => file.Number > 0);
 
     // Lower is better. The report inherits the file's extension. A zip archive can hold the whole report, and a '.cs' file at least opens
     // as text, but a text that is called 'report.pdf' can't be opened.
-    private static int PreferenceOf(CanvasDownload download) => Path.GetExtension(download.FileName).ToLowerInvariant() switch
+    private static int PreferenceOf(CanvasFileName download) => Path.GetExtension(download.FileName).ToLowerInvariant() switch
     {
         ".zip" => 0,
         ".cs" => 1,
@@ -44,22 +45,22 @@ internal sealed class CanvasComments(IReadOnlyList<GradedSubmission> rows, Roste
     };
 
     // Lists the submission's authors who would get a comment on the file. The list is empty if anybody else would get the comment, too.
-    private List<Recipient> RecipientsOf(GradedSubmission row, CanvasDownload file)
+    private List<GradeRecipient> RecipientsOf(GradedSubmission row, CanvasFileName file)
     {
         var students = row.Grades.Select(grade => grade.Recipient).ToList();
         // The file's name doesn't say whether a student or a group uploaded it. Look for a group only if no student has that name.
-        bool isNotStudentName = roster.Index.Find(file.Person with { Ids = [] }).Rows.Count == 0;
-        var group = isNotStudentName ? roster.Group(file.Author) : [];
+        bool isNotStudentName = roster.Index.Find(file.Person with { Ids = [] }).Candidates.Count == 0;
+        var group = isNotStudentName ? roster.MembersOfGroup(file.Author) : [];
         if (group.Count == 0) return students.FindAll(student => IsUploader(student, file));
 
         var members = students.FindAll(student => group.Any(member => member.Login == student.Member?.Login));
         return members.Count == group.Count ? members : [];
     }
 
-    private bool IsUploader(Recipient student, CanvasDownload file)
+    private bool IsUploader(GradeRecipient student, CanvasFileName file)
     {
         if (student.Person.IdOf(IdKind.Canvas) is { } id) return id == file.AuthorId;
-        return roster.Index.Find(file.Person) is { IsCertain: true } match && match.Rows[0].Login == student.Member?.Login;
+        return roster.Index.Find(file.Person) is { IsCertain: true } match && match.Candidates[0].Login == student.Member?.Login;
     }
 
     // Canvas shows a comment on a group's file to all members. But if they are graded individually, a member's report may mention an

@@ -20,9 +20,9 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
     public IReadOnlyList<Group> Groups { get; } =
     [
         .. from grade in rows.SelectMany(row => row.Grades).Concat(others)
-           where grade.Reason is not null
-           group grade by grade.Reason! into same
-           orderby Array.IndexOf(Reasons.All, same.Key)
+           where grade.ReviewReason is not null
+           group grade by grade.ReviewReason! into same
+           orderby Array.IndexOf(ReviewReasons.All, same.Key)
            select new Group($"{same.Key} ({same.Count()})", [.. same.GroupBy(grade => grade.Arithmetic).Select(LineOf)]),
     ];
 
@@ -37,7 +37,7 @@ internal sealed class Checklist(IReadOnlyList<GradedSubmission> rows, IReadOnlyL
     private static IEnumerable<string> DescribeNotChecked(GradedSubmission[] affected)
     {
         var names = affected.OrderByDescending(row => row.Result!.NotChecked).Select(row => $"{row.Names} ({row.Result!.NotChecked:N0})");
-        return NameList.Note(Standing.NotChecked(affected.Sum(row => row.Result!.NotChecked)), names)
+        return NameList.SentenceIfAny(StatusNotes.NotChecked(affected.Sum(row => row.Result!.NotChecked)), names)
             .Select(note => $"{note} Such a trial has neither passed nor failed. If it makes a scenario inconclusive, that scenario gives no points.");
     }
 

@@ -70,10 +70,11 @@ internal static class ClassChanges
         // Skip the rows with neither a login nor a score, such as that of a submission whose author is unknown.
         foreach (var row in columns.Rows.Where(row => columns.Cell(row, "login").Length + columns.Cell(row, scores).Length > 0))
         {
-            string name = NameColumns.Select(column => columns.Text(row, column)).FirstOrDefault(text => text.Length > 0, "");
+            string name = NameColumns.Select(column => columns.UnescapedCell(row, column)).FirstOrDefault(text => text.Length > 0, "");
             yield return new(
-                PlainText.Line(name), columns.Cell(row, "submission_hash"), columns.Cell(row, scores), columns.Text(row, "arithmetic"),
-                columns.Text(row, "student"), PointsText.Read(columns.Cell(row, "better_score")) ?? 0);
+                PlainText.Line(name), columns.Cell(row, "submission_hash"), columns.Cell(row, scores),
+                columns.UnescapedCell(row, "arithmetic"),
+                columns.UnescapedCell(row, "student"), PointsText.TryParse(columns.Cell(row, "better_score")) ?? 0);
         }
     }
 
@@ -86,6 +87,6 @@ internal static class ClassChanges
     /// counts.</param>
     private sealed record Line(string Name, string Sources, string Score, string Arithmetic, string Submission, decimal Better)
     {
-        public string Points => PointsText.Read(Score) is { } score ? $"{PointsText.Write(score)} point{(score == 1 ? "" : "s")}" : "no final score";
+        public string Points => PointsText.TryParse(Score) is { } score ? $"{PointsText.Format(score)} point{(score == 1 ? "" : "s")}" : "no final score";
     }
 }

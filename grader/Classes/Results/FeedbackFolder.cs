@@ -11,7 +11,7 @@ namespace Labs.Grader.Classes;
 internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
 {
     /// <summary>The name of the archive for Canvas.</summary>
-    public const string CommentsName = "canvas-comments.zip";
+    public const string CanvasArchiveName = "canvas-comments.zip";
 
     // A fixed date makes the archive reproducible.
     private static readonly DateTimeOffset Epoch = new(1980, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -19,7 +19,7 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
     /// <summary>Writes the reports, and returns messages for the instructor: where the reports are, and whom they won't reach.</summary>
     /// <exception cref="InputException">A file can't be written, or a subfolder contains something other than a report.</exception>
     public string[] Write(IReadOnlyList<(GradedSubmission Row, StudentReport Report)> reports, Roster roster) =>
-        InputException.OnFileError<string[]>($"{folder} can't be written", () =>
+        InputException.WrapFileErrors<string[]>($"{folder} can't be written", () =>
         {
             Directory.CreateDirectory(folder);
             GradedSubmission[] rows = [.. reports.Select(one => one.Row)];
@@ -31,24 +31,25 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
             {
                 DeleteOldReport(folder.Combine(row.Submission.Name));
                 if (misaddressed.Contains(row)) continue;
-                var files = Write(row.Submission, report, report.Visible(results.Of(row.Submission).PicturesOf(report.Result)));
-                if (canvas.AddressOf(row) is { } download) comments.Add((download.Name, CommentOf(download, files)));
+                var files =
+                    Write(row.Submission, report, report.FilterPictures(results.FolderOf(row.Submission).PicturesOf(report.Result)));
+                if (canvas.CommentFileFor(row) is { } download) comments.Add((download.Name, CommentOf(download, files)));
             }
 
-            if (comments.Count > 0) File.WriteAllBytes(folder.Combine(CommentsName), Zip(comments));
-            else File.Delete(folder.Combine(CommentsName));
-            new BatchOutputs(results).AddFeedback(folder);
-            string archive = comments.Count == 0 ? "" : $" {folder.Combine(CommentsName)} has those for Canvas: {comments.Count}.";
+            if (comments.Count > 0) File.WriteAllBytes(folder.Combine(CanvasArchiveName), Zip(comments));
+            else File.Delete(folder.Combine(CanvasArchiveName));
+            new OutputLog(results).RecordFeedbackFolder(folder);
+            string archive = comments.Count == 0 ? "" : $" {folder.Combine(CanvasArchiveName)} has those for Canvas: {comments.Count}.";
             return
             [
                 $"Reports to hand back in {folder}: {reports.Count - misaddressed.Count}.{archive}",
-                .. NoteOnUnreached($"{CommentsName} has no report for these students", canvas.Unreached()),
+                .. NoteOnUnreached($"{CanvasArchiveName} has no report for these students", canvas.Unreached()),
                 .. NoteOnUnreached("Moodle would skip these students because of their folders' names", MoodleFeedback.Unreached(rows)),
                 .. NoteOnUnreached(
                     $"{folder} has no report for these students, because Moodle would give it to the account that uploaded the work",
                     misaddressed.SelectMany(row => row.NamesExcept([])),
                     $"report.txt from their folders in {results.Folder}"),
-                .. NameList.Note(
+                .. NameList.SentenceIfAny(
                     "A team's report doesn't show a member's own adjustment or excuse, so tell these students yourself",
                     rows.SelectMany(MembersWithPrivateChanges)),
             ];
@@ -65,7 +66,7 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
             && (grade.State != team.State || grade.Recipient.Adjustments.Count > team.Recipient.Adjustments.Count)
         select grade.Recipient.Name;
 
-    // Unlike NameList.Note, this never shortens the list, because the instructor must contact every one of these students.
+    // Unlike NameList.SentenceIfAny, this never shortens the list, because the instructor must contact every one of these students.
     private static IEnumerable<string> NoteOnUnreached(string problem, IEnumerable<string> students, string what = "their folders")
     {
         string names = string.Join("; ", students.Select(name => PlainText.Line(name)));
@@ -97,11 +98,11 @@ internal sealed class FeedbackFolder(UserPath folder, ResultsFolder results)
     }
 
     private static bool IsFeedback(string name) =>
-        name.StartsWith("picture-", StringComparison.Ordinal) || name is "report.md" or "report.html" || Litter.Is(name);
+        name.StartsWith("picture-", StringComparison.Ordinal) || name is "report.md" or "report.html" || JunkFiles.IsJunk(name);
 
     // Canvas matches a comment to the student's file by name, so the comment has that file's extension. A '.zip' must therefore really be
     // an archive. Under any other name, the comment is just the Markdown report.
-    private static byte[] CommentOf(CanvasDownload download, List<string> files) =>
+    private static byte[] CommentOf(CanvasFileName download, List<string> files) =>
         download.FileName.EndsWith(".zip", StringComparison.OrdinalIgnoreCase)
             ? Zip(files.Select(file => (Path.GetFileName(file), File.ReadAllBytes(file))))
             : File.ReadAllBytes(files.Single(file => Path.GetFileName(file) == "report.md"));

@@ -15,7 +15,7 @@ internal static class FormerGradeFileCells
     public static IEnumerable<string> In(GradeSheet sheet, string heading)
     {
         int? timesColumn = sheet.Fields.FirstOrDefault(one => one.Field == RosterField.Submitted).Column;
-        return timesColumn is { } column && PlainText.Line(sheet.Columns.Head[column]) == heading
+        return timesColumn is { } column && PlainText.Line(sheet.Columns.HeaderRow[column]) == heading
             ? sheet.Columns.Rows.Select(row => $"{row[0]}|{row[column]}").Order(StringComparer.Ordinal)
             : ExtensionsAndExcusesIn(sheet, heading);
     }
@@ -23,7 +23,7 @@ internal static class FormerGradeFileCells
     // Lists the non-empty cells in the columns of extensions, and the excuses in the lab's own column. 'assignment' is null for a column
     // that doesn't take scores. The first two cells of a row identify the student.
     private static IEnumerable<string> ExtensionsAndExcusesIn(GradeSheet sheet, string gradeColumn) =>
-        from column in sheet.Columns.Head.Cells.Index()
+        from column in sheet.Columns.HeaderRow.Cells.Index()
         let assignment = sheet.Assignments.FirstOrDefault(one => one.Index == column.Index)
         where assignment is null ? WasTakenForExtensions(column.Item) : PlainText.Line(assignment.Heading) == gradeColumn
         from row in sheet.Columns.Rows

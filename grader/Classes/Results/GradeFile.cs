@@ -27,10 +27,10 @@ internal sealed partial class GradeFile
     private GradeFile(string path, GradeSheet sheet, GradeColumn column)
     {
         (Sheet, _studentColumns, _column) = (sheet, RosterColumns.Of(sheet, new RosterOptions()), column);
-        _maxPoints = column.Possible.Length == 0 ? null : PointsText.Read(column.Possible) switch
+        _maxPoints = column.PointsPossible.Length == 0 ? null : PointsText.TryParse(column.PointsPossible) switch
         {
             null => throw new InputException(
-                $"{path}: the maximum points of '{Heading}' are '{PlainText.Line(column.Possible)}'; write a number such as 1000 or 1000.00"),
+                $"{path}: the maximum points of '{Heading}' are '{PlainText.Line(column.PointsPossible)}'; write a number such as 1000 or 1000.00"),
             > 0 and var points => points,
             _ => null,
         };
@@ -72,7 +72,7 @@ internal sealed partial class GradeFile
     {
         if (path is null) return null;
         var table = Table.Read(path);
-        var sheet = GradeSheet.Of(table) ?? throw new InputException(
+        var sheet = GradeSheet.Recognize(table) ?? throw new InputException(
             $"{path} is not a gradebook of Canvas, Blackboard or Brightspace, or a grading worksheet of Moodle; "
             + "export it again, and keep the headings of its columns");
         var chosen = Choose(path, sheet, labs, column);
@@ -88,7 +88,7 @@ internal sealed partial class GradeFile
     public (TableRow[] Rows, bool IsCertain) RowsOf(Person person)
     {
         var match = Index.Find(person);
-        return ([.. match.Rows.SelectMany(student => student.Rows)], match.IsCertain);
+        return ([.. match.Candidates.SelectMany(student => student.Rows)], match.IsCertain);
     }
 
     /// <summary>Makes the copy with the scores entered, scaled to the assignment's maximum on the platform.</summary>
@@ -97,9 +97,9 @@ internal sealed partial class GradeFile
     public FilledGradeFile Fill(IReadOnlyList<FinalScore> scores, IEnumerable<Person[]>? teams = null)
     {
         var found = scores.Select(score => (Score: score, Match: Index.Find(score.Person))).ToList();
-        var scoresByStudent = found.Where(one => one.Match.IsCertain).ToLookup(one => one.Match.Rows[0], one => one.Score);
+        var scoresByStudent = found.Where(one => one.Match.IsCertain).ToLookup(one => one.Match.Candidates[0], one => one.Score);
         // A cell is locked if it must not be overwritten, for example because the student is excused. The key null means not locked.
-        var studentsByLockReason = scoresByStudent.ToLookup(own => Sheet.LockOf(own.Key.Rows[0], _column), own => own.Key);
+        var studentsByLockReason = scoresByStudent.ToLookup(own => Sheet.ReasonNotToOverwrite(own.Key.Rows[0], _column), own => own.Key);
         var entered = studentsByLockReason[null].Where(student => scoresByStudent[student].Count() == 1)
             .ToDictionary(student => student, student => Scaled(scoresByStudent[student].Single()));
         var capped = entered.Keys.Where(student => Sheet.IsCapped && entered[student] > _maxPoints).ToList();
@@ -108,31 +108,33 @@ internal sealed partial class GradeFile
         [
             $"{Name} has {Count(entered.Count, "score")} in its column '{Heading}'{DescribeScaling(scores)}.",
             .. Sheet is CanvasSheet ? UnequalTeams(teams ?? [], entered) : [],
-            .. NameList.Note(
+            .. NameList.SentenceIfAny(
                 $"Scores in {Sheet.Platform} that were replaced",
-                entered.Where(one => PointsText.Read(OldScore(one.Key)) is { } old && old != one.Value)
-                    .Select(one => $"{one.Key.Person.Label} {OldScore(one.Key)} -> {PointsText.Write(one.Value)}")),
-            .. NameList.Note(
+                entered.Where(one => PointsText.TryParse(OldScore(one.Key)) is { } old && old != one.Value)
+                    .Select(one => $"{one.Key.Person.Label} {OldScore(one.Key)} -> {PointsText.Format(one.Value)}")),
+            .. NameList.SentenceIfAny(
                 $"{Sheet.Platform} accepts no score above the maximum, so these students got the maximum",
                 capped.Select(student => student.Person.Label)),
             .. studentsByLockReason.Where(same => same.Key is not null)
-                .SelectMany(same => NameList.Note($"{same.Key}, so no score was entered", same.Select(student => student.Person.Label))),
-            .. NameList.Note(
+                .SelectMany(same =>
+                    NameList.SentenceIfAny($"{same.Key}, so no score was entered", same.Select(student => student.Person.Label))),
+            .. NameList.SentenceIfAny(
                 "No final score, so the old entry was kept",
-                _students.Where(student => !scoresByStudent.Contains(student) && Sheet.LockOf(student.Rows[0], _column) is null)
+                _students.Where(student =>
+                    !scoresByStudent.Contains(student) && Sheet.ReasonNotToOverwrite(student.Rows[0], _column) is null)
                     .Select(student => student.Person.Label)),
         ];
         string[] problems =
         [
-            .. NameList.Note(
+            .. NameList.SentenceIfAny(
                 $"Several submissions match each of these students, so {Name} has no score for them; add a roster with their ids",
                 scoresByStudent.Where(own => own.Count() > 1).Select(own => own.Key.Person.Label)),
-            .. NameList.Note(
+            .. NameList.SentenceIfAny(
                 $"These students can't be matched to a row of {Name} with certainty, so their scores were not entered; add a roster with their ids",
-                found.Where(one => one.Match is { IsCertain: false, Rows.Count: > 0 }).Select(one => one.Score.Person.Label)),
-            .. NameList.Note(
+                found.Where(one => one.Match is { IsCertain: false, Candidates.Count: > 0 }).Select(one => one.Score.Person.Label)),
+            .. NameList.SentenceIfAny(
                 $"Not found in the file from {Sheet.Platform}, so their scores were not entered",
-                found.Where(one => one.Match.Rows.Count == 0).Select(one => one.Score.Person.Label)),
+                found.Where(one => one.Match.Candidates.Count == 0).Select(one => one.Score.Person.Label)),
         ];
         return new FilledGradeFile(Name, Write(entered), notes, problems);
     }
@@ -156,17 +158,18 @@ internal sealed partial class GradeFile
     {
         var unequal =
             from team in teams
-            let members = team.Select(person => Index.Find(person)).Where(match => match.IsCertain).Select(match => match.Rows[0]).ToList()
+            let members =
+                team.Select(person => Index.Find(person)).Where(match => match.IsCertain).Select(match => match.Candidates[0]).ToList()
             where members.Exists(entered.ContainsKey) && members.DistinctBy(CellOf).Count() > 1
             select string.Join(" and ", members.Select(member => $"{member.Person.Label} ({CellOf(member)})"));
-        return NameList.Note($"These teammates have different scores in {Name}", unequal).Select(note =>
+        return NameList.SentenceIfAny($"These teammates have different scores in {Name}", unequal).Select(note =>
             $"{note} In a group assignment, Canvas gives an imported score to the whole group, so first turn on "
             + "'Assign Grades to Each Student Individually' in the assignment's settings.");
 
         string CellOf(Enrolled student)
         {
-            if (entered.TryGetValue(student, out decimal points)) return PointsText.Write(points);
-            if (PointsText.Read(OldScore(student)) is { } old) return PointsText.Write(old);
+            if (entered.TryGetValue(student, out decimal points)) return PointsText.Format(points);
+            if (PointsText.TryParse(OldScore(student)) is { } old) return PointsText.Format(old);
             return OldScore(student).Length > 0 ? OldScore(student) : "no score";
         }
     }
@@ -180,20 +183,20 @@ internal sealed partial class GradeFile
     private string DescribeScaling(IReadOnlyList<FinalScore> scores)
     {
         if (scores.All(score => score.MaxScore == _maxPoints)) return "";
-        string max = string.Join(" or ", scores.Select(score => PointsText.Write(score.MaxScore)).Distinct());
+        string max = string.Join(" or ", scores.Select(score => PointsText.Format(score.MaxScore)).Distinct());
         return _maxPoints is { } possible
-            ? $", scaled from {max} to the {PointsText.Write(possible)} points of the assignment in {Sheet.Platform}"
+            ? $", scaled from {max} to the {PointsText.Format(possible)} points of the assignment in {Sheet.Platform}"
             : $", of {max} points; the assignment has no points in {Sheet.Platform}";
     }
 
     private byte[] Write(Dictionary<Enrolled, decimal> entered)
     {
-        int[] keptColumns = [.. Sheet.Kept(_column)];
+        int[] keptColumns = [.. Sheet.ColumnsToImport(_column)];
         int[] nameColumns =
             [.. _studentColumns[RosterField.Name], .. _studentColumns[RosterField.FirstName], .. _studentColumns[RosterField.LastName]];
 
         // Platforms parse numbers in the instructor's locale, so copy the decimal mark from a number in the export.
-        var numbers = Sheet.Columns.Rows.SelectMany(row => row.Cells.Skip(_column.Index)).Prepend(_column.Possible);
+        var numbers = Sheet.Columns.Rows.SelectMany(row => row.Cells.Skip(_column.Index)).Prepend(_column.PointsPossible);
         char decimalMark = numbers.FirstOrDefault(cell => DecimalNumber().IsMatch(cell)) is { } sample
             ? sample.Last(letter => letter is '.' or ',')
             : '.';
@@ -204,20 +207,21 @@ internal sealed partial class GradeFile
         // A platform recognizes some headings only in its exact spelling. Canvas also needs its second row, which has the maximum points.
         var lines = new List<string[]>();
         Append(column => Sheet.ExactNames.FirstOrDefault(name => Sheet.Columns.IndexOf(name) == column)
-            ?? Sheet.Columns.Head[column].Trim());
+            ?? Sheet.Columns.HeaderRow[column].Trim());
         if (Sheet.SecondRow is { } second) Append(column => second[column]);
         foreach (var (student, row) in _students.SelectMany(student => student.Rows, (student, row) => (student, row)))
         {
             string score = entered.TryGetValue(student, out decimal points)
-                ? PointsText.Write(points).Replace('.', decimalMark)
+                ? PointsText.Format(points).Replace('.', decimalMark)
                 : row[_column.Index];
-            // CsvFile.Plain escapes a name that a spreadsheet would treat as a formula.
+            // CsvFile.EscapeFormula escapes a name that a spreadsheet would treat as a formula.
             Append(column =>
-                column == _column.Index ? score : nameColumns.Contains(column) ? CsvFile.Plain(row[column]) : row[column].Trim());
+                column == _column.Index ? score : nameColumns.Contains(column) ? CsvFile.EscapeFormula(row[column]) : row[column].Trim());
         }
 
         // Canvas can't read a quotation mark right after a byte order mark, so quote only the cells that need it.
-        return Encoding.UTF8.GetBytes((Sheet.HasMark ? "\uFEFF" : "") + CsvFile.WriteSparingly(lines, Sheet.Separator, lineEnd));
+        return Encoding.UTF8.GetBytes(
+            (Sheet.HasByteOrderMark ? "\uFEFF" : "") + CsvFile.WriteMinimallyQuoted(lines, Sheet.Separator, lineEnd));
 
         void Append(Func<int, string> cell) => lines.Add([.. keptColumns.Select(cell)]);
     }

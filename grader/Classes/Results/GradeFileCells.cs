@@ -15,7 +15,7 @@ namespace Labs.Grader.Classes;
 /// </remarks>
 internal sealed class GradeFileCells(GradeSheet sheet)
 {
-    /// <summary>The pseudo-heading under which the hash of <see cref="Outside"/> is stored.</summary>
+    /// <summary>The pseudo-heading under which the hash of <see cref="LinesOfOtherColumns"/> is stored.</summary>
     public const string OtherColumns = "**";
 
     /// <summary>What release 1.18.0 wrote instead of <see cref="OtherColumns"/>. Its hash covers fewer columns.</summary>
@@ -25,7 +25,7 @@ internal sealed class GradeFileCells(GradeSheet sheet)
     private readonly RosterColumns _defaultColumns = RosterColumns.Of(sheet, new RosterOptions());
     private readonly TableRow[] _studentRows = [.. sheet.Columns.Rows.Where(sheet.IsStudent)];
 
-    private IEnumerable<int> All => Enumerable.Range(0, sheet.Columns.Head.Cells.Count);
+    private IEnumerable<int> All => Enumerable.Range(0, sheet.Columns.HeaderRow.Cells.Count);
 
     /// <summary>Lists the headings of the columns that can affect a score, given how a batch has interpreted the columns.</summary>
     public IEnumerable<string> HeadingsReadBy(RosterColumns batch) => HeadingsOf(RelevantColumnsOf(batch));
@@ -43,11 +43,11 @@ internal sealed class GradeFileCells(GradeSheet sheet)
         !isFormer && GradeSheet.IsUnassigned(row[column]) ? "unassigned" : GradeSheet.IsExcused(row[column]) ? "excused" : "");
 
     /// <summary>Returns the lines to hash for the columns with a given heading.</summary>
-    public IEnumerable<string> In(string heading) => LinesToHash(ColumnsNamed(heading), TextOf);
+    public IEnumerable<string> LinesOfColumn(string heading) => LinesToHash(ColumnsNamed(heading), TextOf);
 
     /// <summary>Returns the lines to hash for all relevant columns other than the given ones. This detects a column that is added later,
     /// such as a new column of extensions.</summary>
-    public IEnumerable<string> Outside(IReadOnlyList<string> headings)
+    public IEnumerable<string> LinesOfOtherColumns(IReadOnlyList<string> headings)
     {
         bool isFormer = headings.Contains(FormerOtherColumns);
         // Release 1.18.0 hashed an unknown column only if it was not an assignment and its heading suggested extensions.
@@ -99,5 +99,5 @@ internal sealed class GradeFileCells(GradeSheet sheet)
     private IEnumerable<string> HeadingsOf(IEnumerable<int> columns) =>
         columns.Order().Select(HeadingOf).Except(["", OtherColumns, FormerOtherColumns]);
 
-    private string HeadingOf(int column) => PlainText.Line(sheet.Columns.Head[column]).Trim();
+    private string HeadingOf(int column) => PlainText.Line(sheet.Columns.HeaderRow[column]).Trim();
 }

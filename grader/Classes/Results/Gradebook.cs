@@ -10,7 +10,7 @@ internal static class Gradebook
     /// <summary>Returns the text of the file. The members of a team each get a line, which repeats the result of their
     /// submission.</summary>
     /// <param name="others">The grades of the students for whom no submission counts.</param>
-    public static string Write(IReadOnlyList<GradedSubmission> graded, IReadOnlyList<StudentGrade> others)
+    public static string ToCsv(IReadOnlyList<GradedSubmission> graded, IReadOnlyList<StudentGrade> others)
     {
         var parts = graded.SelectMany(row => row.Result?.Tests ?? []).Select(test => test.Part).Distinct().Order(StringComparer.Ordinal);
         // Null gives an empty cell.
@@ -24,15 +24,15 @@ internal static class Gradebook
                 line.Result?.Tests.Where(test => test.Part == part).Sum(test => test.Score)))),
             ("trials", line => line.Result?.Tests.Sum(test => test.Trials)),
             // A result has a Refusal if the submission was not run, for example because it doesn't compile.
-            ("failed_scenarios", line => line.Result is { Refusal: null } run ? run.Tests.Count(test => test.IsOpen) : null),
-            ("note", line => line.Row is null ? Standing.Of(line.Grade!) : Standing.Of(line.Row)),
+            ("failed_scenarios", line => line.Result is { Refusal: null } run ? run.Tests.Count(test => test.NeedsWork) : null),
+            ("note", line => line.Row is null ? StatusNotes.Describe(line.Grade!) : StatusNotes.Describe(line.Row)),
             ("submission_hash", line => line.Result?.SubmissionHash),
             ("seed_set", line => line.Result is null ? null : Hex.Format(line.Result.BaseSeed)),
             ("suite_hash", line => line.Result?.SuiteHash),
             ("framework", line => line.Result?.Framework),
-            ("final_score", line => line.Grade?.Score is { } score ? PointsText.Write(score) : null),
+            ("final_score", line => line.Grade?.Score is { } score ? PointsText.Format(score) : null),
             ("days_late", line => line.Row?.Lateness.At is null ? null : line.Row.Lateness.Days),
-            ("handed_in", line => line.Row?.Lateness.At is { } at ? Moment.Write(at) : null),
+            ("handed_in", line => line.Row?.Lateness.At is { } at ? Moment.Format(at) : null),
             ("commit", line => line.Result?.Commit),
             ("id", line => line.Member is { Numbers: [var number, ..] }
                 ? number
@@ -45,21 +45,21 @@ internal static class Gradebook
             ("group", line => line.Member?.Group),
             ("adjustments", line => string.Join("; ", line.Grade?.Recipient.Adjustments ?? [])),
             // Shared late days can be spent on any lab, so only 'labs course' spends them. It needs the scores with 1, 2, ... days.
-            ("with_late_days", line => string.Join(" | ", line.Grade?.WithLateDays.Select(PointsText.Write) ?? [])),
+            ("with_late_days", line => string.Join(" | ", line.Grade?.WithLateDays.Select(PointsText.Format) ?? [])),
             ("course_release", line => line.Result?.CourseRelease),
             ("state", line => line.Grade?.State ?? GradeState.Unresolved),
             ("arithmetic", line => line.Grade?.Arithmetic),
             ("missing_points", line => line.Result?.HiddenPoints),
-            ("set_score", line => line.Grade?.Recipient.ScoreOverride is { Excuses: false } set ? PointsText.Write(set.Points) : null),
+            ("set_score", line => line.Grade?.Recipient.ScoreOverride is { Excuses: false } set ? PointsText.Format(set.Points) : null),
             // A question for the instructor that matters only if the student spends at least this many shared late days.
             ("open_late_days", line => line.Grade?.OpenLateDays?.Days),
             ("open_question", line => line.Grade?.OpenLateDays?.Question is { } open ? $"{open.Problem}. To decide, {open.Fix}." : null),
-            ("better_score", line => line.Grade?.BetterPoints is { } better ? PointsText.Write(better) : null),
+            ("better_score", line => line.Grade?.BetterPoints is { } better ? PointsText.Format(better) : null),
         ];
         var lines = graded.SelectMany(row => row.Grades.DefaultIfEmpty(), (row, grade) => new Line(row, grade))
             .Concat(others.Select(grade => new Line(Row: null, grade)));
         return CsvFile.Write(lines
-            .Select(line => columns.Select(column => CsvFile.Plain($"{column.Cell(line)}")))
+            .Select(line => columns.Select(column => CsvFile.EscapeFormula($"{column.Cell(line)}")))
             .Prepend(columns.Select(column => column.Name)));
     }
 

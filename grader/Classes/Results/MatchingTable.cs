@@ -58,7 +58,7 @@ internal sealed class MatchingTable
         // who is not enrolled usually comes from the platform's grade file, which may cover other classes too.
         MatchingRow RowOfStudent(RosterStudent member) =>
             claims.TryGetValue(member.Login, out var claim)
-                ? rowsBySubmission[claim.Submission.Name] with { By = claim.By, IsRoutine = true }
+                ? rowsBySubmission[claim.Submission.Name] with { By = claim.MatchedBy, IsRoutine = true }
             : questionsByLogin.GetValueOrDefault(member.Login) is { } open ? new("", "", MatchingOutcome.Unresolved) { Note = open.Problem }
             : member.Rows().Any(row => row.IsExcused) ? new("", "", MatchingOutcome.Ignored) { Note = GradeState.Excused }
             : member.IsEnrolled ? new("", "", MatchingOutcome.Missing)
@@ -76,7 +76,7 @@ internal sealed class MatchingTable
         var rows = Rows.Select(row =>
             (string[])[row.Source, row.Item, row.OutcomeInWords, row.Submission, row.Students, row.By, row.Time, row.Note])
             .Concat(facts.Select(fact => (string[])["settings", "", "", "", "", "", "", fact]));
-        return Encoding.UTF8.GetBytes("\uFEFF" + CsvFile.Write(rows.Prepend(header).Select(row => row.Select(CsvFile.Plain))));
+        return Encoding.UTF8.GetBytes("\uFEFF" + CsvFile.Write(rows.Prepend(header).Select(row => row.Select(CsvFile.EscapeFormula))));
     }
 
     /// <summary>Formats the table for the terminal: the rows that are not routine, in aligned columns, and then the count of each
@@ -115,17 +115,17 @@ internal sealed class MatchingTable
     // row, 'counted'. Any other entry is shown as replaced, unless the instructor is being asked about one of its versions.
     private static MatchingRow RowOfEntry(string entry, GradedSubmission graded, MatchingRow counted)
     {
-        if (graded.Counted.Entries.Contains(entry)) return counted with { Item = entry };
+        if (graded.CountedVersion.Entries.Contains(entry)) return counted with { Item = entry };
         var versions = graded.Submission.Candidates.Where(version => version.Entries.Contains(entry)).ToList();
-        var row = graded.Question is { } question && versions.Exists(version => question.Rows.Contains(version.Label))
+        var row = graded.Question is { } question && versions.Exists(version => question.DecisionRowNames.Contains(version.Label))
             ? counted with { Note = "this attempt may count instead" }
-            : new MatchingRow(OfDownload, "", MatchingOutcome.Replaced) { Note = $"{graded.Counted.Label} counts" };
+            : new MatchingRow(OfDownload, "", MatchingOutcome.Replaced) { Note = $"{graded.CountedVersion.Label} counts" };
         return row with { Item = entry, Time = $"{TimeOverride.OfUpload(versions[0]) ?? versions[0].At}" };
     }
 
     private static MatchingRow RowOfSubmission(GradedSubmission graded, Authorship authorship)
     {
-        var (submission, counted) = (graded.Submission, graded.Counted);
+        var (submission, counted) = (graded.Submission, graded.CountedVersion);
         var claims = authorship.WinningClaimsOf(submission).ToList();
         string?[] notes =
         [
@@ -144,7 +144,7 @@ internal sealed class MatchingTable
                 ? submission.Name
                 : string.Join("; ", claims.Select(claim => claim.Member.Label + (claim.Kind == ClaimKind.Teammate ? " as a teammate" : ""))),
             // ClaimKind lists the strongest evidence first.
-            By = claims.MinBy(claim => claim.Kind)?.By ?? "",
+            By = claims.MinBy(claim => claim.Kind)?.MatchedBy ?? "",
             // Canvas gives no times, but only marks late uploads.
             Time = graded.Lateness.Time?.ToString() ?? counted.IsLate switch { true => "late", false => "on time", null => "" },
             Note = string.Join("; ", notes.OfType<string>()),

@@ -12,7 +12,8 @@ internal static partial class MoodleFeedback
     /// Moodle.</summary>
     public static IEnumerable<string> Unreached(IReadOnlyList<GradedSubmission> rows)
     {
-        bool isMoodle = rows.SelectMany(row => row.Submission.First.Uploads).Any(upload => MoodlePlatform.IsEntry(upload.Entry.Name));
+        bool isMoodle =
+            rows.SelectMany(row => row.Submission.DefaultVersion.Uploads).Any(upload => MoodlePlatform.IsEntry(upload.Entry.Name));
         return rows.Where(row => isMoodle && !Accepted().IsMatch(row.Submission.Name))
             .SelectMany(row => row.NamesExcept([]));
     }
@@ -30,7 +31,7 @@ internal static partial class MoodleFeedback
         {
             if (recipients.Exists(student => uploader.Ids.Any(student.Person.Ids.Contains))) return true;
             var match = roster.Index.Find(uploader);
-            var rosterMatches = match.IsCertain ? match.Rows : roster.Group(uploader.Name);
+            var rosterMatches = match.IsCertain ? match.Candidates : roster.MembersOfGroup(uploader.Name);
             return rosterMatches.Count > 0
                 && rosterMatches.All(member => recipients.Exists(student => student.Member?.Login == member.Login));
         }

@@ -31,7 +31,7 @@ internal sealed class ResultsFolder(UserPath path)
 
     /// <summary>The settings of the batch: one entry for each release and each version of the suite that has run it.</summary>
     /// <exception cref="InputException">The file with the settings is damaged.</exception>
-    public IReadOnlyList<BatchSettings> Batches => _batches ?? (HasBatch ? _batches = ReadBatches() : []);
+    public IReadOnlyList<BatchSettings> SettingsHistory => _batches ?? (HasBatch ? _batches = ReadBatches() : []);
 
     /// <summary>Creates the folder and records the settings of a new batch, or checks that the folder's existing batch may be
     /// resumed.</summary>
@@ -43,9 +43,9 @@ internal sealed class ResultsFolder(UserPath path)
         // List the folder before testing HasBatch. In the other order, another shard could write the settings in between, and they would
         // look like an unrelated file. The folder still counts as empty with temporary files, hidden files (the macOS Finder adds one to
         // each folder it shows), and the files that a dry run or the instructor may put there early.
-        bool isEmpty = InputException.OnFileError($"{path} can't be written", () => Directory.CreateDirectory(path)
+        bool isEmpty = InputException.WrapFileErrors($"{path} can't be written", () => Directory.CreateDirectory(path)
             .EnumerateFileSystemInfos().Select(entry => entry.Name)
-            .All(name => ResultsLayout.IsPart(name) || name.StartsWith('.') || ResultsLayout.IsEarly(name)));
+            .All(name => ResultsLayout.IsTemporaryFile(name) || name.StartsWith('.') || ResultsLayout.IsAllowedBeforeGrading(name)));
         // A subfolder for copies of sources that the grader didn't create belongs to somebody else.
         isEmpty &= !Layout.HasUnlistedCopies;
         bool hasBatch = HasBatch;
@@ -54,25 +54,26 @@ internal sealed class ResultsFolder(UserPath path)
         if (!hasBatch) WriteShared(ResultsLayout.SettingsFile, $"{settings}\n");
     }
 
-    /// <summary>Throws if one of the <see cref="ResultsLayout.Records"/>, the tables that can't be regenerated, has lost its
+    /// <summary>Throws if one of the <see cref="ResultsLayout.IrreplaceableFiles"/>, the tables that can't be regenerated, has lost its
     /// content.</summary>
     /// <remarks>A power failure can leave a file empty or filled with zero bytes. Labs always writes at least a header, so such a file is
     /// damaged.</remarks>
     /// <exception cref="InputException">A record is empty, or has only zero bytes.</exception>
     public void RefuseEmptyRecords()
     {
-        var files = ResultsLayout.Records.Select(name => ResultsLayout.Find(path, name));
+        var files = ResultsLayout.IrreplaceableFiles.Select(name => ResultsLayout.PathOf(path, name));
         if (files.FirstOrDefault(file => File.Exists(file) && InputFile.Read(file).All(value => value == 0)) is { } empty)
             throw new InputException($"{empty} is damaged: it has no content; restore it from a backup, or delete it to go on without what it recorded");
     }
 
     /// <summary>Records that another release or another version of the suite continues the batch.</summary>
-    public void Add(BatchSettings settings) => WriteShared(ResultsLayout.SettingsFile, $"{string.Join('\n', Batches.Append(settings))}\n");
+    public void AppendSettings(BatchSettings settings) =>
+        WriteShared(ResultsLayout.SettingsFile, $"{string.Join('\n', SettingsHistory.Append(settings))}\n");
 
-    public SubmissionFolder Of(ClassSubmission submission) => new(this, submission.Name);
+    public SubmissionFolder FolderOf(ClassSubmission submission) => new(this, submission.Name);
 
     /// <summary>Lists the names of all submissions that have a result, including those that are no longer in the class.</summary>
-    public IEnumerable<string> Graded() => HasBatch
+    public IEnumerable<string> NamesWithResult() => HasBatch
         ? new DirectoryInfo(path).EnumerateDirectories().Select(folder => folder.Name).Where(Layout.HasResult).Order(StringComparer.Ordinal)
         : [];
 
@@ -80,7 +81,7 @@ internal sealed class ResultsFolder(UserPath path)
     /// <see cref="WriteShared"/>.</summary>
     /// <remarks>The temporary file has a fixed name, so the next run overwrites the one that a killed grader has left behind.</remarks>
     /// <param name="name">The path relative to the results folder.</param>
-    public void Write(string name, Action<Stream> write) => Write(ResultsLayout.Find(path, name), write, WholeFile.PartEnding);
+    public void Write(string name, Action<Stream> write) => Write(ResultsLayout.PathOf(path, name), write, AtomicFile.TempExtension);
 
     /// <inheritdoc cref="Write(string, Action{Stream})"/>
     public void Write(string name, byte[] content) => Write(name, stream => stream.Write(content));
@@ -91,7 +92,7 @@ internal sealed class ResultsFolder(UserPath path)
     /// <summary>Atomically writes a file that several shards may write at the same time.</summary>
     public void WriteShared(string name, string text)
     {
-        Write(ResultsLayout.Find(path, name), stream => stream.Write(Encoding.UTF8.GetBytes(text)), temporarySuffix: null);
+        Write(ResultsLayout.PathOf(path, name), stream => stream.Write(Encoding.UTF8.GetBytes(text)), temporarySuffix: null);
         // The file may have been the settings file.
         _batches = null;
     }
@@ -109,9 +110,9 @@ internal sealed class ResultsFolder(UserPath path)
         .Select(name => $"{name} is from an earlier run; add --grade-file FILE to fill it with the current points.");
 
     /// <summary>Deletes the temporary files that a killed grader has left at the top of the folder.</summary>
-    public void Tidy()
+    public void DeleteTemporaryFiles()
     {
-        foreach (string temporaryFile in Directory.EnumerateFiles(path, $"*{WholeFile.PartEnding}")) File.Delete(temporaryFile);
+        foreach (string temporaryFile in Directory.EnumerateFiles(path, $"*{AtomicFile.TempExtension}")) File.Delete(temporaryFile);
     }
 
     private BatchSettings[] ReadBatches()
@@ -127,7 +128,7 @@ internal sealed class ResultsFolder(UserPath path)
     private void Write(UserPath file, Action<Stream> write, string? temporarySuffix)
     {
         Lock?.BeginWriting();
-        ResultsLayout.Change(
+        ResultsLayout.RunFileChange(
             $"{file} can't be written",
             () => OutputFile.Replace(file, temporaryFile => WriteContent(temporaryFile, file, write), temporarySuffix));
     }
@@ -137,7 +138,8 @@ internal sealed class ResultsFolder(UserPath path)
     private static void WriteContent(FileStream temporaryFile, UserPath file, Action<Stream> write)
     {
         write(temporaryFile);
-        if (!ResultsLayout.Records.Append(ResultsLayout.SettingsFile).Contains(Path.GetFileName(file), StringComparer.OrdinalIgnoreCase))
+        if (!ResultsLayout.IrreplaceableFiles.Append(ResultsLayout.SettingsFile)
+            .Contains(Path.GetFileName(file), StringComparer.OrdinalIgnoreCase))
             return;
 
         temporaryFile.Flush();

@@ -41,7 +41,7 @@ internal sealed class ResultsLock : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _fileLock?.Dispose();
 
-    private IDisposable Take() => InputException.OnFileError(
+    private IDisposable Take() => InputException.WrapFileErrors(
         $"{_folder} can't be written", () => FileLock.TryTake(FilePath, Patience, isShared: _isShared) ?? throw InUse());
 
     private InputException InUse() =>

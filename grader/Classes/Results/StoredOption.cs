@@ -18,15 +18,15 @@ internal sealed record StoredOption(string Name, string Value, UserPath? Path)
     public static IEnumerable<StoredOption> ReadAll(UserPath folder, IEnumerable<string>? names, string fileName = ResultsLayout.Options)
     {
         const string Fix = "correct the file, or delete it and give all options again";
-        var file = ResultsLayout.Find(folder, fileName);
+        var file = ResultsLayout.PathOf(folder, fileName);
         if (!File.Exists(file)) yield break;
         var columns = NamedColumns.Find(Table.Read(file), head => head.IndexOf("option") is not null)
             ?? throw new InputException($"{file} has no column 'option'; {Fix}");
         foreach (var row in columns.Rows)
         {
             string name = columns.Cell(row, "option");
-            var path = columns.Text(row, "path") is [_, ..] relative ? folder.Resolve(relative) : null;
-            string value = path?.Shown ?? columns.Text(row, "value");
+            var path = columns.UnescapedCell(row, "path") is [_, ..] relative ? folder.Resolve(relative) : null;
+            string value = path?.Shown ?? columns.UnescapedCell(row, "value");
             if (names?.Contains(name) == false) throw new InputException($"{file}, line {row.Line}: '{PlainText.Line(name)}' is not an option that this command keeps; {Fix}");
             if (value.Length == 0) throw new InputException($"{file}, line {row.Line}: {name} has no value; {Fix}");
             yield return new(name, value, path);
@@ -54,5 +54,5 @@ internal sealed record StoredOption(string Name, string Value, UserPath? Path)
     /// <summary>Returns this option's row in a folder's file. Rows can be compared, because they don't depend on how a path was
     /// spelled.</summary>
     public string[] CellsIn(UserPath folder) =>
-        Path is null ? [Name, CsvFile.Plain(Value), ""] : [Name, "", CsvFile.Plain(Path.RelativeTo(folder))];
+        Path is null ? [Name, CsvFile.EscapeFormula(Value), ""] : [Name, "", CsvFile.EscapeFormula(Path.RelativeTo(folder))];
 }

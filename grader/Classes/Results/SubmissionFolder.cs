@@ -21,19 +21,19 @@ internal sealed class SubmissionFolder(ResultsFolder results, string name)
 
     /// <summary>Creates the folder, and returns the path of the journal, which logs finished trials so that an interrupted grading can
     /// resume.</summary>
-    public string Journal() => Path.Combine(Directory.CreateDirectory(Folder).FullName, "journal.jsonl");
+    public string PrepareJournalPath() => Path.Combine(Directory.CreateDirectory(Folder).FullName, "journal.jsonl");
 
     /// <summary>Reads the result that counts; null if there is none.</summary>
     /// <exception cref="InputException">The file is damaged.</exception>
-    public LabResult? Find() => Read(ResultsLayout.ResultName);
+    public LabResult? ReadResult() => Read(ResultsLayout.ResultName);
 
     /// <summary>Reads the result of a particular version; null if that version was not graded.</summary>
-    /// <inheritdoc cref="Find()"/>
-    public LabResult? Find(SubmittedVersion version) => version.Hash.Length == 0 ? null : Read(ResultFileNameOf(version));
+    /// <inheritdoc cref="ReadResult()"/>
+    public LabResult? ReadResult(SubmittedVersion version) => version.Hash.Length == 0 ? null : Read(ResultFileNameOf(version));
 
     /// <summary>Reads all results, including the backups. A current file comes before its own backups.</summary>
-    /// <remarks>Damaged files are skipped. They are reported only when a grade needs them, by <see cref="Find()"/>.</remarks>
-    public IEnumerable<LabResult> FindAll() => Directory.Exists(Folder)
+    /// <remarks>Damaged files are skipped. They are reported only when a grade needs them, by <see cref="ReadResult()"/>.</remarks>
+    public IEnumerable<LabResult> ReadAllResults() => Directory.Exists(Folder)
         ? Directory.GetFiles(Folder, "result*.json").Concat(Directory.GetFiles(Folder, "candidate-*.json"))
             .OrderDescending(StringComparer.Ordinal).Select(file => Read(Path.GetFileName(file), skipIfDamaged: true)).OfType<LabResult>()
         : [];

@@ -47,7 +47,7 @@ internal sealed class ExtensionColumns
 
     private Scope ScopeOf(int column)
     {
-        if (_options.Labs.NamesOwnParts(_header[column])) return Scope.GradedParts;
-        return _options.Labs.NamesOwn(_header[column]) ? Scope.Lab : Scope.Course;
+        if (_options.Labs.MentionsGradedParts(_header[column])) return Scope.GradedParts;
+        return _options.Labs.MentionsGradedLab(_header[column]) ? Scope.Lab : Scope.Course;
     }
 }

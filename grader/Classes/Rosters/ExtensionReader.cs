@@ -38,7 +38,7 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
         }
         catch (FormatException error) when (columns.Extensions.Levels[0].Contains(first))
         {
-            throw row.Wrong($"the extension of {login} can't be read: {error.Message}");
+            throw row.CreateError($"the extension of {login} can't be read: {error.Message}");
         }
         catch (FormatException)
         {
@@ -71,7 +71,7 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
     private string? UnitIn(RosterRow row, int column, bool followsNumber)
     {
         string cell = row.TextIn(column);
-        string letters = Names.Letters(cell);
+        string letters = NameText.LettersAndDigits(cell);
         bool hasUnitHeading = RosterWords.IsOfUnits(columns.Header[column]);
         if (TimeUnit.Of(letters) is not null)
         {
@@ -83,7 +83,8 @@ internal sealed class ExtensionReader(RosterColumns columns, DateOrder dateOrder
         // The text is not a known unit. Under a heading such as 'Unit', return it anyway if it looks like one, so that the parser rejects
         // it instead of assuming days. It looks like a unit if it mentions time, as 'months' and 'working days' do, or if it is a single
         // word right after the number, such as the Italian 'ore'. Other text is ignored, because 'Unit' may also mean a course.
-        bool mentionsTimeUnit = ExtensionHeading.NamesOtherTimeUnit(cell) || Names.Words(cell).Any(word => TimeUnit.Of(word) is not null);
+        bool mentionsTimeUnit = ExtensionHeading.NamesOtherTimeUnit(cell)
+            || NameText.Words(cell).Any(word => TimeUnit.Of(word) is not null);
         bool looksLikeUnit = mentionsTimeUnit || (followsNumber && cell.All(char.IsLetter));
         return hasUnitHeading && looksLikeUnit && row.HasValue(column) ? cell : null;
     }

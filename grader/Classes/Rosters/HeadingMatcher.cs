@@ -49,7 +49,7 @@ internal sealed partial class HeadingMatcher
     }
 
     /// <summary>Returns the time zone that a heading mentions, such as 'UTC+2'; empty if there is none.</summary>
-    public static string ZoneIn(string heading) => ZoneName().Matches(Typography.Plain(heading))
+    public static string ZoneIn(string heading) => ZoneName().Matches(Typography.Normalize(heading))
         .FirstOrDefault(name => !name.Groups["short"].Success || Zones.IsAbbreviation(name.Groups["short"].Value))?.Value ?? "";
 
     /// <summary>Whether a heading certainly belongs to another lab, or to parts of this lab that are not being graded.</summary>
@@ -58,10 +58,10 @@ internal sealed partial class HeadingMatcher
     /// lab.</remarks>
     public static bool IsOnlyForOtherWork(string heading, LabNames labs)
     {
-        if (!labs.NamesOtherWork(heading)) return false;
+        if (!labs.MentionsOnlyOtherWork(heading)) return false;
         string rest = labs.WithoutLabs(heading);
         var matcher = new HeadingMatcher(new TableRow(0, [rest]), columns: [0], labs with { Parts = GradedParts.Unknown });
-        return Names.Letters(rest).Length == 0
+        return NameText.LettersAndDigits(rest).Length == 0
             || PerLabFields.SelectMany(matcher.VariantsMatching).Any(variant => !variant.DropsRemark);
     }
 
@@ -87,23 +87,23 @@ internal sealed partial class HeadingMatcher
     private Variant[] VariantsOf(int column, string heading)
     {
         var rank = RankIfShortened(heading);
-        string withoutZone = ZoneIn(heading) is [_, ..] zone ? Typography.Plain(heading).Replace(zone, " ") : heading;
-        string[] withoutLab = Names.Words(_labs.WithoutOwn(withoutZone));
+        string withoutZone = ZoneIn(heading) is [_, ..] zone ? Typography.Normalize(heading).Replace(zone, " ") : heading;
+        string[] withoutLab = NameText.Words(_labs.WithoutGradedLab(withoutZone));
         var withoutUnit = withoutLab.Where(word => !IsUnit(word, heading) && word is not ("in" or "for"));
         string withoutRemark = heading.Split('(', '（')[0];
         return
         [
-            new(column, Names.Letters(heading), Rank.Exact, AllFields),
+            new(column, NameText.LettersAndDigits(heading), Rank.Exact, AllFields),
             new(column, string.Concat(withoutLab), rank, PerLabFields),
             new(column, string.Concat(withoutUnit), rank, [RosterField.ExtraDays]),
-            new(column, Names.Letters(withoutRemark), rank, NonTimeFields, DropsRemark: true),
+            new(column, NameText.LettersAndDigits(withoutRemark), rank, NonTimeFields, DropsRemark: true),
         ];
     }
 
     private Rank RankIfShortened(string heading)
     {
-        if (_labs.NamesOwnParts(heading)) return Rank.NamesGradedParts;
-        return _labs.NamesOwn(heading) ? Rank.NamesLab : Rank.Shortened;
+        if (_labs.MentionsGradedParts(heading)) return Rank.NamesGradedParts;
+        return _labs.MentionsGradedLab(heading) ? Rank.NamesLab : Rank.Shortened;
     }
 
     // Whether a word of the heading is a unit of time. If only some parts of the lab are graded, the D in 'Extension D' may name a part, so

@@ -9,8 +9,8 @@ namespace Labs.Grader.Classes;
 /// <para>A <i>section</i> is a subdivision of the class, such as the Monday tutorial. A <i>group</i> is the students who have the same
 /// group name. It is a <i>team</i> only if its members submit together, since a group may also be just a tutorial.</para>
 /// <para>The subfolder <c>People</c> finds a student by id or name, and <c>Sheets</c> has each platform's grade file. To support another
-/// platform, derive from <see cref="GradeSheet"/>, call the new class in <c>GradeSheet.Of</c>, and add the name of the platform's import
-/// file to <c>GradeSheet.FileNames</c>. Then describe the file in <c>grader/reference/classes.md</c>.</para>
+/// platform, derive from <see cref="GradeSheet"/>, call the new class in <c>GradeSheet.Recognize</c>, and add the name of the platform's
+/// import file to <c>GradeSheet.FileNames</c>. Then describe the file in <c>grader/reference/classes.md</c>.</para>
 /// </remarks>
 internal sealed class Roster(IReadOnlyList<RosterStudent> members)
 {
@@ -53,8 +53,9 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     public bool HasSharedGroups => _groupsByName.Values.Any(group => group.Length > 1);
 
     /// <summary>Returns the members of a group; empty if there is no such group. Case and punctuation in the name don't matter.</summary>
-    public IReadOnlyList<RosterStudent> Group(string name) =>
-        !HasGroups ? [] : _groupsByName.GetValueOrDefault(Names.Slug(name)) ?? _groupsByName.GetValueOrDefault(Names.Letters(name)) ?? [];
+    public IReadOnlyList<RosterStudent> MembersOfGroup(string name) =>
+        !HasGroups ? [] : _groupsByName.GetValueOrDefault(NameText.Slug(name))
+            ?? _groupsByName.GetValueOrDefault(NameText.LettersAndDigits(name)) ?? [];
 
     /// <summary>Whether teams are mostly formed within sections, so that different sections may be using the same team names.</summary>
     public bool HasTeamsBySection { get; } = AreMostTeamsWithinSections(members);
@@ -65,27 +66,28 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     /// have several of the group's members each, the group is split by section.</remarks>
     public IReadOnlyList<IReadOnlyList<RosterStudent>> TeamsCalled(string name)
     {
-        var group = Group(name);
+        var group = MembersOfGroup(name);
         RosterStudent[][] bySection = [.. group.GroupBy(member => member.Section).Select(section => section.ToArray())];
         int sectionsWithTeam = bySection.Count(students => students.Length > 1 && students[0].Section.Length > 0);
         return HasTeamsBySection && sectionsWithTeam > 1 ? bySection : [group];
     }
 
     /// <summary>Whether a text is the id or the name of a student, or the name of a group.</summary>
-    public bool Knows(string text) => members.Count > 0 && (Index.Find(Person.Called(text)).Rows.Count > 0 || Group(text).Count > 0);
+    public bool Knows(string text) =>
+        members.Count > 0 && (Index.Find(Person.FromNameOrId(text)).Candidates.Count > 0 || MembersOfGroup(text).Count > 0);
 
     /// <summary>Whether a name stands for a section. If a group has this name, the name must sound like a tutorial's, as 'Monday'
     /// does.</summary>
-    public bool IsSection(string name) => Group(name) is [var first, ..]
+    public bool IsSection(string name) => MembersOfGroup(name) is [var first, ..]
         ? RosterWords.SoundsLikeTutorial(first.Group)
-        : Names.Slug(name) is { Length: > 0 } slug && members.Any(member => Names.Slug(member.Section) == slug);
+        : NameText.Slug(name) is { Length: > 0 } slug && members.Any(member => NameText.Slug(member.Section) == slug);
 
     /// <summary>Whether a text is a student's number or login, and not an id that a platform made up.</summary>
-    public bool HasOwnId(string text) => Index.Find(Person.Called(text)).Rows
+    public bool HasOwnId(string text) => Index.Find(Person.FromNameOrId(text)).Candidates
         .Any(member => member.Person.Ids.Any(id => id.Kind is IdKind.Number or IdKind.Login && id.Value == text));
 
     /// <summary>Returns this roster merged with the ids, submission times and additional students of a platform's grade file.</summary>
-    public Roster With(Roster gradeFile) => members.Count == 0 ? gradeFile : new RosterMerger(this, gradeFile).Merge();
+    public Roster MergeWith(Roster gradeFile) => members.Count == 0 ? gradeFile : new RosterMerger(this, gradeFile).Merge();
 
     // Splits each group by section. Teams that span sections tend to break into single students, so at least half of the pieces must have
     // more than one student. Without sections there are no pieces, and the result is true.
@@ -94,7 +96,7 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
         int[] sizes =
         [
             .. members.Where(member => member is { Group.Length: > 0, Section.Length: > 0 })
-                .CountBy(member => (member.Section, Names.Slug(member.Group))).Select(piece => piece.Value),
+                .CountBy(member => (member.Section, NameText.Slug(member.Group))).Select(piece => piece.Value),
         ];
         return sizes.Count(size => size > 1) >= sizes.Count(size => size == 1);
     }
@@ -103,9 +105,9 @@ internal sealed class Roster(IReadOnlyList<RosterStudent> members)
     // ambiguous, as for 'Team 1-1' and 'Team 11'.
     private static Dictionary<string, RosterStudent[]> IndexGroups(IReadOnlyList<RosterStudent> members)
     {
-        var groups = members.GroupBy(member => Names.Slug(member.Group)).Where(group => group.Key.Length > 0)
+        var groups = members.GroupBy(member => NameText.Slug(member.Group)).Where(group => group.Key.Length > 0)
             .ToDictionary(group => group.Key, group => group.ToArray());
-        var byCompactName = groups.ToLookup(group => Names.Letters(group.Key), group => group.Value);
+        var byCompactName = groups.ToLookup(group => NameText.LettersAndDigits(group.Key), group => group.Value);
         foreach (var sameName in byCompactName.Where(sameName => sameName.Count() == 1))
             groups.TryAdd(sameName.Key, sameName.Single());
         return groups;

@@ -25,7 +25,7 @@ internal static partial class RosterCell
     /// <summary>Returns the id in a cell, such as 007 for <c>="007"</c>; empty if no letter or digit is left.</summary>
     public static string Id(string cell)
     {
-        string id = IdDecoration().Replace(WithoutNumberFormat(Names.Narrow(Text(cell))), "");
+        string id = IdDecoration().Replace(WithoutNumberFormat(NameText.ToHalfWidth(Text(cell))), "");
         return id.Any(char.IsLetterOrDigit) ? id : "";
     }
 

@@ -29,8 +29,8 @@ internal sealed class RosterColumns
     private RosterColumns(TableRow header, TableRow? rowBelow, RosterOptions options, GradeSheet? sheet)
     {
         (Header, Sheet, Options) = (header, sheet, options);
-        _headingLetters = [.. header.Cells.Select(Names.Letters)];
-        int[] excluded = [.. All.Where(column => options.Labs.NamesOtherWork(header[column]) || options.Ignores(header[column]))];
+        _headingLetters = [.. header.Cells.Select(NameText.LettersAndDigits)];
+        int[] excluded = [.. All.Where(column => options.Labs.MentionsOnlyOtherWork(header[column]) || options.Ignores(header[column]))];
         var named = options.Columns.Values.SelectMany(ColumnsNamed);
         var matcher = new HeadingMatcher(header, All.Except(excluded).Except(named), options.Labs);
 
@@ -67,13 +67,13 @@ internal sealed class RosterColumns
     public IReadOnlyList<GradeColumn> PossibleAssignments => field ??= Assignment is not null || Options.GradeColumn is not null ? [] :
     [
         .. from column in Sheet?.Assignments ?? []
-           where Options.Labs.NamesOwn(column.Name) && !Options.Labs.NamesOtherWork(column.Name)
+           where Options.Labs.MentionsGradedLab(column.Name) && !Options.Labs.MentionsOnlyOtherWork(column.Name)
            where !RosterWords.IsOfOtherWork(column.Name) && !Options.Ignores(column.Heading)
            select column,
     ];
 
     /// <summary>The columns that are not read, and that are not known to be harmless.</summary>
-    public IReadOnlyList<UnknownColumn> Unknown => field ??= [.. UnknownColumn.In(this)];
+    public IReadOnlyList<UnknownColumn> Unknown => field ??= [.. UnknownColumn.FindIn(this)];
 
     /// <summary>The columns with deadline extensions, by precedence.</summary>
     public ExtensionColumns Extensions { get; }
@@ -88,7 +88,7 @@ internal sealed class RosterColumns
     public int[] this[RosterField field] => _columnsByField[field];
 
     /// <summary>Finds the columns of a platform's grade file.</summary>
-    public static RosterColumns Of(GradeSheet sheet, RosterOptions options) => new(sheet.Columns.Head, rowBelow: null, options, sheet);
+    public static RosterColumns Of(GradeSheet sheet, RosterOptions options) => new(sheet.Columns.HeaderRow, rowBelow: null, options, sheet);
 
     /// <summary>Finds the columns of any other table, assuming that the given row is its header.</summary>
     /// <param name="rowBelow">The next row, by which Moodle's column of participants is recognized; null if it is not available.</param>
@@ -130,7 +130,7 @@ internal sealed class RosterColumns
         Sheet is MoodleSheet { DueColumn: { } due } ? Sheet.StatusColumns.Append(due) : Sheet?.StatusColumns ?? [];
 
     /// <summary>Whether a row repeats the header.</summary>
-    public bool IsHeader(TableRow row) => Used.All(column => Names.Letters(row[column]) == _headingLetters[column]);
+    public bool IsHeader(TableRow row) => Used.All(column => NameText.LettersAndDigits(row[column]) == _headingLetters[column]);
 
     /// <summary>Tells the instructor which columns are used for what, and which are ignored.</summary>
     public string Describe()
@@ -139,7 +139,7 @@ internal sealed class RosterColumns
         var used = read.Select(DescribeUse);
         if (Assignment is { } scores) used = used.Append($"{Heading(scores)} as the lab's assignment");
         var others = All.Where(column => Header[column].Trim().Length > 0 && column != Assignment).Except(read);
-        string ignored = NameList.Of(others.Select(Heading), ", ");
+        string ignored = NameList.JoinShortened(others.Select(Heading), ", ");
         return $"Columns used: {string.Join(", ", used)}. Ignored: {(ignored.Length > 0 ? ignored : "none")}.";
     }
 
@@ -200,7 +200,9 @@ internal sealed class RosterColumns
         string heading = Heading(column);
         if (!Used.Contains(column)) return $"{heading} for Moodle's extensions";
         var field = _columnsByField.First(entry => entry.Value.Contains(column)).Key;
-        string use = Names.Letters(heading) == Names.Letters(NameOf(field)) ? heading : $"{heading} as {NameOf(field)}";
+        string use = NameText.LettersAndDigits(heading) == NameText.LettersAndDigits(NameOf(field))
+            ? heading
+            : $"{heading} as {NameOf(field)}";
         return AssumptionAbout(field, column) is { } assumption ? $"{use} ({assumption})" : use;
     }
 
@@ -219,7 +221,7 @@ internal sealed class RosterColumns
     private IEnumerable<int> ColumnsNamed(string heading)
     {
         if (heading.Length == 0) return [];
-        string letters = Names.Letters(heading);
+        string letters = NameText.LettersAndDigits(heading);
         return All.Where(column => letters.Length > 0 ? _headingLetters[column] == letters : Header[column].Trim() == heading);
     }
 }

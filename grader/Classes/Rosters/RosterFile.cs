@@ -61,7 +61,7 @@ internal static class RosterFile
     // some headings with a platform, so an uncertain match counts only if the file is to receive the scores and has an assignment.
     private static GradeSheet? GradeSheetOf(Table table, RosterOptions options)
     {
-        if (GradeSheet.Of(table) is not { } sheet) return null;
+        if (GradeSheet.Recognize(table) is not { } sheet) return null;
         return sheet.IsCertain || (options.TakesScores && sheet.Assignments.Count > 0) ? sheet : null;
     }
 
@@ -70,7 +70,7 @@ internal static class RosterFile
     {
         if (rows.Where(row => row.DamagedId is not null).ToArray() is not [var first, ..] damaged) return;
         throw new InputException(
-            $"{path}, {(damaged.Length == 1 ? "line" : "lines")} {NameList.Of(damaged.Select(row => $"{row.Line}"), ", ")}: a spreadsheet has damaged ids, "
+            $"{path}, {(damaged.Length == 1 ? "line" : "lines")} {NameList.JoinShortened(damaged.Select(row => $"{row.Line}"), ", ")}: a spreadsheet has damaged ids, "
             + $"such as '{first.DamagedId}'; export the file again, and don't save it in a spreadsheet unless the column is formatted as text");
     }
 
@@ -115,7 +115,7 @@ internal static class RosterFile
             Section = string.Join(", ", rows.Select(row => row.Section).Except([""])),
             OtherRows = rows[1..],
             Numbers = [.. rows.SelectMany(row => row.Numbers).Distinct()],
-            Person = rows.Select(row => row.Person).Aggregate((known, next) => known.With(next)),
+            Person = rows.Select(row => row.Person).Aggregate((known, next) => known.MergeWith(next)),
         };
         return lines[0] with { Student = combined };
 
@@ -153,7 +153,7 @@ internal static class RosterFile
         }
     }
 
-    private static IEnumerable<string> NoteOnUnknownRoles(RosterRow[] rows) => NameList.Note(
+    private static IEnumerable<string> NoteOnUnknownRoles(RosterRow[] rows) => NameList.SentenceIfAny(
         "These roles are unknown, so their rows count as students",
         rows.Select(row => row[RosterField.Role]).Where(role => !RosterWords.IsStudent(role)).Distinct());
 

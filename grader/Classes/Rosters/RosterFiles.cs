@@ -24,7 +24,7 @@ internal static class RosterFiles
         // lacks, so the roster may lack only the columns whose options are left.
         var grades = RosterFile.Read(gradeFile, OptionsOfGradeFile(options, hasRoster: rosterFile is not null));
         var roster = ReadIfAny(rosterFile, options with { MayLack = [.. InEitherFile.Where(grades.Columns!.Options.Columns.ContainsKey)] });
-        return roster.With(grades);
+        return roster.MergeWith(grades);
     }
 
     private static Roster ReadIfAny(UserPath? file, RosterOptions options) => file is null ? Roster.None : RosterFile.Read(file, options);

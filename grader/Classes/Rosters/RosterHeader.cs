@@ -52,5 +52,5 @@ internal static class RosterHeader
     }
 
     private static string Quote(TableRow header) =>
-        $"line {header.Line} has {NameList.Of(header.Cells.Select(cell => $"'{cell.Trim()}'"), ", ")}";
+        $"line {header.Line} has {NameList.JoinShortened(header.Cells.Select(cell => $"'{cell.Trim()}'"), ", ")}";
 }

@@ -32,7 +32,8 @@ internal sealed class RosterMerger
         var added = UnpairedRowsAsStudents();
         var duplicatesByLogin = added.ToLookup(row => row.PossibleDuplicate?.Login);
         var paired = _pairedRowsByLogin.Select(pair => new LeftOut(pair.Value.Place, $"it adds ids to {pair.Key}") { IsRoutine = true });
-        var note = NameList.Note("In the grade file, but not on the roster", added.Where(row => !row.IsTest).Select(row => row.Label));
+        var note =
+            NameList.SentenceIfAny("In the grade file, but not on the roster", added.Where(row => !row.IsTest).Select(row => row.Label));
         return new Roster([.. _roster.Members.Select(student => MergeStudent(student, duplicatesByLogin)), .. added])
         {
             Sources = [.. _roster.Sources, .. _gradeFile.Sources],
@@ -47,9 +48,9 @@ internal sealed class RosterMerger
     private static Dictionary<string, RosterStudent> Pair(List<RowMatch> matches)
     {
         Dictionary<string, RosterStudent> rowsByLogin = [];
-        foreach (var rivals in matches.Where(row => row.Match.IsCertain).GroupBy(row => row.Match.Rows[0].Login))
+        foreach (var rivals in matches.Where(row => row.Match.IsCertain).GroupBy(row => row.Match.Candidates[0].Login))
         {
-            var best = rivals.Count() == 1 ? rivals : rivals.Where(row => row.Match.By != PersonIndex<RosterStudent>.ByName);
+            var best = rivals.Count() == 1 ? rivals : rivals.Where(row => row.Match.MatchedBy != PersonIndex<RosterStudent>.ByName);
             if (best.ToArray() is [var only]) rowsByLogin.Add(rivals.Key, only.Row);
         }
 
@@ -75,7 +76,7 @@ internal sealed class RosterMerger
     // Finds an unpaired student who may be the person in an unpaired row, and says so in words for the instructor; null if there is none.
     private (string Login, string Doubt)? PossibleDuplicateOf(RosterStudent row, PersonMatch<RosterStudent> match)
     {
-        var similar = match.Rows.Concat(_roster.Index.FindSimilar(row.Person.Name));
+        var similar = match.Candidates.Concat(_roster.Index.FindSimilar(row.Person.Name));
         if (similar.FirstOrDefault(student => !_pairedRowsByLogin.ContainsKey(student.Login)) is not { } unpaired) return null;
         return (unpaired.Login, $"it is not clear whether {row.Place} and {unpaired.Place} are the same student");
     }
@@ -91,7 +92,7 @@ internal sealed class RosterMerger
     // The row's submission time is kept through OtherRows. Its group is used only if the roster has no groups at all.
     private RosterStudent WithPairedRow(RosterStudent student, RosterStudent row) => student with
     {
-        Person = student.Person.With(row.Person),
+        Person = student.Person.MergeWith(row.Person),
         Extensions = [.. student.Extensions, .. row.Extensions],
         OtherRows = [.. student.OtherRows, .. row.Rows()],
         Group = _roster.HasGroups ? student.Group : row.Group,

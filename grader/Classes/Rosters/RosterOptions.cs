@@ -47,7 +47,7 @@ internal sealed record RosterOptions
     /// <exception cref="InputException">A value has no equals sign, or names an unknown field.</exception>
     public static RosterOptions Parse(IReadOnlyList<string> values)
     {
-        var fields = Enum.GetValues<RosterField>().ToDictionary(field => Names.Letters($"{field}"));
+        var fields = Enum.GetValues<RosterField>().ToDictionary(field => NameText.LettersAndDigits($"{field}"));
         var fieldNames = fields.Values.Select(RosterColumns.NameOf).Append(Ignore);
         var columns = new Dictionary<RosterField, string>();
         List<string> ignored = [];
@@ -56,9 +56,9 @@ internal sealed record RosterOptions
             if (value.Split('=', 2) is not [var name, var heading])
                 throw new InputException($"--roster-column {value} needs a field and a heading, as in --roster-column login={value}");
 
-            if (Names.Letters(name) == Ignore) ignored.Add(heading);
-            else if (fields.TryGetValue(Names.Letters(name), out var field)) columns[field] = heading.Trim();
-            else throw new InputException($"a roster has no field '{name}'; {Nearest.Hint(name, fieldNames)}");
+            if (NameText.LettersAndDigits(name) == Ignore) ignored.Add(heading);
+            else if (fields.TryGetValue(NameText.LettersAndDigits(name), out var field)) columns[field] = heading.Trim();
+            else throw new InputException($"a roster has no field '{name}'; {DidYouMean.Hint(name, fieldNames)}");
         }
 
         return new RosterOptions { Columns = columns, Ignored = ignored, Written = values };
@@ -80,5 +80,5 @@ internal sealed record RosterOptions
 
     // Headings are compared by their letters and digits. A heading that has none, such as '#', is compared by its whole text.
     private static string KeyOf(string heading) =>
-        Names.Letters(RosterCell.Text(heading)) is { Length: > 0 } letters ? letters : RosterCell.Text(heading);
+        NameText.LettersAndDigits(RosterCell.Text(heading)) is { Length: > 0 } letters ? letters : RosterCell.Text(heading);
 }

@@ -88,7 +88,7 @@ internal sealed class RosterRow(string path, TableRow row, RosterColumns columns
     public string Describe(int column) => $"{Place} has '{TextOrQuestionMarkIn(column)}' in the column {columns.Heading(column)}";
 
     /// <summary>Creates the exception for a problem in this row, with the file and line in its message.</summary>
-    public InputException Wrong(string problem) => new($"{path}, line {Line}: {problem}");
+    public InputException CreateError(string problem) => new($"{path}, line {Line}: {problem}");
 
     private string[] Clean(RosterField field)
     {

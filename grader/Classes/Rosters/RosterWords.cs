@@ -102,14 +102,15 @@ internal static class RosterWords
     /// <summary>Whether a cell is the label of a row of totals, such as "Total", "Total: 30" or "共30人" (30 people in all).</summary>
     /// <remarks>A label that ends in a digit must also contain a space or a colon, so that the login "sum1" is not mistaken for a
     /// label.</remarks>
-    public static bool IsTotal(string cell) => Totals.Contains(string.Concat(Names.Letters(cell).Where(letter => !char.IsDigit(letter))))
+    public static bool IsTotal(string cell) =>
+        Totals.Contains(string.Concat(NameText.LettersAndDigits(cell).Where(letter => !char.IsDigit(letter))))
         ? !char.IsDigit(cell[^1]) || cell.Any(letter => letter is ' ' or ':' or '：')
         : cell.StartsWith('共') && cell.Any(char.IsDigit);
 
     /// <summary>Whether a role is that of a teacher, an assistant or an observer. The suffix in a role such as 'TaEnrollment' is
     /// ignored.</summary>
     public static bool IsStaff(string role) =>
-        Names.Slug(role).Split('-').Append(Names.Letters(role))
+        NameText.Slug(role).Split('-').Append(NameText.LettersAndDigits(role))
             .Any(word => Staff.Contains(word.Replace("enrollment", "", StringComparison.Ordinal)))
         || ContainsAny(role, ChineseStaffStems);
 
@@ -120,41 +121,41 @@ internal static class RosterWords
     /// something.</summary>
     public static bool IsNone(string cell)
     {
-        string text = Typography.Plain(cell).Trim('(', ')', '[', ']', '<', '>', '.').ToLowerInvariant();
+        string text = Typography.Normalize(cell).Trim('(', ')', '[', ']', '<', '>', '.').ToLowerInvariant();
         return Nones.Contains(text) || text.All(letter => "0.,:-—―_/ ".Contains(letter, StringComparison.Ordinal));
     }
 
     /// <summary>Whether a heading announces units, as for a column that says whether an extension is in days or hours.</summary>
-    public static bool IsOfUnits(string heading) => Names.Words(heading).Any(Units.Contains);
+    public static bool IsOfUnits(string heading) => NameText.Words(heading).Any(Units.Contains);
 
     /// <summary>Whether a cell says that a student has no group.</summary>
-    public static bool MeansNoGroup(string cell) => NoGroup.Contains(Names.Letters(cell));
+    public static bool MeansNoGroup(string cell) => NoGroup.Contains(NameText.LettersAndDigits(cell));
 
     /// <summary>Whether a group's name suggests something other than a team: a tutorial such as 'Tuesday lab', a class ('班'), or no group
     /// at all ('0').</summary>
     public static bool SoundsLikeTutorial(string group) => group == "0" || group.Contains('班')
         || (!group.Contains("team", StringComparison.OrdinalIgnoreCase)
-            && Names.Words(group).Any(word => Tutorials.Contains(word.TrimEnd([.. "0123456789"]))));
+            && NameText.Words(group).Any(word => Tutorials.Contains(word.TrimEnd([.. "0123456789"]))));
 
     /// <summary>Whether a group's name may say that its students have no team, as "not in a team yet" does.</summary>
-    public static bool MayMeanNoTeam(string group) => MeansNoGroup(group) || Names.Words(group).Any(NoTeamHints.Contains);
+    public static bool MayMeanNoTeam(string group) => MeansNoGroup(group) || NameText.Words(group).Any(NoTeamHints.Contains);
 
     /// <summary>Whether a heading may be that of a column with extensions, or with remarks about them.</summary>
     public static bool SuggestsExtension(string heading) =>
         ContainsAny(heading, ExtensionStems) || (SpeaksOfMoreTime(heading) && !ContainsAny(heading, PointStems))
-        || RemarkHeadings.Contains(Names.Letters(heading));
+        || RemarkHeadings.Contains(NameText.LettersAndDigits(heading));
 
     /// <summary>Whether the name of a gradebook's assignment shows that the instructor uses it to record extensions. 'Slip days' does, but
     /// 'Extra credit' doesn't.</summary>
-    public static bool IsAboutExtensions(string assignment) => ContainsAny(Names.Letters(assignment), ExtensionAssignmentStems);
+    public static bool IsAboutExtensions(string assignment) => ContainsAny(NameText.LettersAndDigits(assignment), ExtensionAssignmentStems);
 
     /// <summary>Whether an assignment's name shows that it is not for a lab's code, even if it mentions the lab, as in 'Raft quiz
     /// 2'.</summary>
     public static bool IsOfOtherWork(string assignment) =>
-        Names.Words(assignment).Any(word => OtherWork.Contains(word.Trim([.. "0123456789"])));
+        NameText.Words(assignment).Any(word => OtherWork.Contains(word.Trim([.. "0123456789"])));
 
     /// <summary>Whether a heading speaks of teams, as 'Group number' and 'Partner' do.</summary>
-    public static bool SuggestsTeams(string heading) => Names.IsOfGroup(heading) || ContainsAny(heading, ["partner", "teammate"]);
+    public static bool SuggestsTeams(string heading) => NameText.IsGroupName(heading) || ContainsAny(heading, ["partner", "teammate"]);
 
     /// <summary>Whether Moodle's submission status says that the student's files are still a draft.</summary>
     public static bool IsUnsent(string status) => ContainsAny(status, Drafts);
@@ -162,7 +163,7 @@ internal static class RosterWords
     // 'due' must begin a word, as in 'due_on' or 'NewDue', because 'Purdue' contains it, too.
     private static bool SpeaksOfMoreTime(string heading) =>
         ContainsAny(heading, MoreTimeStems) || heading.Contains("Due", StringComparison.Ordinal)
-        || Names.Words(heading).Any(word => word.StartsWith("due", StringComparison.Ordinal));
+        || NameText.Words(heading).Any(word => word.StartsWith("due", StringComparison.Ordinal));
 
     private static bool ContainsAny(string text, string[] words) =>
         Array.Exists(words, word => text.Contains(word, StringComparison.OrdinalIgnoreCase));

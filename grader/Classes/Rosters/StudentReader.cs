@@ -18,7 +18,7 @@ internal sealed class StudentReader
     {
         _columns = columns;
         var dates = rows.SelectMany(row => (string[])[row[RosterField.Submitted], row[RosterField.ExtraDays]]);
-        _dateOrder = Moment.OrderOf(dates, columns.Options.Deadline);
+        _dateOrder = Moment.InferDateOrder(dates, columns.Options.Deadline);
         _extensions = new ExtensionReader(columns, _dateOrder);
     }
 
@@ -35,7 +35,7 @@ internal sealed class StudentReader
         string shownName = person.Name.Length > 0 ? person.Name : StandInForName(row, login);
         // A stand-in that looks like a real name, such as 'Ana Rivera', is also used for matching by name.
         bool looksLikeFullName = shownName.Contains(' ') && !shownName.Any(char.IsDigit);
-        bool isTest = _columns.Sheet is CanvasSheet && Names.Letters(person.Name) is "studenttest" or "teststudent";
+        bool isTest = _columns.Sheet is CanvasSheet && NameText.LettersAndDigits(person.Name) is "studenttest" or "teststudent";
         string scoreCell = _columns.Assignment is { } scores ? row.Raw[scores] : "";
         return new RosterStudent(login, shownName, row[RosterField.Email], row[RosterField.Section], GroupIn(row[RosterField.Group]))
         {
@@ -45,7 +45,7 @@ internal sealed class StudentReader
             HandedInAt = time,
             UnreadTimes = time is null ? UnreadTimesOf(row) : [],
             LateMark = time is null ? null : row.Status.LateRemark,
-            IsUnsent = row.Status.IsUnsent,
+            IsDraft = row.Status.IsDraft,
             // GradeSheet.IsExcused also accepts 'N/A', which only means that the lab is not assigned to the student.
             IsExcused = GradeSheet.IsExcused(scoreCell) && !GradeSheet.IsUnassigned(scoreCell),
             IsUnassigned = GradeSheet.IsUnassigned(scoreCell),
@@ -85,7 +85,7 @@ internal sealed class StudentReader
     {
         int width = _columns.Header.Cells.Count;
         if (row.Raw.Cells.Skip(width).Any(cell => !string.IsNullOrWhiteSpace(cell)))
-            throw row.Wrong($"it has {row.Raw.Cells.Count} cells, but the header has {width}; put a cell that contains the separator in quotation marks");
+            throw row.CreateError($"it has {row.Raw.Cells.Count} cells, but the header has {width}; put a cell that contains the separator in quotation marks");
     }
 
     // A student may have several names and ids. But two columns for the same section, group, extension or time must agree. Extension
@@ -97,7 +97,7 @@ internal sealed class StudentReader
         foreach (int[] repeated in columnSetsThatMustAgree.Where(columns => columns.Length > 1))
         {
             if (repeated.Select(row.TextIn).Except([""]).ToArray() is [var first, var second, ..])
-                throw row.Wrong($"the two columns {_columns.Heading(repeated[0])} have '{first}' and '{second}'; delete or rename one column");
+                throw row.CreateError($"the two columns {_columns.Heading(repeated[0])} have '{first}' and '{second}'; delete or rename one column");
         }
     }
 
@@ -118,7 +118,7 @@ internal sealed class StudentReader
         }
         catch (FormatException error)
         {
-            throw row.Wrong($"the time of {login} in the column {_columns.Heading(column)} can't be read: {error.Message}");
+            throw row.CreateError($"the time of {login} in the column {_columns.Heading(column)} can't be read: {error.Message}");
         }
     }
 

@@ -24,10 +24,10 @@ internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAs
     public string Heading => RosterCell.Text(Columns.Header[Index]);
 
     /// <summary>Lists the unknown columns of a table.</summary>
-    public static IEnumerable<UnknownColumn> In(RosterColumns columns)
+    public static IEnumerable<UnknownColumn> FindIn(RosterColumns columns)
     {
         var (header, options) = (columns.Header, columns.Options);
-        string[] headingKeys = [.. header.Cells.Select(Names.Letters)];
+        string[] headingKeys = [.. header.Cells.Select(NameText.LettersAndDigits)];
         var exportHeadings = OwnHeadingsOfExports.Where(own => headingKeys.Contains(own[0])).SelectMany(own => own).ToList();
         var accountedFor = columns.Used.Concat(Superseded(columns)).Concat(columns.Sheet?.OwnColumns ?? []);
         var assignments = columns.Sheet?.Assignments.ToDictionary(assignment => assignment.Index, assignment => assignment.Name) ?? [];
@@ -53,7 +53,8 @@ internal sealed record UnknownColumn(RosterColumns Columns, int Index, bool IsAs
         return
             from field in RosterWords.Headings.Keys
             let matches = matcher.AllMatchesFor(field)
-            let explicitColumns = columns[field].Where(column => namedHeadings.ContainsKey(field) || labs.NamesOwn(columns.Header[column]))
+            let explicitColumns =
+                columns[field].Where(column => namedHeadings.ContainsKey(field) || labs.MentionsGradedLab(columns.Header[column]))
             from match in matches
             let hasExplicitTwin = explicitColumns.Any(column => matches.Contains((match.Heading, column)))
             where namedHeadings.GetValueOrDefault(field) == "" || (field != RosterField.ExtraDays && hasExplicitTwin)

@@ -25,7 +25,7 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
     public static Extension Parse(string text, string heading = "", DateOrder order = DateOrder.Unknown)
     {
         var parsedHeading = ExtensionHeading.Read(heading);
-        if (WrittenDuration.Read(text) is { } duration) return new(duration.Under(parsedHeading));
+        if (WrittenDuration.Read(text) is { } duration) return new(duration.ToTimeSpan(parsedHeading));
 
         // A spreadsheet may show a date as a serial number such as 46313. But 46313 minutes are only a month, so such a number is refused
         // if the column counts minutes, or if its unit is unclear and it doesn't ask for a date.
@@ -66,7 +66,7 @@ internal sealed partial record Extension(TimeSpan Duration, Moment? Until = null
     {
         if (Until is not null) return $"until {Until}";
         if (Duration == TimeSpan.FromDays(Duration.Days)) return $"of {Count(Duration.Days, "day")}";
-        return $"of {PointsText.Write((decimal)Duration.TotalHours)} hour{(Duration == TimeSpan.FromHours(1) ? "" : "s")}";
+        return $"of {PointsText.Format((decimal)Duration.TotalHours)} hour{(Duration == TimeSpan.FromHours(1) ? "" : "s")}";
     }
 
     [GeneratedRegex("(?<![0-9])20[0-9]{2}(?![0-9])", RegexOptions.None, matchTimeoutMilliseconds: 60_000)]

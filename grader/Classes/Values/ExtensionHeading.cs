@@ -72,7 +72,7 @@ internal sealed partial record ExtensionHeading(TimeUnit? Unit)
     // Splits a heading into lowercase words: 'ExtraHours_week2' becomes 'extra hours week 2'.
     private static string Normalize(string heading)
     {
-        string withoutPartD = PartD().Replace(Typography.Plain(heading), " ");
+        string withoutPartD = PartD().Replace(Typography.Normalize(heading), " ");
         string withChineseWords = ChineseUnit().Replace(withoutPartD, " $0 ");
         return WordBoundary().Replace(withChineseWords, " ").ToLowerInvariant();
     }

@@ -8,36 +8,38 @@ namespace Labs.Grader.Classes;
 /// <remarks>One roster may serve the whole course, with columns such as 'Extension (raft B)' and 'Extension (kv-server)'. A letter stands
 /// for a part only if it follows a lab's name or the word 'part', because elsewhere it may mean something else, as the 'd' (days) in
 /// 'Extension (d)' does. If the whole lab is being graded, no heading is taken to name a part.</remarks>
-/// <param name="Own">The name of the lab that is being graded.</param>
+/// <param name="GradedLab">The name of the lab that is being graded.</param>
 /// <param name="All">The names of all labs of the course.</param>
-internal sealed partial record LabNames(string Own, IReadOnlyList<string> All)
+internal sealed partial record LabNames(string GradedLab, IReadOnlyList<string> All)
 {
     /// <summary>The parts that are graded.</summary>
     public GradedParts Parts { get; init; } = GradedParts.Unknown;
 
     /// <summary>What is graded, for messages: the lab, or some of its parts.</summary>
-    public string Title => Parts.IsWhole ? Own : $"{Coverage.NameOf(Parts.Graded)} of {Own}";
+    public string Title => Parts.IsWhole ? GradedLab : $"{GradedScope.NameOf(Parts.Graded)} of {GradedLab}";
 
     /// <summary>Whether a heading names the lab that is graded.</summary>
-    public bool NamesOwn(string heading) => LabsIn(heading).Contains(Own);
+    public bool MentionsGradedLab(string heading) => LabsIn(heading).Contains(GradedLab);
 
     /// <summary>Whether a heading names the graded lab with exactly the graded parts. Always false if the whole lab is graded.</summary>
-    public bool NamesOwnParts(string heading) => PartsIn(heading) is [_, ..] parts && parts.ToHashSet().SetEquals(Parts.Graded);
+    public bool MentionsGradedParts(string heading) => PartsIn(heading) is [_, ..] parts && parts.ToHashSet().SetEquals(Parts.Graded);
 
     /// <summary>Whether a heading names only other labs, or only parts of this lab that are not graded.</summary>
-    public bool NamesOtherWork(string heading) => NamesOwn(heading)
+    public bool MentionsOnlyOtherWork(string heading) => MentionsGradedLab(heading)
         ? PartsIn(heading) is [_, ..] parts && !parts.Intersect(Parts.Graded).Any()
         : LabsIn(heading).Length > 0;
 
     /// <summary>Removes the name of the graded lab from a heading, and also its parts if they are exactly the graded ones.</summary>
-    public string WithoutOwn(string heading) => NamesOwnParts(heading) ? WithoutLabs(heading) : ReplaceLab(heading, Own, " ");
+    public string WithoutGradedLab(string heading) => MentionsGradedParts(heading)
+        ? WithoutLabs(heading)
+        : ReplaceLab(heading, GradedLab, " ");
 
     /// <summary>Removes the names of all labs from a heading, together with the letters of their parts.</summary>
     public string WithoutLabs(string heading) => PartMention().Replace(ReplaceLabsWithWordPart(heading), " ");
 
     // Finds the runs of whole words that spell a lab's name, ignoring case, spaces and hyphens, so that 'KeyValue' matches 'key-value'.
     private static Range[] OccurrencesOf(string lab, string text) =>
-        [.. Names.PartsOf(text).Where(place => Names.Letters(text[place]) == Names.Letters(lab))];
+        [.. NameText.WordRanges(text).Where(place => NameText.LettersAndDigits(text[place]) == NameText.LettersAndDigits(lab))];
 
     // Replaces only the first occurrence of the lab's name.
     private static string ReplaceLab(string text, string lab, string replacement) =>
@@ -50,7 +52,7 @@ internal sealed partial record LabNames(string Own, IReadOnlyList<string> All)
     // The letters of the graded lab's parts that a heading names, in uppercase.
     private string[] PartsIn(string heading)
     {
-        if (Parts.IsWhole || !NamesOwn(heading)) return [];
+        if (Parts.IsWhole || !MentionsGradedLab(heading)) return [];
         var letters = PartMention().Matches(ReplaceLabsWithWordPart(heading)).SelectMany(mention => mention.Groups["letter"].Captures);
         return [.. letters.Select(letter => letter.Value.ToUpperInvariant()).Where(Parts.All.Contains)];
     }
@@ -58,7 +60,7 @@ internal sealed partial record LabNames(string Own, IReadOnlyList<string> All)
     // The labs that a heading names. If one lab's name is contained in another's and both match, only the longer name counts.
     private string[] LabsIn(string heading)
     {
-        string[] found = [.. All.Union([Own]).Where(lab => OccurrencesOf(lab, heading).Length > 0)];
+        string[] found = [.. All.Union([GradedLab]).Where(lab => OccurrencesOf(lab, heading).Length > 0)];
         return Array.FindAll(found, lab => !found.Any(longer => longer != lab && OccurrencesOf(lab, longer).Length > 0));
     }
 

@@ -8,10 +8,10 @@ namespace Labs.Grader.Classes;
 /// +02:00</c>.</summary>
 /// <remarks>
 /// <para>This folder has the small values that people write in many ways: times, names and points. Many exports name no time zone, so a
-/// moment keeps just what was written. It becomes an absolute instant only when <see cref="In"/> is given the course's zone.</para>
+/// moment keeps just what was written. It becomes an absolute instant only when <see cref="ToInstant"/> is given the course's zone.</para>
 /// <para>A text that could mean two dates must be refused, because a wrong guess could change a late penalty. Only other evidence may
-/// settle the order of day and month (<see cref="OrderOf"/>). The rules of named time zones come from NodaTime and not from the operating
-/// system, so they are the same on every machine.</para>
+/// settle the order of day and month (<see cref="InferDateOrder"/>). The rules of named time zones come from NodaTime and not from the
+/// operating system, so they are the same on every machine.</para>
 /// </remarks>
 /// <param name="Clock">The wall-clock date and time.</param>
 /// <param name="Zone">The time zone; null if none was written, so that the course's zone applies.</param>
@@ -28,7 +28,7 @@ internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)
     /// <summary>A key for sorting the times of one export.</summary>
     /// <remarks>A time without a zone is taken as UTC, so the order is reliable only if all of the times have a zone, or none
     /// does.</remarks>
-    public DateTime SortKey => In(DateTimeZone.Utc).UtcDateTime;
+    public DateTime SortKey => ToInstant(DateTimeZone.Utc).UtcDateTime;
 
     /// <summary>Makes a time with an offset from UTC.</summary>
     public static Moment Of(DateTimeOffset time) =>
@@ -59,7 +59,7 @@ internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)
     /// contradictory.</summary>
     /// <remarks>Usually some date reveals the order, as <c>17/10/2026</c> does. If none does, and exactly one of the two orders puts an
     /// ambiguous date near the <paramref name="deadline"/>, that order is chosen.</remarks>
-    public static DateOrder OrderOf(IEnumerable<string> column, Moment? deadline = null)
+    public static DateOrder InferDateOrder(IEnumerable<string> column, Moment? deadline = null)
     {
         var orders = column.Select(MomentParser.OrderOf).Except([DateOrder.Unknown]).ToList();
         if (orders.Count == 0 && deadline is not null)
@@ -75,16 +75,18 @@ internal sealed record Moment(LocalDateTime Clock, DateTimeZone? Zone)
     }
 
     /// <summary>Formats a time for display, to the minute.</summary>
-    public static string Write(DateTimeOffset moment) => moment.ToString("yyyy-MM-dd HH:mm zzz", CultureInfo.InvariantCulture);
+    public static string Format(DateTimeOffset moment) => moment.ToString("yyyy-MM-dd HH:mm zzz", CultureInfo.InvariantCulture);
 
     /// <summary>Converts the moment to an absolute instant.</summary>
     /// <remarks>When daylight saving time changes, a time that occurs twice means its first occurrence, and a time that is skipped is moved
     /// forward by the length of the gap.</remarks>
     /// <param name="zone">The zone to use if the moment has none of its own.</param>
-    public DateTimeOffset In(DateTimeZone zone) => Clock.InZone(Zone ?? zone, Resolvers.LenientResolver).ToDateTimeOffset();
+    public DateTimeOffset ToInstant(DateTimeZone zone) => Clock.InZone(Zone ?? zone, Resolvers.LenientResolver).ToDateTimeOffset();
 
     /// <summary>Formats the time for display, to the minute.</summary>
-    public override string ToString() => Zone is null ? Clock.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture) : Write(In(Zone));
+    public override string ToString() => Zone is null
+        ? Clock.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture)
+        : Format(ToInstant(Zone));
 }
 
 /// <summary>The order of day and month in a date such as <c>10/11/2026</c>.</summary>

@@ -26,12 +26,14 @@ internal sealed partial class MomentParser(string text, DateOrder order)
     private const string Uhr = @"( ?Uhr\b)";
 
     // The text that has not been consumed yet.
-    private string _remaining = Typography.Plain(text);
+    private string _remaining = Typography.Normalize(text);
 
     /// <summary>Returns the order of day and month that a numeric date with the year last reveals, as 17/10/2026 does; otherwise
     /// <see cref="DateOrder.Unknown"/>.</summary>
     public static DateOrder OrderOf(string text) =>
-        text.Length <= LengthMax && YearLast().Match(Typography.Plain(text)) is { Success: true } date ? OrderOf(date) : DateOrder.Unknown;
+        text.Length <= LengthMax && YearLast().Match(Typography.Normalize(text)) is { Success: true } date
+            ? OrderOf(date)
+            : DateOrder.Unknown;
 
     /// <inheritdoc cref="Moment.Parse"/>
     public Moment Parse()
@@ -100,7 +102,7 @@ internal sealed partial class MomentParser(string text, DateOrder order)
     {
         if (name.Equals("midnight", StringComparison.OrdinalIgnoreCase))
             throw new FormatException("'midnight' may be the start or the end of the day; write 00:00 or 23:59");
-        if (!hasTime && name[0] is '+' or '-' && UnclearOffset().IsMatch(Typography.Plain(text)))
+        if (!hasTime && name[0] is '+' or '-' && UnclearOffset().IsMatch(Typography.Normalize(text)))
             throw new FormatException($"'{name}' after a date may be days, a time of day or a time zone; write them as in 2026-10-15 23:59 UTC+2");
         return Zones.Find(name, clock);
     }

@@ -8,7 +8,7 @@ internal static class NameList
     private const int NamesMax = 20;
 
     /// <summary>Joins the names, each reduced to one line. A long list ends with a count of the rest, as in "; and 12 more".</summary>
-    public static string Of(IEnumerable<string> names, string separator = "; ")
+    public static string JoinShortened(IEnumerable<string> names, string separator = "; ")
     {
         string[] all = [.. names];
         return string.Join(separator, all.Take(NamesMax).Select(name => PlainText.Line(name)))
@@ -16,6 +16,6 @@ internal static class NameList
     }
 
     /// <summary>Returns the single sentence "<paramref name="what"/>: Ana; Ben.", or an empty sequence if there are no names.</summary>
-    public static IEnumerable<string> Note(string what, IEnumerable<string> names) =>
-        Of(names) is { Length: > 0 } listed ? [$"{what}: {listed}."] : [];
+    public static IEnumerable<string> SentenceIfAny(string what, IEnumerable<string> names) =>
+        JoinShortened(names) is { Length: > 0 } listed ? [$"{what}: {listed}."] : [];
 }

@@ -10,9 +10,9 @@ internal static partial class PointsText
 {
     /// <summary>Parses a number with a decimal point or a decimal comma.</summary>
     /// <returns>The number; null if the text is not one, or is ambiguous, as <c>1,000</c> is.</returns>
-    public static decimal? Read(string text)
+    public static decimal? TryParse(string text)
     {
-        string plain = Typography.Plain(text);
+        string plain = Typography.Normalize(text);
         if (ScientificNumber().IsMatch(plain))
             return Round(decimal.Parse(plain.Replace(',', '.'), NumberStyles.Float, CultureInfo.InvariantCulture));
         var match = DecimalNumber().Match(plain);
@@ -23,7 +23,7 @@ internal static partial class PointsText
     }
 
     /// <summary>Formats a number with a decimal point, and without zeros after it.</summary>
-    public static string Write(decimal points) => points.ToString("0.##", CultureInfo.InvariantCulture);
+    public static string Format(decimal points) => points.ToString("0.##", CultureInfo.InvariantCulture);
 
     /// <summary>Rounds to two decimals.</summary>
     public static decimal Round(decimal points) => Math.Round(points, 2, MidpointRounding.AwayFromZero);

@@ -7,7 +7,7 @@ internal static class Typography
 {
     /// <summary>Replaces full-width characters, typographic dashes and special spaces with their ASCII forms, removes invisible formatting
     /// characters, and trims the text. Line feeds within the text are kept.</summary>
-    public static string Plain(string text) => string.Concat(Names.Narrow(text)
+    public static string Normalize(string text) => string.Concat(NameText.ToHalfWidth(text)
         .Where(letter => char.GetUnicodeCategory(letter) != UnicodeCategory.Format)
         .Select(letter => letter switch
         {

@@ -5,9 +5,9 @@ namespace Labs.Grader.Classes;
 
 /// <summary>A duration as an instructor typed it into a column of deadline extensions: a number with an optional unit, such as <c>2</c> or
 /// <c>1,5 days</c>.</summary>
-/// <remarks><see cref="Read"/> checks only the syntax. <see cref="Under"/> then combines the cell with its column's heading, which may
-/// supply the unit. A misread extension would change a late penalty, so <see cref="Under"/> refuses a number that may be something else:
-/// <c>18.10</c> may be a date, and <c>1.30h</c> may be 90 minutes.</remarks>
+/// <remarks><see cref="Read"/> checks only the syntax. <see cref="ToTimeSpan"/> then combines the cell with its column's heading, which may
+/// supply the unit. A misread extension would change a late penalty, so <see cref="ToTimeSpan"/> refuses a number that may be something
+/// else: <c>18.10</c> may be a date, and <c>1.30h</c> may be 90 minutes.</remarks>
 /// <param name="Text">The whole text, for error messages.</param>
 /// <param name="Number">The number as written, with its decimal point or comma.</param>
 /// <param name="Unit">The unit after the number; null if the cell has none.</param>
@@ -32,7 +32,7 @@ internal sealed partial record WrittenDuration(string Text, string Number, TimeU
     /// <summary>Reads a text that consists of one number and at most one known unit; returns null for any other text.</summary>
     public static WrittenDuration? Read(string text)
     {
-        var match = NumberAndUnit().Match(Typography.Plain(text));
+        var match = NumberAndUnit().Match(Typography.Normalize(text));
         string word = match.Groups["unit"].Value;
         var unit = TimeUnit.Of(word);
         bool isUnknownUnit = word.Length > 0 && unit is null;
@@ -43,7 +43,7 @@ internal sealed partial record WrittenDuration(string Text, string Number, TimeU
     /// heading's.</summary>
     /// <exception cref="FormatException">The text is ambiguous under this heading. The message quotes the text and says how to fix
     /// it.</exception>
-    public TimeSpan Under(ExtensionHeading heading)
+    public TimeSpan ToTimeSpan(ExtensionHeading heading)
     {
         if (Count == 0) return TimeSpan.Zero;
         var unit = UnitUnder(heading);

@@ -5,7 +5,7 @@ using Labs.Testing;
 namespace Labs.Grader.Grading;
 
 /// <summary>Derives comparable keys from the failures that a result stores, so that they can be grouped by bug or by broken rule.</summary>
-/// <remarks>The comparisons are defined by <see cref="BugKey"/> and <see cref="FailureMark"/>. This class converts a stored
+/// <remarks>The comparisons are defined by <see cref="BugKey"/> and <see cref="FailureSignature"/>. This class converts a stored
 /// <see cref="TrialFailure"/> back into the types that those take.</remarks>
 internal static class FailureCause
 {
@@ -13,7 +13,7 @@ internal static class FailureCause
     private static readonly string[] JudgementKinds = ["safety", "liveness", "budget", "inconclusive"];
 
     /// <summary>Returns a key that is equal for failures that probably come from the same bug.</summary>
-    public static object Of(TrialFailure failure) => BugKey.Of(failure.Kind, ViolationOf(failure), PlacesOf(failure));
+    public static object KeyOf(TrialFailure failure) => BugKey.Of(failure.Kind, ViolationOf(failure), PlacesOf(failure));
 
     /// <summary>Returns the student's source line that failed, followed by its callers; empty if no line is known.</summary>
     public static IReadOnlyList<CodePlace> PlacesOf(TrialFailure failure)
@@ -24,9 +24,9 @@ internal static class FailureCause
         return places;
     }
 
-    /// <summary>Returns a coarser key than <see cref="Of"/>, made of the kind of failure and the broken rule. It ignores source lines, so
-    /// it can compare the failures of different submissions.</summary>
-    public static FailureMark MarkOf(TrialFailure failure) => FailureMark.Of(failure.Kind, ViolationOf(failure));
+    /// <summary>Returns a coarser key than <see cref="KeyOf"/>, made of the kind of failure and the broken rule. It ignores source lines,
+    /// so it can compare the failures of different submissions.</summary>
+    public static FailureSignature MarkOf(TrialFailure failure) => FailureSignature.Of(failure.Kind, ViolationOf(failure));
 
     /// <summary>Rebuilds the structured reason of a failure. A result of an earlier release has only the finished sentence, which is then
     /// parsed.</summary>

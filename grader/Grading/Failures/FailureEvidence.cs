@@ -7,15 +7,16 @@ namespace Labs.Grader.Grading;
 /// <summary>Stores <i>evidence</i> for the first few bugs in a result: a timeline of the events that led to the failure, and the source
 /// line to look at first.</summary>
 /// <remarks>Making a timeline takes a traced replay of the trial. Once it is in the result, all report files can be written from the result
-/// alone. <see cref="BugOrder.ToShow"/> chooses the failures, but hidden scenarios and those that passed never get evidence.</remarks>
+/// alone. <see cref="BugOrder.FailuresToTrace"/> chooses the failures, but hidden scenarios and those that passed never get
+/// evidence.</remarks>
 internal static class FailureEvidence
 {
     /// <summary>The column at which the text in a report file is wrapped, because web pages don't wrap a block of code.</summary>
     public const int Width = 100;
 
     /// <summary>Replays the chosen failures, and returns a copy of the result with their evidence.</summary>
-    public static LabResult Add(LabResult result, StoredFailures failures) =>
-        WithEvidenceOnlyForChosen(result, (test, failure) => failure with { Evidence = EvidenceOf(failures.Show(test, failure)) });
+    public static LabResult Add(LabResult result, FailureExplainer failures) =>
+        WithEvidenceOnlyForChosen(result, (test, failure) => failure with { Evidence = EvidenceOf(failures.Explain(test, failure)) });
 
     /// <summary>Removes the surplus evidence from a result that was merged from <i>shards</i>, the shares of a grade that ran on different
     /// machines. A shard doesn't limit its evidence to the first bugs, because only the whole grade shows which those are.</summary>
@@ -24,7 +25,7 @@ internal static class FailureEvidence
     // Passes each chosen failure through "explain", and clears the evidence of all other failures.
     private static LabResult WithEvidenceOnlyForChosen(LabResult result, Func<TestResult, TrialFailure, TrialFailure> explain)
     {
-        var chosen = BugOrder.ToShow(result);
+        var chosen = BugOrder.FailuresToTrace(result);
         List<TestResult> tests = [];
         foreach (var (index, test) in result.Tests.Index())
         {
@@ -37,11 +38,11 @@ internal static class FailureEvidence
         return result with { Tests = tests };
     }
 
-    // Returns null if there is neither a timeline nor a description of what the scenario was doing (During). OwnTimeline omits anything
-    // that would reveal a reference solution.
+    // Returns null if there is neither a timeline nor a description of what the scenario was doing (During). RedactedTimeline omits
+    // anything that would reveal a reference solution.
     private static StoredEvidence? EvidenceOf(ShownFailure shown)
     {
-        var (lines, place) = shown.OwnTimeline();
+        var (lines, place) = shown.RedactedTimeline();
         if (lines.Count == 0 && shown.Report.During is null) return null;
         return new StoredEvidence
         {

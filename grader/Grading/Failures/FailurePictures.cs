@@ -21,7 +21,7 @@ internal static class FailurePictures
         foreach (var (index, drawn) in result.Tests.Index())
         {
             string file = Path.Combine(folder, NameOf(index));
-            if (BugOrder.ToReplay(drawn) is { } failure && File.Exists(file))
+            if (BugOrder.FailureToTrace(drawn) is { } failure && File.Exists(file))
                 fileOfBug.TryAdd(BugOrder.BugKeyOf(drawn, failure), file);
         }
 
@@ -36,13 +36,13 @@ internal static class FailurePictures
     }
 
     /// <summary>Replays the failures of the first bugs, and returns the contents of their pictures by file name.</summary>
-    public static IReadOnlyDictionary<string, byte[]> Make(LabResult result, StoredFailures failures)
+    public static IReadOnlyDictionary<string, byte[]> Make(LabResult result, FailureExplainer failures)
     {
         var pages = new Dictionary<string, byte[]>();
-        foreach (var (scenario, failure) in BugOrder.ToShow(result))
+        foreach (var (scenario, failure) in BugOrder.FailuresToTrace(result))
         {
-            var shown = failures.Show(result.Tests[scenario], failure);
-            if (shown.HasEvents && shown.Page() is { } page) pages[NameOf(scenario)] = page;
+            var shown = failures.Explain(result.Tests[scenario], failure);
+            if (shown.HasEvents && shown.RenderPage() is { } page) pages[NameOf(scenario)] = page;
         }
 
         return pages;

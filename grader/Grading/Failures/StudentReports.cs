@@ -9,13 +9,13 @@ internal static class StudentReports
 {
     /// <summary>Builds a report that describes failures in the same words as the terminal.</summary>
     /// <param name="references">The earlier labs for which the reference solution replaced the student's code.</param>
-    public static StudentReport Of(LabResult result, GradeSettings settings, IReadOnlyList<string> references) =>
-        Of(result, settings.Suite.Suite.Lab) with { Words = new StoredWords(settings, result, references) };
+    public static StudentReport Create(LabResult result, GradeSettings settings, IReadOnlyList<string> references) =>
+        Create(result, settings.Suite.Suite.Lab) with { Wording = new FailureTextFormatter(settings, result, references) };
 
     /// <summary>Builds a report without the terminal's wording, which is enough if no trial has run, as after a compile error.</summary>
-    public static StudentReport Of(LabResult result, Lab lab) => new(result)
+    public static StudentReport Create(LabResult result, Lab lab) => new(result)
     {
-        Bugs = BugOrder.Of(result),
+        Bugs = BugOrder.ListBugs(result),
         ShowsHidden = lab.ReportsHidden,
         PartTitles = lab.Parts.ToDictionary(part => part.Name, part => part.Title),
     };

@@ -20,13 +20,13 @@ internal sealed class EventLines(string? servers, int? last)
     /// <summary>Formats the events.</summary>
     /// <param name="diagnosis">The explanation of the run's failure, or null. The calls that it cites are never folded.</param>
     /// <exception cref="InputException">A server does not exist.</exception>
-    public IEnumerable<string> Of(IReadOnlyList<TraceEvent> trace, Diagnosis? diagnosis = null)
+    public IEnumerable<string> Format(IReadOnlyList<TraceEvent> trace, Diagnosis? diagnosis = null)
     {
         // Only the address of a real node has a slash, so this leaves out the pseudo nodes.
         var nodes = trace.Select(happened => happened.Node).Distinct().Where(node => node.Contains('/', StringComparison.Ordinal));
         var chosen = ChosenNodes([.. nodes]);
         var shown = (chosen is null ? WithoutInnerCalls(trace) : trace)
-            .Where(happened => chosen?.Contains(happened.Node) != false || happened.Is(EventRoles.Fault))
+            .Where(happened => chosen?.Contains(happened.Node) != false || happened.HasRole(EventRoles.Fault))
             .Where(happened => happened.Event != EventKind.Deviates || IsOperation(happened))
             .Select(happened => happened.Event == EventKind.Deviates ? AsStep(happened) : happened);
         return Fold(shown, FoldableIds(trace, diagnosis)).TakeLast(last ?? int.MaxValue);
@@ -46,7 +46,8 @@ internal sealed class EventLines(string? servers, int? last)
     {
         var callsWithEvidence =
             (diagnosis?.Evidence ?? []).Select(evidence => diagnosis!.Scene.Index.CallOf(evidence.Event)).OfType<TracedCall>();
-        return [.. RepeatedCalls.In(trace).Except(callsWithEvidence.SelectMany(call => call.Events, (_, happened) => happened.Id))];
+        return [.. RepeatedCalls.FindEventIds(trace)
+            .Except(callsWithEvidence.SelectMany(call => call.Events, (_, happened) => happened.Id))];
     }
 
     // Removes the noise from a listing of all nodes: calls between the solutions of two labs on one node, and the results of a client's

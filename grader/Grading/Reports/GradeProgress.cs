@@ -28,11 +28,11 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
     private int _failures;
 
     /// <summary>Runs a grading, and shows its progress.</summary>
-    public void Watch(Action run)
+    public void RunWithProgress(Action run)
     {
         if (detail != GradeDetail.Quiet) PrintHeader();
         _stopwatch.Start();
-        console.Watch(detail == GradeDetail.Quiet, "Starting workers", Percent, bar =>
+        console.RunWithProgress(detail == GradeDetail.Quiet, "Starting workers", Percent, bar =>
         {
             _bar = bar;
             run();
@@ -41,7 +41,7 @@ internal sealed class GradeProgress(IAnsiConsole console, GradeRequest request, 
 
     /// <summary>Updates the progress when a trial ends. Only one thread at a time may call this.</summary>
     /// <param name="result">Null for a skipped trial, and for the second run that some trials get to check determinism.</param>
-    public void Finished(Scenario scenario, TrialResult? result)
+    public void ReportFinished(Scenario scenario, TrialResult? result)
     {
         _work.Add(scenario, result);
         _bar?.Increment((Percent * _work.FractionDone) - _bar.Value);

@@ -35,8 +35,8 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         request.Scenarios.ToDictionary(scenario => scenario.Name, request.TrialsOf);
 
     // Says how reports write paths and commands. Without a Root, nothing is saved, so that a secret seed can't get into any file.
-    private readonly ReportPlace _place =
-        request.Submission.InTerminal(catalog) with { Root = request.Secret is null ? catalog.Root : null };
+    private readonly ReportDestination _place =
+        request.Submission.InTerminal(catalog) with { RepositoryRoot = request.Secret is null ? catalog.Root : null };
 
     // The failure that PrintEarly has shown, or null. If its scenario doesn't pass, the final report starts with the same failure.
     private ShownFailure? _earlyFailure;
@@ -56,10 +56,10 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     public void PrintEarly(FailedTrial failed, Func<TrialRequest, TrialResult> replay)
     {
         // The scenario is still running, so the report is made from this one trial, and has no count of failed trials.
-        var test = Scoring.Combine(failed.Scenario, [(0, failed.Result)], request.Submission.Replay);
+        var test = Scoring.Combine(failed.Scenario, [(0, failed.Result)], request.Submission.Commands);
         _earlyFailure = Explain(ReportOf(test) with { Count = "" }, replay);
         // This saves the picture and the trial, and adds to the report, so it must come before Lines.
-        _earlyFailure.StartHere();
+        _earlyFailure.MarkAsFirstToFix();
         var lines = _earlyFailure.Lines("First failure: ", IsVerbose);
         string goesOn = IsTerminal ? "The grade goes on. Press Ctrl-C to stop here." : "The grade goes on, and ends with the whole report.";
         console.PrintAboveBar(["", .. console.Rows(IsTerminal ? lines : Reminder.TitleAndReason(lines)), "", goesOn]);
@@ -94,7 +94,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
             PrintWarnings();
             PrintFailures(result, replay);
             PrintAdvice(result);
-            foreach (string note in result.Notes) PrintText($"Note: {request.Submission.FromHere(PlainText.Line(note))}");
+            foreach (string note in result.Notes) PrintText($"Note: {request.Submission.ToTerminalPaths(PlainText.Line(note))}");
             PrintMissingSandbox(ProcessSandbox.Expected & ~result.Sandbox);
             PrintScenariosEndedEarly(result);
             RemindIfScrolledOff();
@@ -104,7 +104,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         else foreach (string line in summary.ShortLines()) PrintText(line);
     }
 
-    private LabResult WithoutUnwrittenParts(LabResult result) => _areOwnTests ? result : result.Shown;
+    private LabResult WithoutUnwrittenParts(LabResult result) => _areOwnTests ? result : result.WithoutUnwrittenOptional;
 
     private void PrintPoints(LabResult result)
     {
@@ -123,7 +123,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     private void PrintWarnings()
     {
-        PrintBlock(WarningLines.Of(request.Submission, IsVerbose ? VerboseWarningsMax : WarningsMax));
+        PrintBlock(WarningLines.FormatShort(request.Submission, IsVerbose ? VerboseWarningsMax : WarningsMax));
         PrintBlock(Edits);
     }
 
@@ -131,9 +131,9 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private void PrintAdvice(LabResult result)
     {
         var suite = request.Suite.Suite with { Scenarios = request.Scenarios };
-        var replay = request.Submission.Replay.InTerminal(catalog);
-        foreach (var block in new StoredAdvice(suite, request.SeedOf) { PathFor = _place.PathFor }.In(result.Tests))
-            PrintLines(block.With((scenario, seed) => replay.For(scenario.Name, seed)));
+        var replay = request.Submission.Commands.InTerminal(catalog);
+        foreach (var block in new AdviceFormatter(suite, request.SeedOf) { PathFor = _place.PathFor }.BlocksFor(result.Tests))
+            PrintLines(block.WithReplayCommand((scenario, seed) => replay.ReplayTrial(scenario.Name, seed)));
     }
 
     // To save time, a grade may stop running a scenario that has already lost its points. This says so, and how to run all trials.
@@ -156,7 +156,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     {
         if (missing == SandboxFeatures.None) return;
         string text = $"This system lacks parts of the sandbox: {SandboxFeatureNames.Of(missing)}. This matters only if you grade other people's code.";
-        foreach (string line in ReportLine.Prose(text)) PrintText(line);
+        foreach (string line in ReportLine.WrapProse(text)) PrintText(line);
     }
 
     // Groups the scenarios that have run and didn't pass by their bug, and picks the failure to fix first. Returns null if there are none.
@@ -169,7 +169,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         int earlyIndex = Array.FindIndex(lost, report => report.Scenario == _earlyFailure?.Report.Scenario);
         if (_earlyFailure is null || earlyIndex < 0)
         {
-            string first = BugOrder.Of(result.Tests)[0].Test.Name;
+            string first = BugOrder.ListBugs(result.Tests)[0].Test.Name;
             return new FailureOverview(lost) { First = lost.First(report => report.Scenario == first) };
         }
 
@@ -188,10 +188,10 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         var first = LinesOfFirstFailure(TestOf(overview.First, result), replay);
         _reminder = new Reminder(Shortened(first));
         PrintLines(first);
-        if (IsVerbose) PrintCountOfAlike(overview.Bugs()[0].Length - 1);
+        if (IsVerbose) PrintCountOfAlike(overview.GroupByBug()[0].Length - 1);
         PrintText("");
         if (IsVerbose) PrintOtherBugs(overview, result, replay);
-        else if (overview.Others() is [_, ..] others) PrintBlock(others.Prepend("Then:").Select(console.Fit));
+        else if (overview.DescribeOthers() is [_, ..] others) PrintBlock(others.Prepend("Then:").Select(console.Wrap));
     }
 
     // Returns the full report of the failure to fix first, or only its short form if a terminal has already shown it early.
@@ -200,7 +200,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
         if (_earlyFailure is null || _earlyFailure.Report.Scenario != test.Name)
         {
             var shown = Explain(ReportOf(test), replay);
-            shown.StartHere();
+            shown.MarkAsFirstToFix();
             return shown.Lines(FailureOverview.StartHere, IsVerbose);
         }
 
@@ -237,7 +237,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
 
     private ShownFailure Explain(FailureReport graded, Func<TrialRequest, TrialResult>? replay)
     {
-        var trial = TrialRequest.ToShow(graded.Scenario, graded.Seed);
+        var trial = TrialRequest.ForReport(graded.Scenario, graded.Seed);
         return ShownFailure.Of(ScenarioOf(graded.Scenario), graded, replay is null ? null : () => replay(trial), _place);
     }
 
@@ -246,9 +246,9 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     private Scenario ScenarioOf(string name) => request.Scenarios.First(scenario => scenario.Name == name);
 
     private FailureReport ReportOf(TestResult test) =>
-        StoredFailures.ReportOn(request.Suite.Suite, test, BugOrder.FailureOf(test)) with { Count = DescribeRate(test) };
+        FailureExplainer.ReportOn(request.Suite.Suite, test, BugOrder.FailureOf(test)) with { Count = DescribeRate(test) };
 
-    private void PrintText(string line) => PrintRows(console.Fit(line).Split(Environment.NewLine));
+    private void PrintText(string line) => PrintRows(console.Wrap(line).Split(Environment.NewLine));
 
     private void PrintLines(IEnumerable<ReportLine> lines) => PrintRows(console.Rows(lines));
 
@@ -256,7 +256,7 @@ internal sealed class GradeReport(IAnsiConsole console, LabCatalog catalog, Grad
     {
         foreach (string row in rows)
         {
-            console.PrintFitted(row);
+            console.PrintWrapped(row);
             // The terminal wraps a row that is wider than its window.
             _reminder.AddRows(1 + ((row.Length - 1) / Math.Max(1, console.Profile.Width)));
         }

@@ -21,7 +21,7 @@ internal sealed class GradeSummary(LabResult result, bool areOwnTests)
     /// <summary>Whether to add a remark such as <c>(only part A)</c> to the points, if less than the whole lab was graded.</summary>
     public bool NamesParts { get; init; }
 
-    private string Parts => NamesParts ? Coverage.RemarkOn(result) : "";
+    private string Parts => NamesParts ? GradedScope.SuffixFor(result) : "";
 
     // A model is the suite's stand-in for the student's solution of an earlier lab.
     private string Models => string.Concat(result.Models.Select(lab => $", on the model of {lab}"));

@@ -16,7 +16,7 @@ namespace Labs.Grader.Grading;
 /// </remarks>
 /// <param name="events">Filters the events and formats them as lines.</param>
 /// <param name="place">Converts the paths in a text into ones that the reader can open.</param>
-internal sealed class ReplayReport(IAnsiConsole console, EventLines events, ReportPlace place)
+internal sealed class ReplayReport(IAnsiConsole console, EventLines events, ReportDestination place)
 {
     private const int LineLengthMax = 2000;
     private const int EventLinesOnScreenMax = 30;
@@ -59,11 +59,11 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         _resultReminder = new Reminder(ResultOf(scenario, graded));
         Print(_resultReminder.Lines);
         if (traced.Run.Failure is not null) Print(shown.Body(IsVerbose));
-        var advice = new AdviceLayout(Rules) { PathFor = place.PathFor }.Blocks([.. Advice.In(scenario, [traced])], failures: []);
+        var advice = new AdviceLayout(Rules) { PathFor = place.PathFor }.Blocks([.. Advice.FindAll(scenario, [traced])], failures: []);
         Print([.. advice.SelectMany(block => block.Lines)]);
         if (omissionNote is not null) Print(omissionNote);
         // If the trial's process was killed or died, there are neither figures to print nor a run to compare.
-        if (KilledOrDied.Is(graded)) return;
+        if (AbortedTrials.IsAborted(graded)) return;
         Print($"Trace hash {Seeds.Format(graded.Run.TraceHash)}, {graded.Run.Events:N0} events, {graded.Run.Calls:N0} calls.");
         WarnIfRunsDiffer(scenario, graded, traced);
     }
@@ -92,9 +92,9 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         Print("");
         var (run, failure) = (graded.Run, graded.Run.Failure);
         // If the trace hashes match, don't compare the reasons, because a later release may word them differently.
-        if (failure is not null && run.TraceHash == file.TraceHash && FailureReport.Word(failure.Kind) == file.Kind)
+        if (failure is not null && run.TraceHash == file.TraceHash && FailureReport.KindName(failure.Kind) == file.Kind)
             Print("The run is the same as that of the file, event by event.");
-        else if (failure is not null && FailureReport.Word(failure.Kind) == file.Kind && failure.Reason == file.Reason)
+        else if (failure is not null && FailureReport.KindName(failure.Kind) == file.Kind && failure.Reason == file.Reason)
             Print($"The failure is the same as in the file, but the events before it differ (trace hash {Seeds.Format(file.TraceHash)} there){(isOtherRelease ? "" : ": the submission has changed")}.");
         else
             Print($"The file recorded a different failure ({file.Kind}): {place.PathFor(PlainText.Line(file.Reason))}");
@@ -124,12 +124,12 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         var changes = listing.ChangesOf(field);
         if (changes.Count == 0)
         {
-            string hint = Nearest.Hint(field, listing.Names, all: $"choose from {string.Join(", ", listing.Names)}");
+            string hint = DidYouMean.Hint(field, listing.Names, all: $"choose from {string.Join(", ", listing.Names)}");
             throw new InputException($"your code has no field or key '{field}' in this run; {hint}");
         }
 
         var nodes = changes.Select(change => change.Node).ToHashSet();
-        var faults = run.Trace.Where(happened => happened.Is(EventRoles.Fault) && nodes.Contains(happened.Node));
+        var faults = run.Trace.Where(happened => happened.HasRole(EventRoles.Fault) && nodes.Contains(happened.Node));
         return [.. faults.Concat(changes).OrderBy(happened => happened.At).ThenBy(happened => happened.Id)];
     }
 
@@ -145,7 +145,7 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
     // Returns a sentence that says what was left out; null if nothing was.
     private string? PrintEvents(IReadOnlyList<TraceEvent> listed, Diagnosis? diagnosis, bool mayCut)
     {
-        string[] all = [.. events.Of(listed, diagnosis)];
+        string[] all = [.. events.Format(listed, diagnosis)];
         if (!mayCut || all.Length <= EventLinesOnScreenMax)
         {
             PrintLines(all);
@@ -155,9 +155,9 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         // A check may notice a wrong state or a wrong answer only much later. So end the excerpt at the first symptom, if one is known.
         var last = diagnosis?.Scene.FirstSymptom ?? listed[^1];
         string[] shown =
-            [.. events.Of([.. listed.Where(happened => happened.Id <= last.Id)], diagnosis).TakeLast(EventLinesOnScreenMax)];
+            [.. events.Format([.. listed.Where(happened => happened.Id <= last.Id)], diagnosis).TakeLast(EventLinesOnScreenMax)];
         PrintLines(shown);
-        return $"Only the last {shown.Length} events up to {Wording.When(last)} are listed above. "
+        return $"Only the last {shown.Length} events up to {PhraseFormatter.FormatTime(last)} are listed above. "
             + $"To see all, add --last {all.Length}, or redirect the output to a file.";
     }
 
@@ -169,14 +169,14 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
     private void WarnIfRunsDiffer(Scenario scenario, TrialResult graded, TrialResult traced)
     {
         // HostMeter stops a trial according to real processor time and memory, so the two runs can't be expected to match.
-        if (HostMeter.HasEnded(graded) || HostMeter.HasEnded(traced))
+        if (HostMeter.HasEndedEarly(graded) || HostMeter.HasEndedEarly(traced))
         {
             Print("The events above are from a second run. A large trial that is near its limit of time or memory ends at a different event in each run.");
             return;
         }
 
         if (ShownFailure.IsSameRun(scenario, graded, traced)) return;
-        if (KilledOrDied.Is(traced))
+        if (AbortedTrials.IsAborted(traced))
         {
             Print($"The second run, which should have shown the events, failed: {traced.Run.Failure!.Reason}.");
             return;
@@ -194,19 +194,19 @@ internal sealed class ReplayReport(IAnsiConsole console, EventLines events, Repo
         var report = FailureReport.WithoutEvents(scenario, result);
         var reason = new ReportLayout(report with { Violation = report.Violation.WithTexts(place.PathFor) }).Reason();
         if (result.Run.Failure is not { } failure) return [new("", $"Inconclusive {duration}:", LineStyle.Title), .. reason];
-        string when = KilledOrDied.Is(result) ? "" : $" at {TraceText.Time(failure.At)} of virtual time";
+        string when = AbortedTrials.IsAborted(result) ? "" : $" at {TraceText.Time(failure.At)} of virtual time";
         return [new("", $"Failed{when}:", LineStyle.Title), .. reason];
     }
 
     private void Print(string line)
     {
-        _resultReminder.AddRows(ReportLine.RowsOf([new("", line)]));
+        _resultReminder.AddRows(ReportLine.CountRows([new("", line)]));
         console.Print(line);
     }
 
     private void Print(List<ReportLine> lines)
     {
-        _resultReminder.AddRows(ReportLine.RowsOf(lines));
+        _resultReminder.AddRows(ReportLine.CountRows(lines));
         console.Print(lines);
     }
 }

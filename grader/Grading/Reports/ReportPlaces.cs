@@ -3,25 +3,25 @@ using Labs.Testing;
 
 namespace Labs.Grader.Grading;
 
-/// <summary>Creates the <see cref="ReportPlace"/> for a submission's failures, which adapts a report's paths and commands to where it will
-/// be read: in the user's terminal, or in a file.</summary>
+/// <summary>Creates the <see cref="ReportDestination"/> for a submission's failures, which adapts a report's paths and commands to where it
+/// will be read: in the user's terminal, or in a file.</summary>
 internal static class ReportPlaces
 {
     /// <summary>Returns the settings for the user's terminal: paths open from the working directory, reports suggest commands, and failures
     /// may be saved in the repository.</summary>
-    public static ReportPlace InTerminal(this LoadedSubmission submission, LabCatalog catalog)
+    public static ReportDestination InTerminal(this LoadedSubmission submission, LabCatalog catalog)
     {
-        var replay = submission.Replay.InTerminal(catalog);
+        var replay = submission.Commands.InTerminal(catalog);
         return submission.InFiles() with
         {
-            PathFor = text => submission.FromHere(SectionLinks.WithLines(text, catalog.Course)),
+            PathFor = text => submission.ToTerminalPaths(SectionLinks.AddLineNumbers(text, catalog.Course)),
             // There is no point in replaying code that is not written yet, so suggest "watch" instead.
-            CommandsFor = (scenario, report) => [report.IsUnwritten ? replay.Watch() : replay.For(scenario.Name, report.Seed)],
+            CommandsFor = (scenario, report) => [report.IsUnwritten ? replay.Watch() : replay.ReplayTrial(scenario.Name, report.Seed)],
             ModelAdviceFor = replay.ModelAdvice,
-            ShrinkCommand = replay.ForLast("shrink"),
-            Folder = catalog.Here,
-            Root = catalog.Root,
-            FileFor = path => SourcePaths.FromHere(catalog, path),
+            ShrinkCommand = replay.ForLastTrial("shrink"),
+            Folder = catalog.WorkingFolder,
+            RepositoryRoot = catalog.Root,
+            SavedPathFor = path => SourcePaths.FromHere(catalog, path),
             Models = submission.Job.Models,
             Submission = replay.Submission is { } given ? SubmissionPathToSave(given, catalog) : null,
             References = replay.WithReference,
@@ -30,18 +30,18 @@ internal static class ReportPlaces
 
     /// <summary>Returns the settings for result files and pictures, which are read on other machines: paths are relative to the repository,
     /// no command is suggested, and nothing is saved.</summary>
-    public static ReportPlace InFiles(this LoadedSubmission submission) => new(submission.Replay.Lab)
+    public static ReportDestination InFiles(this LoadedSubmission submission) => new(submission.Commands.Lab)
     {
         PathFor = SourcePaths.InRepository,
-        TextOf = submission.Sources.TextOf,
-        IsOwn = submission.Sources.Has,
+        SourceTextOf = submission.Sources.TextOf,
+        IsStudentLine = submission.Sources.Has,
     };
 
     // The submission's path is saved with a failure for later commands. These may run in another folder, and the repository may move. So
     // the path is relative to the repository's root, or absolute if it lies outside. Null stands for the default submission.
     private static string? SubmissionPathToSave(string submission, LabCatalog catalog)
     {
-        string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(submission, catalog.Here));
+        string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(submission, catalog.WorkingFolder));
         if (full == catalog.DefaultSubmission) return null;
         string relative = Path.GetRelativePath(catalog.Root, full).Replace('\\', '/');
         return relative.StartsWith("..", StringComparison.Ordinal) ? full : relative;

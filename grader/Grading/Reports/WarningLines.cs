@@ -9,21 +9,21 @@ internal static class WarningLines
     private const int WithCodeMax = 50;
 
     /// <summary>Returns the long form, which quotes the source code of each warning.</summary>
-    public static IEnumerable<string> WithCode(LoadedSubmission submission)
+    public static IEnumerable<string> FormatWithCode(LoadedSubmission submission)
     {
         var all = Sorted(submission);
-        var lines = ProblemText.Lines(all.Take(WithCodeMax), ProblemText.Warning).Select(submission.FromHere);
+        var lines = ProblemText.Lines(all.Take(WithCodeMax), ProblemText.Warning).Select(submission.ToTerminalPaths);
         return all.Length <= WithCodeMax ? lines : lines.Append($"... and {Count(all.Length - WithCodeMax, "more warning")}");
     }
 
     /// <summary>Returns the short form: one line for each warning up to a limit, and then a line that counts the others.</summary>
-    public static IEnumerable<string> Of(LoadedSubmission submission, int most)
+    public static IEnumerable<string> FormatShort(LoadedSubmission submission, int most)
     {
         var all = Sorted(submission);
-        var lines = all.Take(most).Select(warning => submission.FromHere(ProblemText.Line(warning, ProblemText.Warning)));
+        var lines = all.Take(most).Select(warning => submission.ToTerminalPaths(ProblemText.Line(warning, ProblemText.Warning)));
         return all.Length <= most
             ? lines
-            : lines.Append($"... and {Count(all.Length - most, "more warning")}; see {submission.Replay.Check()}");
+            : lines.Append($"... and {Count(all.Length - most, "more warning")}; see {submission.Commands.Check()}");
     }
 
     private static SourceProblem[] Sorted(LoadedSubmission submission) =>

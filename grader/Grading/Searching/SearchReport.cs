@@ -25,7 +25,7 @@ internal sealed partial class SearchReport(IAnsiConsole console)
     /// file.</summary>
     /// <param name="progress">Describes the progress so far.</param>
     /// <param name="search">Runs the search, and calls the given action after each trial.</param>
-    public FoundFailure? Watch(Func<string> progress, Func<Action, FoundFailure?> search)
+    public FoundFailure? RunWithProgress(Func<string> progress, Func<Action, FoundFailure?> search)
     {
         var lastShownAt = TimeSpan.Zero;
         return console.Profile.Capabilities.Interactive

@@ -16,16 +16,19 @@ internal static class Divergence
 
     /// <summary>Returns whether the submission has proved to be nondeterministic.</summary>
     /// <remarks>A run whose worker process was killed or died has no hash to compare, so it never counts as a difference.</remarks>
-    /// <param name="found">The shrunk run. Its <c>Tried</c> is the input that was actually run, and its <c>Attempt</c> is the saved
+    /// <param name="found">The shrunk run. Its <c>TriedAttempt</c> is the input that was actually run, and its <c>Attempt</c> is the saved
     /// form.</param>
     /// <param name="saved">The result of replaying the saved form.</param>
     /// <param name="run">Runs an attempt in a new process.</param>
     /// <exception cref="GraderException">The two runs differ, but each is repeatable. That is a bug in Labs or in the lab's
     /// tests.</exception>
-    public static bool IsOfSubmission(Finding found, TrialResult saved, Func<Attempt, TrialResult> run)
+    public static bool IsNondeterministic(FailingRun found, TrialResult saved, Func<Attempt, TrialResult> run)
     {
-        if (KilledOrDied.Is(saved) || saved.Run.TraceHash == found.Result.Run.TraceHash) return false;
-        if (Enumerable.Range(0, Repetitions).Any(_ => Differs(found.Attempt, saved) || Differs(found.Tried, found.Result))) return true;
+        if (AbortedTrials.IsAborted(saved) || saved.Run.TraceHash == found.Result.Run.TraceHash) return false;
+        if (Enumerable.Range(0, Repetitions).Any(_ => Differs(found.Attempt, saved) || Differs(found.TriedAttempt, found.Result)))
+        {
+            return true;
+        }
         // A randomized scenario is saved as a plan, a list of steps in text form. WrongStep is the number of a step that the replay
         // couldn't parse.
         string why = saved.Run.Search is { WrongStep: > 0 and int step }
@@ -36,6 +39,6 @@ internal static class Divergence
             + $"instructor. The failure itself is real, and 'replay' with the same seed shows it: {PlainText.Line(found.Failure.Reason)}");
 
         bool Differs(Attempt attempt, TrialResult before) =>
-            run(attempt) is var again && !KilledOrDied.Is(again) && again.Run.TraceHash != before.Run.TraceHash;
+            run(attempt) is var again && !AbortedTrials.IsAborted(again) && again.Run.TraceHash != before.Run.TraceHash;
     }
 }

@@ -13,7 +13,7 @@ internal static class OtherBugSigns
     /// <param name="after">The shrunk run.</param>
     /// <param name="original">The explanation of the trial's stall; null if there is none.</param>
     /// <param name="shrunk">The explanation of the shrunk run's stall; null if there is none.</param>
-    public static IReadOnlyList<string> Of(Finding before, Finding after, Stall? original, Stall? shrunk)
+    public static IReadOnlyList<string> WarningLinesFor(FailingRun before, FailingRun after, Stall? original, Stall? shrunk)
     {
         List<string> lines = [];
         if (HasFaults(before) && !HasFaults(after))
@@ -28,6 +28,6 @@ internal static class OtherBugSigns
 
     // Keys lists everything that shrinking can remove. Clients' operations are not faults. Neither are delays, jitter and the order of
     // events, because these vary in every scenario. IsLasting covers jitter and order.
-    private static bool HasFaults(Finding finding) =>
+    private static bool HasFaults(FailingRun finding) =>
         finding.Keys.Any(key => !DeviationKinds.IsOperation(key) && !DeviationKinds.IsLasting(key) && DeviationKinds.Of(key) != "delay");
 }

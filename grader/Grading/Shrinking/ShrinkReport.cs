@@ -24,11 +24,11 @@ internal sealed class ShrinkReport(IAnsiConsole console)
 
     /// <summary>Runs the shrinking, while a spinner shows the size of the smallest run so far.</summary>
     /// <param name="run">Does the shrinking. It calls the given action with each smaller run and the number of attempts so far.</param>
-    public ShrinkResult Watch(Scenario scenario, ulong seed, Func<Action<Finding, int>, ShrinkResult> run)
+    public ShrinkResult RunWithProgress(Scenario scenario, ulong seed, Func<Action<FailingRun, int>, ShrinkResult> run)
     {
         Print($"Shrinking {scenario.Name}, seed {Seeds.Format(seed)}.");
-        return console.Spin("Starting workers", show => run((best, attempts) =>
-            show($"{Faults(best)}{(best.Operations > 0 ? $", {Count(best.Operations, "operation")}" : "")} after {Count(attempts, "run")}")));
+        return console.RunWithSpinner("Starting workers", show => run((best, attempts) =>
+            show($"{Faults(best)}{(best.OperationCount > 0 ? $", {Count(best.OperationCount, "operation")}" : "")} after {Count(attempts, "run")}")));
     }
 
     /// <summary>Prints the result of shrinking.</summary>
@@ -40,8 +40,9 @@ internal sealed class ShrinkReport(IAnsiConsole console)
         // Prefer the traced replay, because only that has events.
         var smallest = shown.Run ?? after.Result;
         // If the comparison throws, Guarded returns null, so that the rest is still printed.
-        var warnings = shown.Guarded("comparison with the trial", () =>
-            OtherBugSigns.Of(before, after, run.Stalled is null ? null : Stall.In(run.Stalled.Run), Stall.In(smallest.Run)));
+        var warnings = shown.RunGuarded("comparison with the trial", () =>
+            OtherBugSigns.WarningLinesFor(before, after, run.Stalled is null ? null : Stall.Explain(run.Stalled.Run),
+                Stall.Explain(smallest.Run)));
         Print("");
         Print($"{Summary(before, after)}. Shrinking took {Count(shrinker.Attempts, "run")} and {run.Elapsed.TotalSeconds:0.0} s.");
         if (run.CutShort is { } reason) Print(reason);
@@ -50,7 +51,10 @@ internal sealed class ShrinkReport(IAnsiConsole console)
             Print("This run was not compared with the trial, so it may be stuck for another reason.");
         Print("");
         Print($"{scenario.Title}:");
-        foreach (string line in Story.Lasting(smallest.Run)) Print($"     All along, {PlainText.Line(line, LineLengthMax)}.");
+        foreach (string line in Story.DescribeLastingDeviations(smallest.Run))
+        {
+            Print($"     All along, {PlainText.Line(line, LineLengthMax)}.");
+        }
         foreach (string line in Story.Of(smallest.Run)) Print(shown.Report.PathFor(PlainText.Line(line, LineLengthMax)));
         if (ShowsEvidence)
         {
@@ -80,32 +84,35 @@ internal sealed class ShrinkReport(IAnsiConsole console)
     /// <summary>Prints a different failure that turned up during shrinking.</summary>
     /// <param name="replay">The command that repeats it.</param>
     /// <param name="pathFor">Rewrites the source paths in a text, so that they can be opened from the terminal.</param>
-    public void PrintOther(Finding other, string path, string replay, Func<string, string> pathFor)
+    public void PrintOther(FailingRun other, string path, string replay, Func<string, string> pathFor)
     {
         string reason = pathFor(PlainText.Line(other.Failure.Reason));
         Print("");
-        Print($"The search also found another failure ({FailureReport.Word(other.Failure.Kind)}): {reason}");
+        Print($"The search also found another failure ({FailureReport.KindName(other.Failure.Kind)}): {reason}");
         Print($"  seed {Seeds.Format(other.Attempt.Seed)}, {Faults(other)}, saved in {path}:");
         Print($"  {replay}");
     }
 
     // For example: "Smaller run: 2 faults or delays instead of 140, 3 operations instead of 60".
-    private static string Summary(Finding before, Finding after)
+    private static string Summary(FailingRun before, FailingRun after)
     {
         List<string> parts = [];
         parts.Add(Steps(before) > 0
             ? Count(Steps(after), "step") + InsteadOf(Steps(before), Steps(after))
-            : Faults(after) + (after.Deviations == 0 ? "" : InsteadOf(before.Deviations, after.Deviations)));
-        if (after.Operations > 0) parts.Add(Count(after.Operations, "operation") + InsteadOf(before.Operations, after.Operations));
+            : Faults(after) + (after.DeviationCount == 0 ? "" : InsteadOf(before.DeviationCount, after.DeviationCount)));
+        if (after.OperationCount > 0)
+        {
+            parts.Add(Count(after.OperationCount, "operation") + InsteadOf(before.OperationCount, after.OperationCount));
+        }
         bool isSmaller = after.Keys.Count < before.Keys.Count;
         return $"{(isSmaller ? "Smaller run" : "Nothing was left out")}: {string.Join(", ", parts)}";
     }
 
     private static string InsteadOf(int before, int after) => before == after ? "" : $" instead of {before:N0}";
 
-    private static int Steps(Finding finding) => finding.Keys.Count(DeviationKinds.IsStep);
+    private static int Steps(FailingRun finding) => finding.Keys.Count(DeviationKinds.IsStep);
 
-    private static string Faults(Finding finding) => finding.Deviations switch
+    private static string Faults(FailingRun finding) => finding.DeviationCount switch
     {
         _ when Steps(finding) > 0 => Count(Steps(finding), "step"),
         0 => "no faults or delays",

@@ -31,7 +31,8 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     /// <exception cref="InputException">The trial does not fail, or its kind of failure can't be shrunk.</exception>
     /// <exception cref="GraderException">Replaying the smallest run's faults gives a different run, because of a bug in Labs
     /// or in the suite.</exception>
-    public ShrinkResult Run(Attempt failing, Action<Finding, int> progressed, CancellationToken cancel, Action<TrialResult>? check = null)
+    public ShrinkResult Run(Attempt failing, Action<FailingRun, int> progressed, CancellationToken cancel,
+        Action<TrialResult>? check = null)
     {
         var stopwatch = Stopwatch.StartNew();
         using var deadlines = new Deadlines(timeLimit, cancel);
@@ -49,7 +50,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         string? cutShort = DescribeEarlyEnd(shrinker, deadlines.OfSearch.IsCancellationRequested, cancel.IsCancellationRequested);
 
         var traced = TraceInNewProcess(pool, shrinker.Best.Attempt);
-        bool isNondeterministic = Divergence.IsOfSubmission(
+        bool isNondeterministic = Divergence.IsNondeterministic(
             shrinker.Best, traced, attempt => pool.RunAlone(job, TrialRequest.For(scenario, attempt), cancel));
         bool hasStalled = shrinker.Original!.Failure.Kind == FailureKind.Liveness;
         var stalled = hasStalled ? TraceBeforeDeadline(pool, failing, deadlines.OfAll) : null;
@@ -57,7 +58,7 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
         return new ShrinkResult(shrinker, traced, passing, stalled, isNondeterministic, cutShort, stopwatch.Elapsed);
     }
 
-    private static Shrinker CreateShrinker(Func<IEnumerable<Attempt>, IEnumerable<TrialResult>> run, Action<Finding, int> progressed)
+    private static Shrinker CreateShrinker(Func<IEnumerable<Attempt>, IEnumerable<TrialResult>> run, Action<FailingRun, int> progressed)
     {
         // The callback needs the shrinker itself, and is only called once that exists.
         Shrinker? shrinker = null;
@@ -111,14 +112,14 @@ internal sealed class ShrinkRun(WorkerJob job, Scenario scenario, int jobs, Time
     {
         (_, true) => "You stopped the search; a longer one may find a smaller run.",
         (true, _) => "The search reached its time limit; a longer --time-limit may find a smaller run.",
-        _ => shrinker.IsSpent ? $"The search stopped at its limit of {shrinker.Attempts:N0} runs." : null,
+        _ => shrinker.IsOutOfAttempts ? $"The search stopped at its limit of {shrinker.Attempts:N0} runs." : null,
     };
 
     // Throws unless the original trial has a failure that can be shrunk.
     private static void Check(TrialResult first, string name)
     {
-        if (KilledOrDied.Is(first))
-            throw new InputException($"{name} was ended by the grader ({FailureReport.Word(first.Run.Failure!.Kind)}), so there is no list of its faults to shrink");
+        if (AbortedTrials.IsAborted(first))
+            throw new InputException($"{name} was ended by the grader ({FailureReport.KindName(first.Run.Failure!.Kind)}), so there is no list of its faults to shrink");
         if (first.Verdict == Verdict.Passed) throw new InputException($"{name} passes; choose one that a report lists as failed");
         if (first.Run.Failure is null) throw new InputException($"{name} is inconclusive: {first.Run.Inconclusive}");
     }
@@ -168,7 +169,7 @@ internal sealed record ShrinkResult(
 {
     /// <summary>Builds the failure report of the smallest run.</summary>
     /// <param name="place">Supplies the paths and the suggested commands that suit the report's reader.</param>
-    public ShownFailure Show(Scenario scenario, ReportPlace place)
+    public ShownFailure Show(Scenario scenario, ReportDestination place)
     {
         var origin = new RunOrigin(Shrinker.Best.Attempt) { ShrunkFrom = Shrinker.Original!.Result.Run.TraceHash, Passing = Passing };
         return ShownFailure.OfReplay(scenario, FailureReport.WithoutEvents(scenario, Shrinker.Best.Result), Traced, place, origin);

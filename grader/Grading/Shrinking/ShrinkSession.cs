@@ -7,13 +7,13 @@ namespace Labs.Grader.Grading;
 /// search</c>.</summary>
 internal sealed class ShrinkSession(LabCatalog catalog, LoadedSubmission submission, Scenario scenario, ShrinkReport report)
 {
-    public ShrunkFiles Files { get; } = new(catalog, scenario, submission.Replay);
+    public ShrunkFiles Files { get; } = new(catalog, scenario, submission.Commands);
 
     /// <summary>Calls <see cref="ShrinkRun.Run"/>, and shows its progress.</summary>
     public ShrinkResult Shrink(Attempt failing, int jobs, TimeSpan timeLimit, CancellationToken cancel, Action<TrialResult>? check = null)
     {
         var run = new ShrinkRun(submission.Job, scenario, jobs, timeLimit);
-        return report.Watch(scenario, failing.Seed, progressed => run.Run(failing, progressed, cancel, check));
+        return report.RunWithProgress(scenario, failing.Seed, progressed => run.Run(failing, progressed, cancel, check));
     }
 
     /// <summary>Prints the smallest run, saves it at the given path, and returns its failure report.</summary>
@@ -21,7 +21,7 @@ internal sealed class ShrinkSession(LabCatalog catalog, LoadedSubmission submiss
     {
         var smallest = shrunk.Shrinker.Best;
         // The seed alone would replay the unshrunk trial, so the report must offer the command that replays the saved file.
-        var shown = shrunk.Show(scenario, submission.InTerminal(catalog).Offering(Files.CommandFor(smallest, path)));
+        var shown = shrunk.Show(scenario, submission.InTerminal(catalog).WithCommand(Files.CommandFor(smallest, path)));
         report.Print(scenario, shrunk, shown);
         Files.Save(smallest, path, shown.Run);
         return shown;

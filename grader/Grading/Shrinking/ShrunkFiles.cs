@@ -21,7 +21,7 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, Suggest
         OutputFile.CreateFolder(folder);
         string extension = scenario.IsSearch ? PlanFile.Extension : ScheduleExtension;
         string full = Path.Combine(folder, $"{replay.Lab}-{scenario.Name}-{Seeds.Format(seed)}{extension}");
-        string relative = Path.GetRelativePath(catalog.Here, full);
+        string relative = Path.GetRelativePath(catalog.WorkingFolder, full);
         return new UserPath(relative.StartsWith("..", StringComparison.Ordinal) ? full : relative, full);
     }
 
@@ -30,13 +30,13 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, Suggest
         first.Change(path => Path.ChangeExtension(path, $".other{(IsPlan(path) ? PlanFile.Extension : ScheduleExtension)}"));
 
     /// <summary>Returns the command that repeats a saved run.</summary>
-    public string CommandFor(Finding finding, UserPath path) => IsPlan(path)
-        ? replay.InTerminal(catalog).Plan(path.Shown)
-        : replay.InTerminal(catalog).For(scenario.Name, finding.Attempt.Seed, path.Shown);
+    public string CommandFor(FailingRun finding, UserPath path) => IsPlan(path)
+        ? replay.InTerminal(catalog).ReplayPlan(path.Shown)
+        : replay.InTerminal(catalog).ReplayTrial(scenario.Name, finding.Attempt.Seed, path.Shown);
 
     /// <summary>Writes a run to a file, in the format that the scenario and the path call for.</summary>
     /// <param name="traced">A replay of the same run with its events, which are used to describe the faults; null if there is none.</param>
-    public void Save(Finding finding, UserPath path, TrialResult? traced = null)
+    public void Save(FailingRun finding, UserPath path, TrialResult? traced = null)
     {
         finding = finding with { Result = traced ?? finding.Result };
         if (!IsPlan(path))
@@ -48,7 +48,7 @@ internal sealed class ShrunkFiles(LabCatalog catalog, Scenario scenario, Suggest
 
         // The plan's header has the command that runs it, and an instructor may hand the plan out later. If a submission's folder was
         // given, its path and the plan's own path may name the author, so leave both out.
-        string command = replay.Submission is null ? replay.Plan(path.Shown) : (replay with { Submission = null }).Plan("FILE");
+        string command = replay.Submission is null ? replay.ReplayPlan(path.Shown) : (replay with { Submission = null }).ReplayPlan("FILE");
         string text = new PlanFile(replay.Lab, scenario.Name, finding.Attempt).Write(
             $"This plan failed: {PlainText.Line(finding.Failure.Reason)}",
             "You can remove, change and add steps; see labs/REFERENCE.md#the-search. To run it:",

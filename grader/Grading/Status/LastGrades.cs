@@ -14,7 +14,7 @@ internal sealed class LastGrades(LabCatalog catalog)
     /// <summary>Stores the result of each part whose scenarios were all graded. A file that can't be written is not an error.</summary>
     /// <remarks>A pass with a non-default seed or with fewer trials may simply have missed a bug. So a part is not stored if one of its
     /// scenarios has such a <i>weak pass</i>, but is known to fail with the same sources.</remarks>
-    public void Keep(BuiltSuite built, LabResult result)
+    public void Store(BuiltSuite built, LabResult result)
     {
         var suite = built.Suite;
         foreach (var part in result.Tests.GroupBy(test => test.Part))
@@ -58,7 +58,7 @@ internal sealed class LastGrades(LabCatalog catalog)
     {
         bool isSeedChosen = result.BaseSeed != Seeds.OfLab(result.Lab);
         bool hasFewTrials = test.Trials < suite.Find(test.Name)?.Trials;
-        return !test.IsOpen && (isSeedChosen || hasFewTrials);
+        return !test.NeedsWork && (isSeedChosen || hasFewTrials);
     }
 
     // Lists the scenarios that are known to fail with the same sources and releases as this result, from the stored results of the last
@@ -67,7 +67,7 @@ internal sealed class LastGrades(LabCatalog catalog)
     {
         List<string> failed = [];
         if (Find(lab.Name, part) is { } grade && VersionsOf(grade) == VersionsOf(result))
-            failed.AddRange(grade.Tests.Where(test => test.IsOpen).Select(test => test.Name));
+            failed.AddRange(grade.Tests.Where(test => test.NeedsWork).Select(test => test.Name));
 
         var records = new WatchRecords(catalog, lab.Name);
         if (records.Find(part) is { Scenario.Length: > 0 } watched

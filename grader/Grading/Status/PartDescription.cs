@@ -48,7 +48,7 @@ internal sealed class PartDescription(Staleness staleness)
     private static string? RemarkOnScenarios(LabResult grade)
     {
         if (grade.Tests.All(test => test.Failures is [{ IsUnwritten: true }, ..])) return "not written yet";
-        int failed = grade.Tests.Count(test => test.IsOpen);
+        int failed = grade.Tests.Count(test => test.NeedsWork);
         if (failed > 0) return $"{failed} of {grade.Tests.Count} scenarios failed";
         return grade.MaxScore == 0 ? "passed" : null;
     }

@@ -8,8 +8,8 @@ namespace Labs.Grader.Grading;
 /// <c>labs status</c> should show.</summary>
 /// <remarks>
 /// <para>The stored results have no timestamps. Their order follows from which files exist: a grade deletes the other two results
-/// (<see cref="LastGrades.Keep"/>), and <c>watch</c> usually deletes the result of <c>dotnet test</c> (<see cref="WatchRecords.Keep"/>). So
-/// the grade counts as the oldest, and <c>dotnet test</c> as the latest.</para>
+/// (<see cref="LastGrades.Store"/>), and <c>watch</c> usually deletes the result of <c>dotnet test</c> (<see cref="WatchRecords.Store"/>).
+/// So the grade counts as the oldest, and <c>dotnet test</c> as the latest.</para>
 /// <para><see cref="Read"/> applies the results in that order, and ignores any that adds no information. For example, <c>watch</c> first
 /// runs one trial of each scenario, and only then all trials of a grade. A pass of that single trial says nothing new about sources that
 /// were already graded.</para>
@@ -93,7 +93,7 @@ internal sealed record PartStatus(LabPart Part, Staleness Staleness)
         bool hasFailed = watched.Outcome is not WatchOutcome.OneTrial;
         if (WatchedPass is { } pass) return hasFailed || (watched.SourceHash, watched.Release) != (pass.SourceHash, pass.Release);
         if (Grade is null || watched.SourceHash != Grade.SubmissionHash) return true;
-        bool gradeShowsFailure = Grade.Tests.Any(test => test.IsOpen);
+        bool gradeShowsFailure = Grade.Tests.Any(test => test.NeedsWork);
         return hasFailed && !gradeShowsFailure;
     }
 

@@ -59,7 +59,7 @@ internal sealed class Staleness(LabCatalog catalog, Lab lab)
     {
         string key = string.Join(' ', models);
         if (!_hashesByModels.ContainsKey(key))
-            _hashesByModels[key] = ReadSubmission.HashOf(new SubmissionChoice(catalog, null, []) { WithModel = models }, lab);
+            _hashesByModels[key] = SourcesToCompile.HashOf(new SubmissionChoice(catalog, null, []) { WithModel = models }, lab);
         return _hashesByModels[key];
     }
 

@@ -23,7 +23,7 @@ internal sealed partial class WatchRecords(LabCatalog catalog, string lab)
     public IReadOnlyList<string>? Models { get; init; }
 
     /// <summary>Stores the latest result of a part. <see cref="WatchRecord"/> describes the parameters.</summary>
-    public void Keep(string part, string sourceHash, WatchOutcome outcome, string scenario = "", int points = 0)
+    public void Store(string part, string sourceHash, WatchOutcome outcome, string scenario = "", int points = 0)
     {
         var previous = Find(part);
         // A pass of one trial must not replace a record of the same sources, which may be a pass of all trials or a rare failure.

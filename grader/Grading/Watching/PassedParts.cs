@@ -30,7 +30,7 @@ internal sealed class PassedParts
         {
             string when = same.Key.IsCurrent ? "" : " before your last change";
             string trials = same.Key.IsQuick ? "one trial of each scenario" : "all trials of a grade";
-            yield return $"Passed{when}: {Coverage.NameOf([.. same])}, with {trials}.";
+            yield return $"Passed{when}: {GradedScope.NameOf([.. same])}, with {trials}.";
         }
     }
 

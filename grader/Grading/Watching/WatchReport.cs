@@ -29,21 +29,21 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     private string[] _ownTestLines = [];
 
     /// <summary>The lines about the parts that have passed, which are on each screen.</summary>
-    public IReadOnlyList<string> Passed { get; set; } = [];
+    public IReadOnlyList<string> PassedLines { get; set; } = [];
 
     /// <summary>Whether the tests in <c>my-tests</c> are still those that came with the lab.</summary>
     public bool AreOwnTestsExamples { get; set; }
 
     /// <summary>The line from <see cref="WatchFilter"/>, which is on each screen; null if all of the lab's scenarios are run.</summary>
-    public string? Filter { get; init; }
+    public string? FilterLine { get; init; }
 
-    private string[] StandingLines => [.. Passed.Concat(_ownTestLines).Append(Filter).OfType<string>().Select(console.Fit)];
+    private string[] StandingLines => [.. PassedLines.Concat(_ownTestLines).Append(FilterLine).OfType<string>().Select(console.Wrap)];
 
-    private string ScenarioNoun => Filter is null ? "scenario" : "chosen scenario";
+    private string ScenarioNoun => FilterLine is null ? "scenario" : "chosen scenario";
 
     /// <summary>Starts a round: restarts the heading's clock, and forgets the last round's warnings and its line about the own
     /// tests.</summary>
-    public void Begin()
+    public void BeginRound()
     {
         (_roundStart, _warnings, _ownTestLines) = (Stopwatch.GetTimestamp(), [], []);
         _screen.ShowMeanwhile($"{lab}: Compiling ...");
@@ -53,7 +53,7 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     public WatchProgress BeginProgress(int trials, bool isLong) => new(console, trials, isLong);
 
     /// <summary>Puts the first few warnings about a submission on the following screens of this round.</summary>
-    public void WarnOf(LoadedSubmission submission) => _warnings = [.. WarningLines.Of(submission, WarningsMax)];
+    public void WarnOf(LoadedSubmission submission) => _warnings = [.. WarningLines.FormatShort(submission, WarningsMax)];
 
     /// <summary>Shows that all trials of the student's own tests passed.</summary>
     /// <param name="isLast">Whether the round ends here, because none of the lab's scenarios will run.</param>
@@ -71,17 +71,17 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     }
 
     /// <summary>Adds a line about a problem with the student's own tests to this screen and to the rest of the round.</summary>
-    public void AddOwnTests(LoadedSubmission submission, string problem)
+    public void AddOwnTestsLine(LoadedSubmission submission, string problem)
     {
         // A student who hasn't touched the examples may never have heard of their folder, so say what and where they are.
         string tests = AreOwnTestsExamples ? $"The example for tests of your own, in labs/{lab}/{MyTests.Folder}" : "Your own tests";
-        _ownTestLines = [$"{tests}: {problem}; see {submission.Replay.Watch()} --mine"];
+        _ownTestLines = [$"{tests}: {problem}; see {submission.Commands.Watch()} --mine"];
         console.Print(_ownTestLines[0]);
     }
 
     /// <summary>Adds a line about the lab's scenarios to a screen that shows the student's own tests.</summary>
     /// <param name="failure">The first failure; null if there is none.</param>
-    public void AddLab(FailureReport? failure) => console.Print(failure is null
+    public void AddLabLine(FailureReport? failure) => console.Print(failure is null
         ? $"The lab's {ScenarioNoun}s: one trial of each passes."
         : PlainText.Line($"The lab's {ScenarioNoun}s: {failure.Title} fails: {failure.ReasonText}"));
 
@@ -101,12 +101,12 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         string[] RowsWithErrors(int shown)
         {
             var parts = shown == errors.Length ? errors : errors.Take(shown).Append($"... and more errors; see {command}");
-            return [.. string.Join("\n\n", parts).Split('\n').Select(console.Fit)];
+            return [.. string.Join("\n\n", parts).Split('\n').Select(console.Wrap)];
         }
     }
 
     /// <summary>Shows the report of a failed trial. It also writes files, such as the diagram (see
-    /// <see cref="ShownFailure.StartHere"/>).</summary>
+    /// <see cref="ShownFailure.MarkAsFirstToFix"/>).</summary>
     /// <param name="replay">Runs the trial again, and records its events.</param>
     public void ShowFailure(LoadedSubmission submission, Scenario scenario, TrialResult result, Func<TrialResult> replay)
     {
@@ -115,7 +115,7 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
         // For code that is not written yet, the report would suggest watch, which is already running. So suggest no command.
         if (graded.IsUnwritten) place = place with { CommandsFor = (_, _) => [] };
         var shown = ShownFailure.Of(scenario, graded, replay, place);
-        shown.StartHere();
+        shown.MarkAsFirstToFix();
         string whose = AreOwnTestsExamples ? $"The example in {MyTests.Folder}: " : "Your own test: ";
         var lines = shown.Lines(scenario.IsMine ? whose : "");
         ShowRows([.. console.Rows(lines)], NextStep, reminder: [.. console.Rows(Reminder.TitleAndReason(lines))]);
@@ -138,14 +138,14 @@ internal sealed class WatchReport(IAnsiConsole console, LabCatalog catalog, stri
     private string[] Heading() =>
         [$"{lab}, {DateTime.Now:HH:mm:ss}, after {Stopwatch.GetElapsedTime(_roundStart).TotalSeconds:0.0} s"];
 
-    private void Show(IEnumerable<string> lines, string lastLine) => ShowRows([.. lines.Select(console.Fit)], lastLine, reminder: []);
+    private void Show(IEnumerable<string> lines, string lastLine) => ShowRows([.. lines.Select(console.Wrap)], lastLine, reminder: []);
 
     // If a screen is too tall for the terminal, its top scrolls out of sight. The warnings then go first, because they matter least. If
     // even the main rows scroll, the screen ends with the reminder, which repeats a failure's title and reason.
     private void ShowRows(string[] rows, string lastLine, string[] reminder)
     {
         string[] heading = Heading();
-        string[] warnings = [.. _warnings.Select(console.Fit)];
+        string[] warnings = [.. _warnings.Select(console.Wrap)];
         if (!_screen.Scrolls(heading, rows, warnings, StandingLines))
             _screen.Show([heading, rows, warnings, StandingLines], lastLine);
         else

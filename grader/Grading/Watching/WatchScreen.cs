@@ -37,7 +37,7 @@ internal sealed partial class WatchScreen(IAnsiConsole console)
         if (_isTerminal) console.Clear();
         // Writing a block line by line would flicker.
         foreach (string[] block in blocks.Where(block => block.Length > 0))
-            console.PrintFitted(string.Join(Environment.NewLine, block.Append("")));
+            console.PrintWrapped(string.Join(Environment.NewLine, block.Append("")));
         if (end.Length > 0) console.Print(end);
     }
 

@@ -12,7 +12,7 @@ namespace Labs.Grader.Grading;
 /// scenarios get the detailed report, and a failure of the own tests gets one line (<see cref="ShowLab"/>). A student who saves the own
 /// tests is working on them, so the roles are swapped until those tests pass (<see cref="ShowOwnTestsFirst"/>).</para>
 /// <para>A run that a save has interrupted returns no failure, just like a run that has passed. So check
-/// <see cref="SavedFiles.HaveChanged"/> before showing or recording a pass, as <see cref="OutcomeOf"/> does.</para>
+/// <see cref="SourceWatcher.HasChanges"/> before showing or recording a pass, as <see cref="OutcomeOf"/> does.</para>
 /// </remarks>
 internal sealed class WatchSession : IDisposable
 {
@@ -28,7 +28,7 @@ internal sealed class WatchSession : IDisposable
     private readonly IReadOnlyList<Scenario> _scenarios;
     private readonly WatchReport _report;
     private readonly SuggestedCommands _commands;
-    private readonly SavedFiles _files;
+    private readonly SourceWatcher _files;
     private readonly WatchTrials _labTrials;
     private readonly WatchTrials _ownTrials;
 
@@ -44,11 +44,11 @@ internal sealed class WatchSession : IDisposable
     /// <param name="jobs">The number of worker processes.</param>
     public WatchSession(BuiltSuite suite, SubmissionChoice choice, IReadOnlyList<Scenario> scenarios, WatchReport report, int jobs)
     {
-        _commands = SuggestedCommands.Of(suite.Suite.Lab, choice);
+        _commands = SuggestedCommands.Create(suite.Suite.Lab, choice);
         _pool = new WorkerPool(jobs, WorkerLimits.Default);
         (_suite, _choice, _scenarios, _report) = (suite, choice, scenarios, report);
         _compiler = CompilerClient.For(choice);
-        _files = new SavedFiles(choice, suite.Suite.Lab);
+        _files = new SourceWatcher(choice, suite.Suite.Lab);
         _labTrials = new WatchTrials(_pool, _files, report, suite.Suite.Lab.Name)
         {
             // Ignore a scenario that gives no points and fails only because its code is unwritten. But if no chosen scenario gives points,
@@ -75,9 +75,9 @@ internal sealed class WatchSession : IDisposable
         for (bool isFirst = true; ; isFirst = false)
         {
             PrepareRound(isFirst);
-            _report.Begin();
+            _report.BeginRound();
             RunRound(cancel);
-            _files.Wait(cancel);
+            _files.WaitForChange(cancel);
         }
     }
 
@@ -91,10 +91,10 @@ internal sealed class WatchSession : IDisposable
     // Discards the builds that the last save has made outdated, and decides which set of tests gets the detailed report.
     private void PrepareRound(bool isFirstRound)
     {
-        var before = _files.Versions;
-        _files.Remember();
-        bool areOwnTestsSaved = !isFirstRound && before.MyTests != _files.Versions.MyTests;
-        if (before.Sources != _files.Versions.Sources) _submission = null;
+        var before = _files.Fingerprints;
+        _files.TakeSnapshot();
+        bool areOwnTestsSaved = !isFirstRound && before.MyTests != _files.Fingerprints.MyTests;
+        if (before.Sources != _files.Fingerprints.Sources) _submission = null;
 
         // The own tests keep the report only if they compiled. Otherwise their error would hide the effect of every change to the solution.
         bool doOwnTestsStayFirst = _areOwnTestsFirst && _ownTests is not null;
@@ -106,12 +106,13 @@ internal sealed class WatchSession : IDisposable
     private void RunRound(CancellationToken cancel)
     {
         _leftOutParts.Clear();
-        _report.Passed = [.. _passedParts.Lines(sourceHash: null)];
+        _report.PassedLines = [.. _passedParts.Lines(sourceHash: null)];
         try
         {
-            _submission ??= LoadedSubmission.ForTerminal(_suite, _choice, () => LoadedSubmission.Load(_compiler, _suite, _choice, cancel));
+            _submission ??= LoadedSubmission.WithTerminalPaths(_suite, _choice,
+                () => LoadedSubmission.Load(_compiler, _suite, _choice, cancel));
             _report.WarnOf(_submission);
-            _report.Passed = [.. _passedParts.Lines(_submission.SourceHash)];
+            _report.PassedLines = [.. _passedParts.Lines(_submission.SourceHash)];
             if (_areOwnTestsFirst) ShowOwnTestsFirst(_submission, cancel);
             else ShowLab(_submission, alsoRunsOwnTests: true, cancel);
         }
@@ -136,7 +137,7 @@ internal sealed class WatchSession : IDisposable
 
         _report.ShowQuickPass();
         if (alsoRunsOwnTests) AddLineIfOwnTestsFail(submission, isQuick: false, cancel);
-        if (_files.HaveChanged) return;
+        if (_files.HasChanges) return;
 
         // Skip the optional parts that the quick run has found to be unwritten. Needs is the interface that an optional part requires of
         // the submission, and null for other scenarios.
@@ -177,7 +178,7 @@ internal sealed class WatchSession : IDisposable
     // Ordinary runs record no events, so the report gets a callback that replays the failed trial with tracing.
     private void ShowFailure(LoadedSubmission submission, Failed failed, CancellationToken cancel)
     {
-        var request = TrialRequest.ToShow(failed.Scenario.Name, failed.Result.Seed);
+        var request = TrialRequest.ForReport(failed.Scenario.Name, failed.Result.Seed);
         _report.ShowFailure(
             submission, failed.Scenario, failed.Result, () => _pool.RunForReport(workerIndex: 0, submission.Job, request, cancel));
     }
@@ -185,10 +186,10 @@ internal sealed class WatchSession : IDisposable
     private void AddLabSummaryLine(LoadedSubmission submission, CancellationToken cancel)
     {
         var outcome = RunLabQuickly(submission, onFixed: _ => { }, cancel);
-        if (_files.HaveChanged) return;
+        if (_files.HasChanges) return;
         var terminal = submission.InTerminal(_choice.Catalog);
         var failed = outcome as Failed;
-        _report.AddLab(
+        _report.AddLabLine(
             failed is null ? null : terminal.Adapt(failed.Scenario, FailureReport.WithoutEvents(failed.Scenario, failed.Result)));
     }
 
@@ -196,14 +197,14 @@ internal sealed class WatchSession : IDisposable
     {
         try
         {
-            if (_files.HaveChanged) return;
+            if (_files.HasChanges) return;
             var (withTests, tests) = LoadOwnTests(submission, cancel);
             if (RunOwnTests(withTests, tests, isQuick, cancel) is Failed failed)
-                _report.AddOwnTests(submission, $"'{failed.Scenario.Title}' fails");
+                _report.AddOwnTestsLine(submission, $"'{failed.Scenario.Title}' fails");
         }
         catch (InputException)
         {
-            _report.AddOwnTests(submission, "They have an error");
+            _report.AddOwnTestsLine(submission, "They have an error");
         }
     }
 
@@ -237,7 +238,7 @@ internal sealed class WatchSession : IDisposable
     private void RecordParts(
         LoadedSubmission submission, IReadOnlyList<Scenario> scenarios, bool isQuick, (Scenario Scenario, TrialResult Result)? failure)
     {
-        if (_files.HaveChanged) return;
+        if (_files.HasChanges) return;
         var passed = scenarios.TakeWhile(scenario => scenario != failure?.Scenario)
             .Where(scenario => !_leftOutParts.Contains(scenario.Part))
             .ToHashSet();
@@ -246,18 +247,18 @@ internal sealed class WatchSession : IDisposable
         {
             if (!part.All(passed.Contains)) continue;
             _passedParts.Add(part.Key, submission.SourceHash, isQuick);
-            if (isQuick) Records?.Keep(part.Key, submission.SourceHash, WatchOutcome.OneTrial);
-            else Records?.Keep(part.Key, submission.SourceHash, WatchOutcome.AllTrials, points: part.Sum(scenario => scenario.Points));
+            if (isQuick) Records?.Store(part.Key, submission.SourceHash, WatchOutcome.OneTrial);
+            else Records?.Store(part.Key, submission.SourceHash, WatchOutcome.AllTrials, points: part.Sum(scenario => scenario.Points));
         }
 
         if (failure is var (failed, result))
         {
             var watchOutcome = result.IsUnwritten() ? WatchOutcome.Unwritten : WatchOutcome.Failed;
-            Records?.Keep(failed.Part, submission.SourceHash, watchOutcome, failed.Name);
+            Records?.Store(failed.Part, submission.SourceHash, watchOutcome, failed.Name);
             _passedParts.Remove(failed.Part);
         }
 
-        _report.Passed = [.. _passedParts.Lines(submission.SourceHash)];
+        _report.PassedLines = [.. _passedParts.Lines(submission.SourceHash)];
     }
 
     private bool AreOwnTestsExamples() =>
@@ -282,7 +283,7 @@ internal sealed class WatchSession : IDisposable
     private Outcome OutcomeOf((Scenario Scenario, TrialResult Result)? failure)
     {
         if (failure is var (scenario, result)) return new Failed(scenario, result);
-        return _files.HaveChanged ? new Superseded() : new Passed();
+        return _files.HasChanges ? new Superseded() : new Passed();
     }
 
     private abstract record Outcome;

@@ -5,9 +5,9 @@ namespace Labs.Grader.Grading;
 
 /// <summary>Runs trials for <c>labs watch</c> until a trial fails or a saved file makes the results outdated.</summary>
 /// <remarks>It remembers the last failure, so that the student's next attempt at a fix can be tried on the same seed first. A null result
-/// means either that no trial failed or that a save interrupted the run. Check <see cref="SavedFiles.HaveChanged"/> to tell
+/// means either that no trial failed or that a save interrupted the run. Check <see cref="SourceWatcher.HasChanges"/> to tell
 /// which.</remarks>
-internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, WatchReport report, string lab)
+internal sealed class WatchTrials(WorkerPool pool, SourceWatcher files, WatchReport report, string lab)
 {
     // Checking for a save reads the file system, so it is not done after every trial.
     private static readonly TimeSpan FileCheckPeriod = TimeSpan.FromMilliseconds(100);
@@ -33,7 +33,7 @@ internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, WatchReport
     public (Scenario Scenario, TrialResult Result)? RunAgain(WorkerJob job, Scenario last, CancellationToken cancel)
     {
         var failure = RunTrials(job, [(last, _last!.Value.Seed), .. Trials(last, last.Trials)], isLong: false, cancel);
-        if (failure is null && !files.HaveChanged) _last = null;
+        if (failure is null && !files.HasChanges) _last = null;
         return failure;
     }
 
@@ -70,7 +70,7 @@ internal sealed class WatchTrials(WorkerPool pool, SavedFiles files, WatchReport
 
             if (index + 1 < trials.Count) progress.Show(done: index + 1, trials[index + 1].Scenario);
             if (sinceFileCheck.Elapsed < FileCheckPeriod) continue;
-            if (files.HaveChanged) return null;
+            if (files.HasChanges) return null;
             sinceFileCheck.Restart();
         }
 

@@ -22,7 +22,7 @@ internal sealed class HostMeter(TimeSpan time)
     private long _next;
 
     /// <summary>Whether a trial ended early because of this warning. A rerun of such a trial may get further.</summary>
-    public static bool HasEnded(TrialResult result) => result.Run.Search?.EarlyEnd == EarlyEnd.HostLimit;
+    public static bool HasEndedEarly(TrialResult result) => result.Run.Search?.EarlyEnd == EarlyEnd.HostLimit;
 
     /// <summary>Whether the trial should end now. Between measurements this returns false, even after it has returned true.</summary>
     public bool IsNearLimit()

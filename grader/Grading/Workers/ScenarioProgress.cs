@@ -17,7 +17,7 @@ internal sealed class ScenarioProgress
     /// <summary>The number of costly trials after which a scenario ends early.</summary>
     public const int CostlyMax = 3;
 
-    private static readonly FailureKind[] CostlyKinds = [.. KilledOrDied.Kinds, FailureKind.BusyLoop];
+    private static readonly FailureKind[] CostlyKinds = [.. AbortedTrials.Kinds, FailureKind.BusyLoop];
 
     private readonly List<int> _costlyNumbers = [];
 
@@ -27,14 +27,14 @@ internal sealed class ScenarioProgress
 
     /// <summary>The rule that ends the scenario after enough failures; null for none.</summary>
     /// <remarks>It doesn't see the results that were added before this property was set.</remarks>
-    public ScenarioEnd? FailureRule { get; set; }
+    public FailureCutoff? FailureRule { get; set; }
 
     /// <summary>Whether a trial is costly: its process was killed at a limit, or the simulator had to stop an endless loop.</summary>
     public static bool IsCostly(TrialResult result) => result.Run.Failure is { } failure && CostlyKinds.Contains(failure.Kind);
 
     /// <summary>Whether the failures that a stored result lists are enough costly trials to end its scenario.</summary>
     public static bool HasEndedAsCostly(TestResult test) =>
-        test.Failures.Count(failure => CostlyKinds.Select(FailureReport.Word).Contains(failure.Kind)) >= CostlyMax;
+        test.Failures.Count(failure => CostlyKinds.Select(FailureReport.KindName).Contains(failure.Kind)) >= CostlyMax;
 
     /// <summary>Records a trial's final result.</summary>
     /// <param name="number">The trial's number within this scenario.</param>

@@ -9,7 +9,7 @@ namespace Labs.Grader.Grading;
 /// <remarks>
 /// <para>A normal trial is charged its processor time, which doesn't depend on the machine's load. A trial that hangs is charged its whole
 /// time limit, and a trial whose process dies the wall-clock time until then. Once the budget is spent, the remaining trials fail without
-/// running (<see cref="Refuse"/>).</para>
+/// running (<see cref="OutOfTimeResult"/>).</para>
 /// <para><i>Large</i> trials, which are stress tests with many operations or much data, are charged to a separate, additional budget. So a
 /// solution that is slow only with large data doesn't use up the time of the other trials.</para>
 /// <para>The charges should not grow with the number of parallel workers, or the points would depend on it. The class is
@@ -18,7 +18,7 @@ namespace Labs.Grader.Grading;
 internal sealed class TimeBudget(TimeSpan total)
 {
     /// <summary>No limit, for single trials that the user starts. A grade replaces this value with the result of
-    /// <see cref="For"/>.</summary>
+    /// <see cref="TotalFor"/>.</summary>
     public static readonly TimeSpan Unlimited = TimeSpan.MaxValue;
 
     // The budget has room for this many trials that hang, which is enough to show the problem.
@@ -52,7 +52,7 @@ internal sealed class TimeBudget(TimeSpan total)
     /// <remarks>The allowance is a multiple of the reference solution's mean time, but at least
     /// <see cref="TimeLimits.TrialMean"/>.</remarks>
     /// <param name="limit">The time limit of one trial.</param>
-    public static TimeSpan For(Lab lab, int trials, TimeSpan limit)
+    public static TimeSpan TotalFor(Lab lab, int trials, TimeSpan limit)
     {
         var allowance = (lab.TrialCost ?? TimeSpan.Zero) * TimeLimits.TimesReference;
         return (limit * HangsMax) + ((allowance > TimeLimits.TrialMean ? allowance : TimeLimits.TrialMean) * trials);
@@ -77,7 +77,7 @@ internal sealed class TimeBudget(TimeSpan total)
     public void Charge(TimeSpan time, bool isLarge) => Interlocked.Add(ref isLarge ? ref _largeTrialTicks : ref _spentTicks, time.Ticks);
 
     /// <summary>Creates the failed result of a trial that is not run because the budget is spent.</summary>
-    public TrialResult Refuse(TrialRequest request) => TrialResult.WithoutRun(request.Seed, new Failure(
+    public TrialResult OutOfTimeResult(TrialRequest request) => TrialResult.WithoutRun(request.Seed, new Failure(
         FailureKind.Hang,
         $"not run: earlier trials used up the {total.TotalSeconds:0} s for all trials together; "
             + "to run only one scenario, add --scenario NAME",

@@ -53,7 +53,7 @@ internal sealed record TrialRequest(
     public TimeSpan? TimeIfLarge { get; init; }
 
     /// <summary>Creates the request for a run that records everything that a failure report and its diagram need.</summary>
-    public static TrialRequest ToShow(string scenario, ulong seed) =>
+    public static TrialRequest ForReport(string scenario, ulong seed) =>
         new(scenario, 0, seed, KeepTrace: true) { KeepFields = true, Schedule = Schedule.Everything };
 
     /// <summary>Creates the request for a variant of a trial, such as one with fewer faults while a failure is being shrunk.</summary>

@@ -71,7 +71,7 @@ internal sealed class TrialTable
     /// <summary>Lets a scenario end early after enough failures. Call it before any trial runs.</summary>
     /// <remarks>The rule doesn't see the saved results, which the constructor has already added. So a resumed grade may run more
     /// trials. Its points are the same, because a grade's rule ends only a scenario that has lost them.</remarks>
-    public void EndAfterFailures(string scenario, ScenarioEnd rule)
+    public void EndAfterFailures(string scenario, FailureCutoff rule)
     {
         // The table doesn't know a scenario that has no trials.
         if (_progressByScenario.GetValueOrDefault(scenario) is { } progress) progress.FailureRule = rule;

@@ -145,7 +145,7 @@ internal sealed class WorkerProcess : IDisposable
             if (cpuLeft <= TimeSpan.Zero)
                 return (null, $"the trial used {limit.TotalSeconds:0.###} s of processor time and did not end");
             // On a busy machine, a process may get hardly any processor time. It is not idle as long as one of its threads is ready to run.
-            bool isWorking = cpuNow - cpuAtLastWork > idle.Elapsed * IdleFraction || _process.IsReady;
+            bool isWorking = cpuNow - cpuAtLastWork > idle.Elapsed * IdleFraction || _process.IsRunnable;
             if (isWorking)
             {
                 cpuAtLastWork = cpuNow;
@@ -171,11 +171,11 @@ internal sealed class WorkerProcess : IDisposable
     // memory. Any other death that the submission didn't cause throws instead, so that the trial can start over without penalty.
     private Failure DiagnoseDeath()
     {
-        var death = _process.Death();
+        var death = _process.Reap();
         return death switch
         {
-            { IsKilled: true } => new(FailureKind.Worker, KilledOrDied.BySystemReason, TimeSpan.Zero),
-            { IsOfSubmission: false } => throw new WorkerCrashException(death),
+            { IsKilled: true } => new(FailureKind.Worker, AbortedTrials.BySystemReason, TimeSpan.Zero),
+            { IsSubmissionFault: false } => throw new WorkerCrashException(death),
             { Status: ChildExit.Memory } => MemoryFailure.Of(_memoryLimit),
             _ => new(FailureKind.Worker, $"the process that ran the trial died (exit status {death.Status})", TimeSpan.Zero, death.Output),
         };

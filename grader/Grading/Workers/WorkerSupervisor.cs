@@ -53,7 +53,7 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
     /// <summary>Runs a trial like <see cref="RunIn"/>, but in a new process and within the given limits.</summary>
     public TrialResult RunInNewProcess(WorkerJob job, TrialRequest request, WorkerLimits ownLimits, CancellationToken cancel)
     {
-        if (Budget.IsSpent) return Budget.Refuse(request);
+        if (Budget.IsSpent) return Budget.OutOfTimeResult(request);
         return RestartAfterCrashes(request, () =>
         {
             using var worker = new WorkerProcess(job, ownLimits.Memory, _reuse);
@@ -76,7 +76,7 @@ internal sealed class WorkerSupervisor(int size, WorkerLimits limits, bool hasMa
 
     private TrialResult RunOnceIn(int workerIndex, WorkerJob job, TrialRequest request, CancellationToken cancel)
     {
-        if (Budget.IsSpent) return Budget.Refuse(request);
+        if (Budget.IsSpent) return Budget.OutOfTimeResult(request);
         var worker = _workers[workerIndex] ?? new WorkerProcess(job, limits.Memory, _reuse, hasManyTrials);
         _workers[workerIndex] = worker;
         try

@@ -10,9 +10,9 @@ namespace Labs.Grader.Questions;
 
 /// <summary>A mutation of one line of a student's code, such as <c>&lt;</c> to <c>&lt;=</c>, that a quiz or a bug hunt can plant as a
 /// bug.</summary>
-/// <remarks><see cref="MutationWalker"/> finds all possible mutations. Compiling and trying each is expensive, so <see cref="Draw"/> drops
-/// those that would teach nothing about the protocol, and tends to put subtle ones first. It judges by syntax alone, so a change may still
-/// turn out to be harmless, or not compile.</remarks>
+/// <remarks><see cref="MutationWalker"/> finds all possible mutations. Compiling and trying each is expensive, so
+/// <see cref="ListShuffled"/> drops those that would teach nothing about the protocol, and tends to put subtle ones first. It judges by
+/// syntax alone, so a change may still turn out to be harmless, or not compile.</remarks>
 internal sealed class CodeChange
 {
     private const int LineLengthMax = 170;
@@ -85,7 +85,7 @@ internal sealed class CodeChange
 
     /// <summary>Lists the changes worth trying in a random order, in which subtle ones tend to come first. Changes that span several lines,
     /// or whose line is too long to print, are left out.</summary>
-    public static IReadOnlyList<CodeChange> Draw(SourceIndex sources, Random random) =>
+    public static IReadOnlyList<CodeChange> ListShuffled(SourceIndex sources, Random random) =>
     [
         .. sources.Trees.Where(tree => !tree.GetRoot().DescendantNodes().Any(node => node.Ancestors().Skip(DepthMax).Any()))
             .SelectMany(MutationWalker.Find, (tree, mutation) => new CodeChange(tree, mutation))

@@ -26,8 +26,8 @@ internal sealed class StudentCode
         _checked = compiler.Check(_original, cancel);
         if (_checked.Violations.Count > 0) throw BrokenRules.Refusal(_checked.Violations);
         Job = new WorkerJob(suite.Files, _checked.Images) { RequiredSandbox = sandbox, Models = choice.ModelsOf(suite.Suite.Lab) };
-        Own = new SourceIndex(_checked.Sources[0]);
-        All = _checked.Sources.Count == 1 ? Own : new SourceIndex(Files);
+        LabIndex = new SourceIndex(_checked.Sources[0]);
+        FullIndex = _checked.Sources.Count == 1 ? LabIndex : new SourceIndex(Files);
     }
 
     public BuiltSuite Suite { get; }
@@ -42,22 +42,22 @@ internal sealed class StudentCode
     public IReadOnlyList<SourceFile> Files => [.. _checked.Sources.SelectMany(files => files)];
 
     /// <summary>The sources of this lab.</summary>
-    public SourceIndex Own { get; }
+    public SourceIndex LabIndex { get; }
 
-    /// <summary>The sources of all <see cref="Files"/>. If no lower lab adds any, this is the same object as <see cref="Own"/>, which
+    /// <summary>The sources of all <see cref="Files"/>. If no lower lab adds any, this is the same object as <see cref="LabIndex"/>, which
     /// callers rely on.</summary>
-    public SourceIndex All { get; }
+    public SourceIndex FullIndex { get; }
 
     /// <summary>Whether a question may show an event without leaking the internals of a reference solution.</summary>
     /// <remarks>Saved state is shown only if the student declared its type. The same goes for messages (the events that have a peer), but
     /// only if a reference solution takes part in the run.</remarks>
     public bool MayDisclose(TraceEvent happened) => happened.Event == EventKind.Save
-        ? All.Declares(happened.Type ?? "")
-        : happened.Peer is null || WithReference.Count == 0 || All.Declares(happened.Type ?? "");
+        ? FullIndex.Declares(happened.Type ?? "")
+        : happened.Peer is null || WithReference.Count == 0 || FullIndex.Declares(happened.Type ?? "");
 
     /// <summary>Compiles this lab with a change, and reuses the assemblies of the lower labs.</summary>
     /// <returns>Null if the changed code does not compile, or breaks a rule for submitted code.</returns>
-    public WorkerJob? With(CodeChange change, CancellationToken cancel)
+    public WorkerJob? CompileWith(CodeChange change, CancellationToken cancel)
     {
         try
         {

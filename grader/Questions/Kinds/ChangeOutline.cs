@@ -9,7 +9,7 @@ namespace Labs.Grader.Questions;
 /// <param name="answer">The planted change.</param>
 /// <param name="failing">The run with that change.</param>
 /// <param name="divergence">The first difference between that run and the same run of the unchanged code.</param>
-internal sealed class ChangeOutline(StudentCode code, CodeChange answer, Run failing, Divergence divergence)
+internal sealed class ChangeOutline(StudentCode code, CodeChange answer, QuizRun failing, Divergence divergence)
 {
     private const int LastEventsMin = 4;
 
@@ -21,7 +21,7 @@ internal sealed class ChangeOutline(StudentCode code, CodeChange answer, Run fai
 
     /// <summary>Returns the question with the longest table that lets it fit into <paramref name="height"/> printed lines; null if none
     /// does.</summary>
-    public Question? Ask(CodeChange[] options, int height) =>
+    public Question? BuildQuestion(CodeChange[] options, int height) =>
         Tables().Select(table => Word(table, options)).FirstOrDefault(question => question.Fits(height));
 
     // Lists the possible tables, best first: the whole history if it is complete, and then fewer and fewer of its last events.
@@ -39,18 +39,18 @@ internal sealed class ChangeOutline(StudentCode code, CodeChange answer, Run fai
 
     private Question Word(Table table, CodeChange[] options)
     {
-        var wording = new Wording(failing);
-        string lowerLabsNote = code.Own == code.All ? "" : ", without most of the lower labs,";
+        var wording = new RunDescriber(failing);
+        string lowerLabsNote = code.LabIndex == code.FullIndex ? "" : ", without most of the lower labs,";
         return new Question
         {
             Kind = QuestionKind.Change,
-            Setting = $"One line of your code was changed, and a run failed in the end: {wording.Named(Wording.Reason(failing.Result.Run.Failure!))}. "
-                + (table.IsWholeHistory ? History.Caption : $"The table has the last events of {wording.Introduce(History.Node)}{lowerLabsNote} up to the first difference.{History.RepeatsNote}"),
+            Setting = $"One line of your code was changed, and a run failed in the end: {wording.ReplaceAddresses(RunDescriber.FailureText(failing.Result.Run.Failure!))}. "
+                + (table.IsWholeHistory ? History.Caption : $"The table has the last events of {wording.NameWithGroupSize(History.Node)}{lowerLabsNote} up to the first difference.{History.RepeatsNote}"),
             Rows = History.Rows(table.Events),
             Prompt = $"{DescribeDifference(table, wording)} Which change was made?",
             Options = [.. options.Select(change => change.ToString())],
             Right = [Array.IndexOf(options, answer)],
-            Explanation = $"{divergence.Tell(wording)} With any of the other changes, it does the same as the unchanged code here.",
+            Explanation = $"{divergence.Describe(wording)} With any of the other changes, it does the same as the unchanged code here.",
             Lines = [CodeLines.Of(answer.Member, answer.Line)],
             Run = failing,
             Change = answer,
@@ -58,13 +58,13 @@ internal sealed class ChangeOutline(StudentCode code, CodeChange answer, Run fai
     }
 
     // Seen is what the changed code does, and Expected is what the student's code does. Null means that this code does nothing.
-    private string DescribeDifference(Table table, Wording wording)
+    private string DescribeDifference(Table table, RunDescriber wording)
     {
         if (divergence.Seen is null)
-            return $"Up to here, your own code does the same. Then it {wording.Action(divergence.Expected!)}, but the changed code does not.";
+            return $"Up to here, your own code does the same. Then it {wording.DescribeEvent(divergence.Expected!)}, but the changed code does not.";
         if (table.IsWholeHistory) return "The last row is the first in which the run differs from that of your own code.";
         if (divergence.Expected is null) return "The last row is the first difference: your own code does not do this.";
-        return $"The last row is the first difference: instead, your own code {wording.Action(divergence.Expected)}.";
+        return $"The last row is the first difference: instead, your own code {wording.DescribeEvent(divergence.Expected)}.";
     }
 
     // Whether either of the two differing events was produced by, or called from, a line in the excerpt of the changed member.
@@ -78,7 +78,7 @@ internal sealed class ChangeOutline(StudentCode code, CodeChange answer, Run fai
 
     // Whether the event is a save or a message (which has a peer) whose type the student declared in a lower lab.
     private bool IsOfLowerLab(TraceEvent happened) => (happened.Event == EventKind.Save || happened.Peer is not null)
-        && happened.Type is { } type && !code.Own.Declares(type) && code.All.Declares(type);
+        && happened.Type is { } type && !code.LabIndex.Declares(type) && code.FullIndex.Declares(type);
 
     private sealed record Table(IReadOnlyList<TraceEvent> Events, bool IsWholeHistory);
 }

@@ -6,7 +6,7 @@ namespace Labs.Grader.Questions;
 /// <remarks>The question's table of events ends where the run first differs from the same run of the unchanged code. Only one option may
 /// explain that difference. So each distractor (wrong option) is compiled and replayed, and must behave like the unchanged code up to and
 /// including that point.</remarks>
-internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random random)
+internal sealed class ChangeQuestions(QuizTrialRunner runner, BugSearch search, Random random)
 {
     private const int OptionCount = 4;
 
@@ -21,7 +21,7 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
     public Question? Make(Bug bug, CodeChange? known, int height)
     {
         var failing = bug.Failing;
-        var original = runner.Repeat(runner.Code.Job, failing, keepTrace: true);
+        var original = runner.Replay(runner.Code.Job, failing, keepTrace: true);
         if (!failing.BreaksRule || !original.Passes || !failing.HasWholeTrace) return null;
         // The difference must follow the node's previous event at once, and not after a wait whose length may be random.
         if (Divergence.Between(original, failing) is not { IsImmediate: true } divergence) return null;
@@ -29,21 +29,21 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
 
         var outline = new ChangeOutline(runner.Code, bug.Change!, failing, divergence);
         // Distractors are costly, so first see whether a table fits beside options as long as the answer, with one line to spare.
-        if (outline.Ask([.. Enumerable.Repeat(outline.Answer, OptionCount)], height - 1) is not { } sample) return null;
+        if (outline.BuildQuestion([.. Enumerable.Repeat(outline.Answer, OptionCount)], height - 1) is not { } sample) return null;
         var candidates = Candidates(outline, sample).Where(other => other != known);
         var options = FindOptions(outline.Answer, candidates, original, failing);
-        return options.Count == OptionCount ? outline.Ask([.. options.OrderBy(_ => random.Next())], height) : null;
+        return options.Count == OptionCount ? outline.BuildQuestion([.. options.OrderBy(_ => random.Next())], height) : null;
     }
 
     // The question claims to show the first difference. But the suite may have seen an earlier one that no row shows, such as a call to the
     // application. So compare the suite's own narration of the two runs (the Story events) up to the divergence.
-    private static bool SuiteSawEarlierDifference(Run original, Run failing, Divergence divergence)
+    private static bool SuiteSawEarlierDifference(QuizRun original, QuizRun failing, Divergence divergence)
     {
         return !StoryBefore(original, divergence.Expected).SequenceEqual(StoryBefore(failing, divergence.Seen));
 
-        IEnumerable<string> StoryBefore(Run run, TraceEvent? end) => run.Trace
+        IEnumerable<string> StoryBefore(QuizRun run, TraceEvent? end) => run.Trace
             .TakeWhile(happened => happened.At <= divergence.At && happened.Id != end?.Id)
-            .Where(happened => happened.Event == EventKind.Story && !Steps.IsRepair(happened)).Select(happened => happened.Text);
+            .Where(happened => happened.Event == EventKind.Story && !PlanEvents.IsRepair(happened)).Select(happened => happened.Text);
     }
 
     // Distractors come from the same list of changes as the bug, preferring files whose code the node has run. If the table omits a part of
@@ -58,9 +58,9 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
     }
 
     // Returns the answer, followed by the distractors that were found, which may be too few. No two options change the same line.
-    private List<CodeChange> FindOptions(CodeChange answer, IEnumerable<CodeChange> candidates, Run original, Run failing)
+    private List<CodeChange> FindOptions(CodeChange answer, IEnumerable<CodeChange> candidates, QuizRun original, QuizRun failing)
     {
-        int eventsBeforeDivergence = Divergence.Agreement(original, failing);
+        int eventsBeforeDivergence = Divergence.CommonPrefixLength(original, failing);
         List<CodeChange> options = [answer];
         int tries = 0;
         foreach (var candidate in candidates)
@@ -74,6 +74,6 @@ internal sealed class ChangeQuestions(Runner runner, BugSearch search, Random ra
         return options;
 
         bool AgreesPastDivergence(CodeChange change) => search.Compile(change) is { } job
-            && Divergence.Agreement(original, runner.Repeat(job, failing, keepTrace: true)) > eventsBeforeDivergence;
+            && Divergence.CommonPrefixLength(original, runner.Replay(job, failing, keepTrace: true)) > eventsBeforeDivergence;
     }
 }

@@ -20,7 +20,7 @@ internal static class FaultCandidates
     /// <summary>Lists the faults to try, in order. The caller must still check that each leaves the answer unchanged.</summary>
     /// <param name="failing">The run that the question is about.</param>
     /// <param name="answer">The fault without which that run passes.</param>
-    public static IEnumerable<FaultStep> InOrder(IEnumerable<Run> runs, Run failing, PlanStep answer, Random random) => runs
+    public static IEnumerable<FaultStep> InOrder(IEnumerable<QuizRun> runs, QuizRun failing, PlanStep answer, Random random) => runs
         .Where(run => run.Scenario == failing.Scenario)
         .SelectMany(run => run.Faults).DistinctBy(fault => fault.Step.Text)
         .Where(fault => IsSimple(fault.Step))
@@ -32,19 +32,19 @@ internal static class FaultCandidates
     private static bool IsSimple(PlanStep step)
     {
         bool isAtLaterPoint = step.IsAtPoint && !step.Text.Contains(" the 1st ", StringComparison.Ordinal);
-        bool namesNodeTwice = Wording.NodesIn(step.Action).CountBy(node => node).Any(node => node.Value > 1);
+        bool namesNodeTwice = RunDescriber.NodesIn(step.Action).CountBy(node => node).Any(node => node.Value > 1);
         return !isAtLaterPoint && !namesNodeTwice;
     }
 
     // A fault is judged by the first node that it names. It is less plausible if the answer doesn't name that node, or if the node sends
     // nothing in the failing run before the final repair, at which all faults end.
-    private static int Penalty(PlanStep fault, Run failing, PlanStep answer)
+    private static int Penalty(PlanStep fault, QuizRun failing, PlanStep answer)
     {
-        var senders = failing.Trace.TakeWhile(happened => !Steps.IsRepair(happened))
+        var senders = failing.Trace.TakeWhile(happened => !PlanEvents.IsRepair(happened))
             .Where(happened => happened.Event is EventKind.Send or EventKind.Reply).Select(happened => happened.Node).Distinct();
         return (FirstNodeIsIn([answer.Text]) ? 0 : OtherNodePenalty) + (FirstNodeIsIn(senders) ? 0 : IdleNodePenalty);
 
         bool FirstNodeIsIn(IEnumerable<string> texts) =>
-            Wording.NodesIn(fault.Text).Take(1).Intersect(texts.SelectMany(Wording.NodesIn)).Any();
+            RunDescriber.NodesIn(fault.Text).Take(1).Intersect(texts.SelectMany(RunDescriber.NodesIn)).Any();
     }
 }

@@ -8,15 +8,16 @@ namespace Labs.Grader.Questions;
 /// <remarks>
 /// <para>A distractor is an extra fault that is inserted into the failing run. Replays must confirm that the question still has exactly one
 /// answer: the run passes without <see cref="Answer"/>, and fails in the same way without any one distractor.</para>
-/// <para>A run's <c>Keys</c> are the strings that name its steps and faults, in order. <c>Run.With</c> and <c>Run.Varied</c> only make a
-/// request for another run, which has no result of its own until it is passed to <c>Runner.Repeat</c>.</para>
+/// <para>A run's <c>DeviationKeys</c> are the strings that name its steps and faults, in order. <c>QuizRun.WithDeviations</c> and
+/// <c>QuizRun.WithRandomVariation</c> only make a request for another run, which has no result of its own until it is passed to
+/// <c>QuizTrialRunner.Replay</c>.</para>
 /// </remarks>
 /// <param name="Bug">The bug. Its failing run has the answer and the distractors among its steps.</param>
-internal sealed record FaultOutline(Runner Runner, Bug Bug, FaultStep Answer, IReadOnlyList<FaultStep> Distractors)
+internal sealed record FaultOutline(QuizTrialRunner Runner, Bug Bug, FaultStep Answer, IReadOnlyList<FaultStep> Distractors)
 {
     private const int RandomVariations = 2;
 
-    public Run Run => Bug.Failing;
+    public QuizRun Run => Bug.Failing;
 
     public IReadOnlyList<FaultStep> Options => [Answer, .. Distractors];
 
@@ -30,24 +31,24 @@ internal sealed record FaultOutline(Runner Runner, Bug Bug, FaultStep Answer, IR
         if (added.LosesMessages && NamesNodeThatMatters(added)) return null;
 
         // The new fault must really alter the run, but leave all other steps and the failure as they were.
-        var replay = Runner.Repeat(Bug.Job, request);
-        bool tookAllSteps = replay.Keys.ToHashSet().SetEquals(request.Keys);
+        var replay = Runner.Replay(Bug.Job, request);
+        bool tookAllSteps = replay.DeviationKeys.ToHashSet().SetEquals(request.DeviationKeys);
         bool changedRun = replay.Result.Run.TraceHash != Run.Result.Run.TraceHash;
         if (!replay.FailsLike(Run) || !tookAllSteps || !changedRun) return null;
         var extended = WithRun(replay) with { Distractors = [.. Distractors, added] };
         if (!extended.IsConfirmedByReplay()) return null;
 
-        var traced = Runner.Repeat(Bug.Job, replay, keepTrace: true);
+        var traced = Runner.Replay(Bug.Job, replay, keepTrace: true);
         return extended.Options.All(fault => TookEffect(traced, fault)) ? extended.WithRun(traced) : null;
     }
 
     /// <summary>Whether the answer stays right if the nodes get other random numbers, which the student can't see.</summary>
     /// <remarks>With other numbers the failure may disappear. Then it is enough that the run also passes without the answer.</remarks>
     public bool IsStable() => Enumerable.Range(1, RandomVariations)
-        .Select(variation => WithRun(Run.Varied(variation)))
-        .All(varied => Runner.Repeat(Bug.Job, varied.Run).FailsLike(Run) ? varied.IsConfirmedByReplay() : varied.PassesWithoutAnswer());
+        .Select(variation => WithRun(Run.WithRandomVariation(variation)))
+        .All(varied => Runner.Replay(Bug.Job, varied.Run).FailsLike(Run) ? varied.IsConfirmedByReplay() : varied.PassesWithoutAnswer());
 
-    private FaultOutline WithRun(Run run) => this with { Bug = Bug with { Failing = run } };
+    private FaultOutline WithRun(QuizRun run) => this with { Bug = Bug with { Failing = run } };
 
     private bool IsConfirmedByReplay() =>
         PassesWithoutAnswer() && Distractors.All(fault => Bug.ReplayWithout(fault, Runner).FailsLike(Run));
@@ -56,30 +57,31 @@ internal sealed record FaultOutline(Runner Runner, Bug Bug, FaultStep Answer, IR
 
     // A fault that is injected at a point within a step, as in "after the 1st save", is listed right after that ordinary step. Any other
     // fault goes before an ordinary step, or at the end. It gets an unused step number, because steps refer to each other by number.
-    private (Run Request, FaultStep Added) InsertAtRandom(FaultStep fault, Random random)
+    private (QuizRun Request, FaultStep Added) InsertAtRandom(FaultStep fault, Random random)
     {
-        var step = fault.Step with { Number = PlanStep.In(Run.Keys).Max(other => other.Number) + 1 };
-        int[] places = [.. Run.Keys.Index().Where(key => PlanStep.Of(key.Item) is { IsAtPoint: false }).Select(key => key.Index)];
+        var step = fault.Step with { Number = PlanStep.In(Run.DeviationKeys).Max(other => other.Number) + 1 };
+        int[] places = [.. Run.DeviationKeys.Index().Where(key => PlanStep.Of(key.Item) is { IsAtPoint: false }).Select(key => key.Index)];
         int at = step.IsAtPoint
             ? places[random.Next(places.Length)] + 1
-            : places.Append(Run.Keys.Count).ElementAt(random.Next(places.Length + 1));
-        return (Run.With([.. Run.Keys.Take(at), step.Key, .. Run.Keys.Skip(at)]), fault with { Step = step });
+            : places.Append(Run.DeviationKeys.Count).ElementAt(random.Next(places.Length + 1));
+        return (Run.WithDeviations([.. Run.DeviationKeys.Take(at), step.Key, .. Run.DeviationKeys.Skip(at)]), fault with { Step = step });
     }
 
     // The nodes that matter are those that the answer or the failure names.
     private bool NamesNodeThatMatters(FaultStep fault)
     {
-        var wording = new Wording(Run);
-        string text = wording.Named($"{Answer.Key} {Run.Result.Run.Failure!.Reason}");
-        return Wording.NodesIn(fault.Key).Any(node => text.Contains(wording.NameOf(node), StringComparison.Ordinal));
+        var wording = new RunDescriber(Run);
+        string text = wording.ReplaceAddresses($"{Answer.Key} {Run.Result.Run.Failure!.Reason}");
+        return RunDescriber.NodesIn(fault.Key).Any(node => text.Contains(wording.NameOf(node), StringComparison.Ordinal));
     }
 
     // A fault that the scenario doesn't allow at that moment, such as pausing a crashed server, is skipped and leaves no event. Other kinds
     // of faults are not checked: holding a message, for example, leaves no event even when it works.
-    private static bool TookEffect(Run run, FaultStep fault)
+    private static bool TookEffect(QuizRun run, FaultStep fault)
     {
         // The step's effect is the first event after the one that announces the step, not counting reports of a node's state.
-        var next = run.Trace.SkipWhile(one => Steps.At(one) != fault.Step).Skip(1).FirstOrDefault(one => one.Event != EventKind.State);
+        var next = run.Trace.SkipWhile(one => PlanEvents.StepStartedBy(one) != fault.Step).Skip(1)
+            .FirstOrDefault(one => one.Event != EventKind.State);
         return fault.Role switch
         {
             StepRole.Crash => next?.Event == EventKind.Crash,

@@ -8,7 +8,7 @@ namespace Labs.Grader.Questions;
 /// One of its faults becomes the answer. Faults from other runs are then inserted as distractors (wrong options), as long as replays
 /// confirm that the answer is still the only right option.</remarks>
 /// <param name="runs">Runs whose faults can become distractors.</param>
-internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
+internal sealed partial class FaultQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRun> runs, Random random)
 {
     // No further distractor is tried once the replays for a question have simulated this many events.
     private const int EventsMax = 400_000;
@@ -19,16 +19,17 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
 
     /// <summary>A cheap check before shrinking: whether the bug's run passes, or fails in another way, once all faults are
     /// removed.</summary>
-    public bool MayNeedFault(Bug bug) => !runner.Repeat(bug.Job, bug.Failing.With(bug.Failing.KeysWithoutFaults)).FailsLike(bug.Failing);
+    public bool MayNeedFault(Bug bug) =>
+        !runner.Replay(bug.Job, bug.Failing.WithDeviations(bug.Failing.KeysWithoutFaults)).FailsLike(bug.Failing);
 
     /// <summary>Makes a question; returns null if the bug needs no fault, or its run doesn't make a short and fair question.</summary>
     /// <param name="bug">A planted bug, or the student's own (whose <c>Change</c> is null), with a shrunk run.</param>
     /// <param name="height">The maximum number of printed lines.</param>
     public Question? Make(Bug bug, int height)
     {
-        long eventsAtStart = runner.Events;
+        long eventsAtStart = runner.EventCount;
         var shrunk = bug.Failing;
-        bool isReadable = shrunk.Keys.Count <= StepsMax && !shrunk.Keys.Any(key => LatePoint().IsMatch(key));
+        bool isReadable = shrunk.DeviationKeys.Count <= StepsMax && !shrunk.DeviationKeys.Any(key => LatePoint().IsMatch(key));
         if (!shrunk.BreaksRule || !isReadable) return null;
         var answer = shrunk.Faults.OrderBy(_ => random.Next()).FirstOrDefault(fault => bug.ReplayWithout(fault, runner).Passes);
         if (answer is null) return null;
@@ -36,7 +37,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         var outline = new FaultOutline(runner, bug, answer, Distractors: []);
         foreach (var candidate in FaultCandidates.InOrder(runs, shrunk, answer.Step, random))
         {
-            if (outline.Options.Count == OptionsMax || runner.Events - eventsAtStart > EventsMax) break;
+            if (outline.Options.Count == OptionsMax || runner.EventCount - eventsAtStart > EventsMax) break;
             outline = outline.TryAddDistractor(candidate, random) ?? outline;
         }
 
@@ -44,13 +45,13 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         var question = Ask(outline);
         if (!question.Fits(height)) return null;
         // For a planted bug, the question claims that the unchanged code passes this run, including the added faults. Check that claim.
-        return bug.Change is null || runner.Repeat(runner.Code.Job, outline.Run).Passes ? question : null;
+        return bug.Change is null || runner.Replay(runner.Code.Job, outline.Run).Passes ? question : null;
     }
 
     private Question Ask(FaultOutline outline)
     {
         var (bug, run) = (outline.Bug, outline.Run);
-        var wording = new Wording(run);
+        var wording = new RunDescriber(run);
         var table = new StepTable(run, wording);
         // The options, and the right one, are row numbers in the table of steps, from 1.
         int[] options = [.. outline.Options.Select(fault => table.RowOf(fault.Step))];
@@ -62,7 +63,7 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
             Kind = QuestionKind.Fault,
             Setting = Setting(bug, table, wording),
             Rows = table.Rows,
-            Prompt = $"At {Wording.Time(failure.At)} ms the run fails: {wording.Named(Wording.Reason(failure))}. "
+            Prompt = $"At {RunDescriber.FormatTime(failure.At)} ms the run fails: {wording.ReplaceAddresses(RunDescriber.FailureText(failure))}. "
                 + "Which one of these faults must be removed for the run to pass?",
             Options = [.. options.Select(row => $"row {row}: {table.Rows[row - 1].Text}")],
             Right = [Array.IndexOf(options, right)],
@@ -75,10 +76,10 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
         };
     }
 
-    private static string Setting(Bug bug, StepTable table, Wording wording)
+    private static string Setting(Bug bug, StepTable table, RunDescriber wording)
     {
-        bool hasPoint = PlanStep.In(bug.Failing.Keys).Any(step => step.IsAtPoint);
-        return $"The table has the steps of a test with {wording.Cast()}. "
+        bool hasPoint = PlanStep.In(bug.Failing.DeviationKeys).Any(step => step.IsAtPoint);
+        return $"The table has the steps of a test with {wording.DescribeNodes()}. "
             + (hasPoint ? "A step that begins with 'at' or 'after' happens within the step above it. " : "")
             + (table.EndsWithRepair ? "The last row ends every fault, however long; the test's checks follow. " : "")
             + (bug.Change is null ? "Your code fails this test." : $"Your code passes this test, but not with this change: {bug.Change}");
@@ -86,11 +87,11 @@ internal sealed partial class FaultQuestions(Runner runner, IReadOnlyList<Run> r
 
     // Returns a sentence on where the planted change first alters the run. It is empty if nothing was planted, or if no difference is found
     // that the student may see.
-    private string FirstEffectOfChange(Bug bug, Wording wording)
+    private string FirstEffectOfChange(Bug bug, RunDescriber wording)
     {
         if (bug.Change is null) return "";
-        var divergence = Divergence.Between(runner.Repeat(runner.Code.Job, bug.Failing, keepTrace: true), bug.Failing);
-        return divergence?.MayDisclose(runner.Code) == true ? $" This is where the change first shows: {divergence.Tell(wording)}" : "";
+        var divergence = Divergence.Between(runner.Replay(runner.Code.Job, bug.Failing, keepTrace: true), bug.Failing);
+        return divergence?.MayDisclose(runner.Code) == true ? $" This is where the change first shows: {divergence.Describe(wording)}" : "";
     }
 
     // Matches an ordinal from "the 4th" upward, as in "at the 6th Pull". The table lists only steps, so a student couldn't tell which

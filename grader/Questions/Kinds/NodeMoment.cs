@@ -11,7 +11,7 @@ namespace Labs.Grader.Questions;
 /// <param name="Last">The last event that the table shows.</param>
 /// <param name="Answer">The reply or the save whose content the student must predict.</param>
 /// <param name="End">The event that a replay must reach for the whole moment to occur again.</param>
-internal abstract record NodeMoment(Run Run, TraceEvent Last, TraceEvent Answer, TraceEvent End)
+internal abstract record NodeMoment(QuizRun Run, TraceEvent Last, TraceEvent Answer, TraceEvent End)
 {
     public const int RowsMin = 4;
 
@@ -19,12 +19,12 @@ internal abstract record NodeMoment(Run Run, TraceEvent Last, TraceEvent Answer,
     private const int HistoryEventsMax = 150;
 
     /// <summary>The right answer: the reply or the saved state as text, such as <c>VoteReply(Term=3)</c>.</summary>
-    public string Record => Wording.Content(Answer);
+    public string AnswerText => RunDescriber.PayloadText(Answer);
 
-    protected string NodeName => new Wording(Run).NameOf(Last.Node);
+    protected string NodeName => new RunDescriber(Run).NameOf(Last.Node);
 
     /// <summary>Lists a run's reply moments if the kind is <see cref="QuestionKind.Reply"/>, and otherwise its crash moments.</summary>
-    public static IEnumerable<NodeMoment> In(Run run, QuestionKind kind)
+    public static IEnumerable<NodeMoment> FindIn(QuizRun run, QuestionKind kind)
     {
         foreach (var node in run.Trace.Where(NodeHistory.IsVisible).GroupBy(happened => happened.Node))
         {
@@ -43,7 +43,7 @@ internal abstract record NodeMoment(Run Run, TraceEvent Last, TraceEvent Answer,
 
     /// <summary>Returns the type name of an event's message or saved state.</summary>
     /// <remarks>It is cut from the text, because for a reply <see cref="TraceEvent.Type"/> holds the type of the request.</remarks>
-    public static string TypeOf(TraceEvent happened) => Wording.Content(happened).Split('(')[0];
+    public static string TypeOf(TraceEvent happened) => RunDescriber.PayloadText(happened).Split('(')[0];
 
     /// <summary>Collects the events for the question's table. Saves are hidden, because they could give the answer away.</summary>
     public NodeHistory History(StudentCode code) => new(Run, code, Last, showsSaves: false);
@@ -52,7 +52,7 @@ internal abstract record NodeMoment(Run Run, TraceEvent Last, TraceEvent Answer,
     public abstract bool CanBeAsked(NodeHistory history);
 
     /// <summary>Words the question and its explanation; returns null if the table lacks a row to which they must refer.</summary>
-    public abstract (string Prompt, string Explanation)? Word(IReadOnlyList<Row> rows);
+    public abstract (string Prompt, string Explanation)? ComposeTexts(IReadOnlyList<Row> rows);
 
     /// <summary>Lists the excerpts of the student's code that determine the answer, the most important first. They may overlap.</summary>
     public abstract IEnumerable<CodeLines> LinesIn(SourceIndex code);
@@ -69,13 +69,14 @@ internal abstract record NodeMoment(Run Run, TraceEvent Last, TraceEvent Answer,
 /// contains.</summary>
 /// <param name="Input">The message that arrived last. It is usually the request itself, but may be another request, or the reply to one of
 /// the node's own calls.</param>
-internal sealed record ReplyMoment(Run Run, TraceEvent Input, TraceEvent Reply) : NodeMoment(Run, Last: Input, Answer: Reply, End: Reply)
+internal sealed record ReplyMoment(QuizRun Run, TraceEvent Input, TraceEvent Reply)
+    : NodeMoment(Run, Last: Input, Answer: Reply, End: Reply)
 {
     /// <summary>Returns the moment if a node's events since its start end with such a reply, and otherwise null.</summary>
-    public static NodeMoment? AtEndOf(List<TraceEvent> sinceStart, Run run)
+    public static NodeMoment? AtEndOf(List<TraceEvent> sinceStart, QuizRun run)
     {
         if (sinceStart[^1] is not { Event: EventKind.Reply } reply) return null;
-        var input = sinceStart.FindLast(happened => happened.Is(EventRoles.Input));
+        var input = sinceStart.FindLast(happened => happened.HasRole(EventRoles.Input));
         if (input is not { Event: EventKind.Receive or EventKind.Answer }) return null;
         return input.At == reply.At ? new ReplyMoment(run, input, reply) : null;
     }
@@ -83,23 +84,23 @@ internal sealed record ReplyMoment(Run Run, TraceEvent Input, TraceEvent Reply) 
     // The answer key must name the line that replies.
     public override bool CanBeAsked(NodeHistory history) => Reply.Source is not null;
 
-    public override (string Prompt, string Explanation)? Word(IReadOnlyList<Row> rows)
+    public override (string Prompt, string Explanation)? ComposeTexts(IReadOnlyList<Row> rows)
     {
         int request = LastRowWith(rows, happened => happened.Event == EventKind.Receive && happened.Call == Reply.Call);
         if (request == 0) return null;
         return (
             $"Now {NodeName} replies to the request in row {request}. What is in its {TypeOf(Reply)}?",
-            $"The handler of {Reply.Type} replies {Record}{PlaceOf(Reply.Source)}.");
+            $"The handler of {Reply.Type} replies {AnswerText}{PlaceOf(Reply.Source)}.");
     }
 
     public override IEnumerable<CodeLines> LinesIn(SourceIndex code) => [.. code.MemberAt(Reply.Source), .. code.HandlerOf(Reply.Type!)];
 }
 
 /// <summary>A moment at which a node crashes after having saved its state. The question is what its last save contains.</summary>
-internal sealed record CrashMoment(Run Run, TraceEvent Save, TraceEvent Crash) : NodeMoment(Run, Last: Crash, Answer: Save, End: Crash)
+internal sealed record CrashMoment(QuizRun Run, TraceEvent Save, TraceEvent Crash) : NodeMoment(Run, Last: Crash, Answer: Save, End: Crash)
 {
     /// <summary>Returns the moment if a node's events since its start end with such a crash, and otherwise null.</summary>
-    public static NodeMoment? AtEndOf(List<TraceEvent> sinceStart, Run run)
+    public static NodeMoment? AtEndOf(List<TraceEvent> sinceStart, QuizRun run)
     {
         if (sinceStart is not [.., var previous, { Event: EventKind.Crash } crash]) return null;
         // A crash can interrupt running code, and the table hides saves. So the student can tell whether a save came before the crash only
@@ -113,14 +114,15 @@ internal sealed record CrashMoment(Run Run, TraceEvent Save, TraceEvent Crash) :
     public override bool CanBeAsked(NodeHistory history) =>
         history.Events.Any(shown => shown.At == Save.At && shown.Event != EventKind.Crash);
 
-    public override (string Prompt, string Explanation)? Word(IReadOnlyList<Row> rows)
+    public override (string Prompt, string Explanation)? ComposeTexts(IReadOnlyList<Row> rows)
     {
         int rowBeforeSave = LastRowWith(rows, happened => happened.Id < Save.Id && happened.At == Save.At);
-        bool followsOutputAtOnce = rows is [.., { Events: [.., var before] }, _] && before.At == Crash.At && before.Is(EventRoles.Output);
+        bool followsOutputAtOnce = rows is [.., { Events: [.., var before] },
+            _] && before.At == Crash.At && before.HasRole(EventRoles.Output);
         string timing = followsOutputAtOnce ? $"The crash comes right after row {rows.Count - 1}, before the next statement. " : "";
         return (
             $"{timing}With what state does {NodeName} restart: what is in the {TypeOf(Save)} on its disk?",
-            $"Only the last save survives. It is at {Wording.Time(Save.At)} ms{(rowBeforeSave > 0 ? $", after row {rowBeforeSave}" : "")}{PlaceOf(Save.Caller ?? Save.Source)}: {Record}.");
+            $"Only the last save survives. It is at {RunDescriber.FormatTime(Save.At)} ms{(rowBeforeSave > 0 ? $", after row {rowBeforeSave}" : "")}{PlaceOf(Save.Caller ?? Save.Source)}: {AnswerText}.");
     }
 
     public override IEnumerable<CodeLines> LinesIn(SourceIndex code) =>

@@ -12,7 +12,7 @@ namespace Labs.Grader.Questions;
 /// the table doesn't show, such as a random number, so each question is checked by replays before it is accepted.</para>
 /// </remarks>
 /// <param name="runs">Traced runs of the student's code.</param>
-internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
+internal sealed class NodeQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRun> runs, Random random)
 {
     private const int CandidatesMax = 200;
     private const int CandidatesOfShapeMax = 20;
@@ -25,7 +25,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     // For variety, each run and each shape of answer gets at most one question. A shape is a record with placeholders for its numbers and
     // strings, such as VoteReply(Term=#).
     private readonly HashSet<string> _askedShapes = [];
-    private readonly HashSet<Run> _askedRuns = [];
+    private readonly HashSet<QuizRun> _askedRuns = [];
 
     /// <summary>Whether to skip replies that can be looked up in an earlier row, as for a get after a put. They are too easy.</summary>
     public bool SkipsLookUps { get; init; }
@@ -39,7 +39,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         foreach (var moment in Candidates(kind).Take(CandidatesMax))
         {
             if (Ask(moment, kind) is not { } question || !question.Fits(height) || !IsConfirmedByReplay(moment, kind)) continue;
-            _askedShapes.Add(FieldOptions.ShapeOf(moment.Record));
+            _askedShapes.Add(FieldOptions.ShapeOf(moment.AnswerText));
             _askedRuns.Add(moment.Run);
             return question;
         }
@@ -50,13 +50,13 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
     // Shuffles the shapes first, and then the moments within each shape, so that a rare kind of answer is as likely to be asked about as a
     // common kind. Shapes from the labs that this lab builds on get a penalty that sorts them last.
     private IEnumerable<NodeMoment> Candidates(QuestionKind kind) => runs.Where(run => !_askedRuns.Contains(run))
-        .SelectMany(run => NodeMoment.In(run, kind))
-        .GroupBy(moment => FieldOptions.ShapeOf(moment.Record))
+        .SelectMany(run => NodeMoment.FindIn(run, kind))
+        .GroupBy(moment => FieldOptions.ShapeOf(moment.AnswerText))
         .Where(shape => !_askedShapes.Contains(shape.Key))
         .OrderBy(shape => random.Next(RankSpread) + (IsOfThisLab(shape.Key) ? 0 : RankSpread))
         .SelectMany(shape => shape.OrderBy(_ => random.Next()).Take(CandidatesOfShapeMax));
 
-    private bool IsOfThisLab(string shape) => Code.Own.Declares(shape.Split('(')[0]) || Code.Own == Code.All;
+    private bool IsOfThisLab(string shape) => Code.LabIndex.Declares(shape.Split('(')[0]) || Code.LabIndex == Code.FullIndex;
 
     // Applies the checks that need no replay, and builds the question. Returns null if the moment is unsuitable.
     private Question? Ask(NodeMoment moment, QuestionKind kind)
@@ -66,9 +66,9 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         if (history.Events.Count is < NodeMoment.RowsMin or > NodeHistory.EventsMax) return null;
         if (SkipsLookUps && kind == QuestionKind.Reply && IsLookUp(history)) return null;
         var rows = history.Rows(history.Events);
-        if (rows.Any(row => GivesAway(row, moment.Record))) return null;
+        if (rows.Any(row => GivesAway(row, moment.AnswerText))) return null;
 
-        if (DrawOptions(moment, rows) is not { } choice || moment.Word(rows) is not { } texts) return null;
+        if (DrawOptions(moment, rows) is not { } choice || moment.ComposeTexts(rows) is not { } texts) return null;
         return new Question
         {
             Kind = kind,
@@ -78,8 +78,8 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
             Options = choice.Options,
             Right = [choice.Right],
             Explanation = texts.Explanation,
-            Lines = WithoutOverlaps(moment.LinesIn(Code.All)),
-            Run = moment.Run.Until(moment.End),
+            Lines = WithoutOverlaps(moment.LinesIn(Code.FullIndex)),
+            Run = moment.Run.WithDeviationsUntil(moment.End),
         };
     }
 
@@ -101,7 +101,7 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         var (run, answer) = (moment.Run, moment.Answer);
         var ofSameNode = SimilarRecords(run.Trace.Where(happened => happened.Node == answer.Node), answer);
         var ofAllRuns = runs.Prepend(run).SelectMany(other => SimilarRecords(other.Trace, answer));
-        return FieldOptions.Make(moment.Record, ofSameNode, ofAllRuns, shown: string.Join('\n', rows.Select(row => row.Text)), random);
+        return FieldOptions.Make(moment.AnswerText, ofSameNode, ofAllRuns, shown: string.Join('\n', rows.Select(row => row.Text)), random);
     }
 
     // Lists distinct records of the answer's type. Those just before the answer come first, as they are the most tempting wrong options.
@@ -111,30 +111,31 @@ internal sealed class NodeQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         .OrderBy(happened => (happened.Id > answer.Id, Math.Abs(happened.Id - answer.Id)))
         .DistinctBy(happened => happened.Event == EventKind.Reply ? $"{happened.Content}" : happened.Value)
         .Take(SimilarRecordsMax)
-        .Select(Wording.Content);
+        .Select(RunDescriber.PayloadText);
 
     // Checks that the table determines the answer. First, a plain replay must reproduce both. Then the run is perturbed in ways that the
     // student can't see: by removing one of the test steps that the table doesn't show, or by giving the nodes other random numbers. The
     // table may no longer occur in such a run, but if it does, it must still lead to the same answer.
     private bool IsConfirmedByReplay(NodeMoment moment, QuestionKind kind)
     {
-        var run = moment.Run.Until(moment.End);
-        if (!AnswersIn(runner.Repeat(Code.Job, run, keepTrace: true)).Contains(moment.Record)) return false;
-        var withoutSteps = moment.History(Code).HiddenSteps.TakeLast(HiddenStepsMax).Select(step => run.With(run.Keys.Except([step])));
-        foreach (var request in withoutSteps.Append(run.Varied(1)))
+        var run = moment.Run.WithDeviationsUntil(moment.End);
+        if (!AnswersIn(runner.Replay(Code.Job, run, keepTrace: true)).Contains(moment.AnswerText)) return false;
+        var withoutSteps =
+            moment.History(Code).HiddenSteps.TakeLast(HiddenStepsMax).Select(step => run.WithDeviations(run.DeviationKeys.Except([step])));
+        foreach (var request in withoutSteps.Append(run.WithRandomVariation(1)))
         {
-            var replay = runner.Repeat(Code.Job, request, keepTrace: true);
+            var replay = runner.Replay(Code.Job, request, keepTrace: true);
             // A replay without a trace confirms nothing.
             if (replay.Trace.Count == 0) return false;
             var answers = AnswersIn(replay);
-            if (answers.Count > 0 && !answers.Contains(moment.Record)) return false;
+            if (answers.Count > 0 && !answers.Contains(moment.AnswerText)) return false;
         }
 
         return true;
 
         // The answers at those moments of the replay that have the same table as this question.
-        List<string> AnswersIn(Run replay) =>
-            [.. NodeMoment.In(replay, kind).Where(other => HaveSameTable(moment, other)).Select(other => other.Record)];
+        List<string> AnswersIn(QuizRun replay) =>
+            [.. NodeMoment.FindIn(replay, kind).Where(other => HaveSameTable(moment, other)).Select(other => other.AnswerText)];
     }
 
     private bool HaveSameTable(NodeMoment first, NodeMoment second)

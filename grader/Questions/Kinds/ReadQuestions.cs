@@ -7,12 +7,12 @@ namespace Labs.Grader.Questions;
 /// <remarks>The operations come from a passing run of the student's code, as a <see cref="KeyHistory"/>. But the answer depends only on the
 /// question's table: the linearizability checker decides each option, and several options may be right.</remarks>
 /// <param name="runs">Traced runs of the student's code. Each is used for at most one question.</param>
-internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Random random)
+internal sealed class ReadQuestions(QuizTrialRunner runner, IReadOnlyList<QuizRun> runs, Random random)
 {
     private const int OptionsMin = 3;
     private const int OptionsMax = 4;
 
-    private readonly HashSet<Run> _askedRuns = [];
+    private readonly HashSet<QuizRun> _askedRuns = [];
 
     /// <summary>Makes a question; returns null if no run contains a suitable get.</summary>
     /// <param name="height">The maximum number of printed lines.</param>
@@ -21,7 +21,7 @@ internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
         // Most gets have only one possible result. To offset that, prefer gets with several results two times out of three.
         bool wantsSeveral = random.Next(3) > 0;
         var drafts = runs.Where(run => run.Passes && !_askedRuns.Contains(run))
-            .SelectMany(KeyHistory.In, DraftOf).OfType<Draft>()
+            .SelectMany(KeyHistory.FindIn, DraftOf).OfType<Draft>()
             .Where(draft => draft.Question.Fits(height) && draft.History.HasRace)
             .OrderBy(draft => draft.HasSeveralAnswers != wantsSeveral)
             .ThenByDescending(draft => draft.Options.Length).ThenBy(_ => random.Next());
@@ -51,7 +51,7 @@ internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
 
     // Builds a question with at least one right and one wrong option, or returns null if the history is unsuitable. The explanation needs a
     // backtracking search, so it is left empty until the draft is chosen.
-    private Draft? DraftOf(Run run, KeyHistory history)
+    private Draft? DraftOf(QuizRun run, KeyHistory history)
     {
         var actual = Seen(history);
         if (history.Others.Count(operation => !operation.IsRead) < 2 || !history.Allows(actual)) return null;
@@ -75,18 +75,18 @@ internal sealed class ReadQuestions(Runner runner, IReadOnlyList<Run> runs, Rand
             Options = [.. options.Select(history.Describe)],
             Right = [.. Enumerable.Range(0, options.Length).Where(i => allowed.Contains(options[i]))],
             Explanation = "",
-            Lines = runner.Code.All.HandlerOf(lastReply?.Type ?? ""),
-            Run = run.Until(end),
+            Lines = runner.Code.FullIndex.HandlerOf(lastReply?.Type ?? ""),
+            Run = run.WithDeviationsUntil(end),
         };
         return new Draft(run, history, question, options);
     }
 
     // The answer key offers a replay of the run without the steps and faults that follow the get. That replay only has to show the same
     // table, because the answer depends on nothing else.
-    private bool IsConfirmedByReplay(Question question) => KeyHistory.In(runner.Repeat(runner.Code.Job, question.Run, keepTrace: true))
+    private bool IsConfirmedByReplay(Question question) => KeyHistory.FindIn(runner.Replay(runner.Code.Job, question.Run, keepTrace: true))
         .Any(history => history.Events.Select(history.Describe).SequenceEqual(question.Rows.Select(row => row.Text)));
 
-    private sealed record Draft(Run Source, KeyHistory History, Question Question, KeyState[] Options)
+    private sealed record Draft(QuizRun Source, KeyHistory History, Question Question, KeyState[] Options)
     {
         public bool HasSeveralAnswers => Question.Right.Count > 1;
     }

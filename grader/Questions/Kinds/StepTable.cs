@@ -13,7 +13,7 @@ internal sealed partial class StepTable
 {
     private readonly List<(string Text, TraceEvent Event)> _sentences;
 
-    public StepTable(Run run, Wording wording)
+    public StepTable(QuizRun run, RunDescriber wording)
     {
         // The story's last sentence is the failure, which the question states separately. Event is 0 if a sentence has no trace event.
         _sentences =
@@ -22,12 +22,13 @@ internal sealed partial class StepTable
                 .Select(sentence => (sentence.Text, Event: run.Index.Find(sentence.Event)!))
                 .Where(sentence => !IsCallByStep(sentence.Event, run)),
         ];
-        int repair = _sentences.FindIndex(sentence => Steps.IsRepair(sentence.Event));
+        int repair = _sentences.FindIndex(sentence => PlanEvents.IsRepair(sentence.Event));
         EndsWithRepair = repair >= 0;
         Rows =
         [
             .. _sentences.Take(EndsWithRepair ? repair + 1 : _sentences.Count)
-                .Select(sentence => new Row(PlainText.Line(wording.Named(TextOf(sentence.Event, sentence.Text))), [sentence.Event])),
+                .Select(sentence =>
+                    new Row(PlainText.Line(wording.ReplaceAddresses(TextOf(sentence.Event, sentence.Text))), [sentence.Event])),
         ];
     }
 
@@ -39,15 +40,16 @@ internal sealed partial class StepTable
     public int RowOf(PlanStep step) => RowOf($"{step.Number}");
 
     // Whether an event is the start of a client's operation that a step has just caused. Its row would only repeat the step's row.
-    private static bool IsCallByStep(TraceEvent happened, Run run) => happened.Event == EventKind.Invoke
-        && run.Index.Find(happened.Cause) is { } cause && cause.At == happened.At && Steps.At(cause) is not null;
+    private static bool IsCallByStep(TraceEvent happened, QuizRun run) => happened.Event == EventKind.Invoke
+        && run.Index.Find(happened.Cause) is { } cause && cause.At == happened.At && PlanEvents.StepStartedBy(cause) is not null;
 
-    private int RowOf(string stepNumber) => _sentences.FindIndex(sentence => $"{Steps.At(sentence.Event)?.Number}" == stepNumber) + 1;
+    private int RowOf(string stepNumber) =>
+        _sentences.FindIndex(sentence => $"{PlanEvents.StepStartedBy(sentence.Event)?.Number}" == stepNumber) + 1;
 
     private string TextOf(TraceEvent happened, string sentence)
     {
         // A step may end with a reference to another step, but the student sees only row numbers. So "of step 7" becomes, say, "of row 3".
-        if (Steps.At(happened) is { } step)
+        if (PlanEvents.StepStartedBy(happened) is { } step)
             return StepReference().Replace(step.Text, other => $"of row {RowOf(other.Groups["step"].Value)}");
         // The disk is empty only because the node has saved nothing. "Restarts with an empty disk" would read like an additional fault.
         return happened.Variant == EventVariant.WithEmptyDisk ? $"{happened.Node} restarts" : sentence;

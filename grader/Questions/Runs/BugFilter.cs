@@ -8,7 +8,7 @@ namespace Labs.Grader.Questions;
 /// <remarks>A bug is of little use if any run exposes it, or if it breaks an earlier part of the lab than the parts being practised. Each
 /// check runs further trials of the code with the bug, and callers combine the checks that they need.</remarks>
 /// <param name="chosen">The scenarios of the lab's parts that are being practised, in the suite's order.</param>
-internal sealed class BugFilter(Runner runner, IReadOnlyList<Scenario> chosen, Random random)
+internal sealed class BugFilter(QuizTrialRunner runner, IReadOnlyList<Scenario> chosen, Random random)
 {
     // These match the limits of BugSearch, so that the earlier parts get as many trials as it may have taken to find the bug.
     private const int TrialsMax = 50;
@@ -23,13 +23,13 @@ internal sealed class BugFilter(Runner runner, IReadOnlyList<Scenario> chosen, R
 
     /// <summary>Whether the bug's run still fails with all its steps and faults removed, that is, in the scenario's setup or final
     /// checks.</summary>
-    public bool FailsAtOnce(Bug bug) => runner.Repeat(bug.Job, bug.Failing.With([])).Result.Verdict == Verdict.Failed;
+    public bool FailsAtOnce(Bug bug) => runner.Replay(bug.Job, bug.Failing.WithDeviations([])).Result.Verdict == Verdict.Failed;
 
     /// <summary>Whether the bug needs a fault. This is false only if its run, replayed without any fault, still fails.</summary>
     public bool NeedsFault(Bug bug)
     {
         var harmless = bug.Failing.KeysWithoutFaults.Where(key => DeviationKinds.IsOperation(key) || DeviationKinds.IsStep(key));
-        var run = runner.Repeat(bug.Job, bug.Failing.With(harmless), keepTrace: true);
+        var run = runner.Replay(bug.Job, bug.Failing.WithDeviations(harmless), keepTrace: true);
         // The steps that a lab defines itself can inject faults too. If the trace still has a fault, the failure may be due to that fault.
         return run.Result.Verdict != Verdict.Failed || run.Trace.Any(happened => happened.Event
             is EventKind.Crash or EventKind.Pause or EventKind.Cut or EventKind.Partition or EventKind.Lost or EventKind.Late);
@@ -39,7 +39,8 @@ internal sealed class BugFilter(Runner runner, IReadOnlyList<Scenario> chosen, R
     public bool PassesWithoutFaults(Bug bug) => EarlierScenarios.Concat(chosen).All(scenario =>
     {
         ulong seed = (ulong)random.NextInt64();
-        return !ExposesBug(bug, runner.Try(bug.Job, scenario, new Attempt(seed, scenario.ServersOf(seed), NoFaults), keepTrace: false));
+        return !ExposesBug(bug,
+            runner.RunAttempt(bug.Job, scenario, new Attempt(seed, scenario.ServersOf(seed), NoFaults), keepTrace: false));
     });
 
     /// <summary>Whether the bug stays hidden in the lab's earlier parts: in one trial of each scenario, and in further trials of their
@@ -48,18 +49,18 @@ internal sealed class BugFilter(Runner runner, IReadOnlyList<Scenario> chosen, R
     {
         if (EarlierScenarios.Any(Fails)) return false;
         var searches = EarlierScenarios.Where(scenario => scenario.IsSearch).ToList();
-        long eventsLimit = runner.Events + EventsMax;
+        long eventsLimit = runner.EventCount + EventsMax;
         return searches.Count == 0
-            || !Enumerable.Range(0, TrialsMax).TakeWhile(_ => runner.Events < eventsLimit)
+            || !Enumerable.Range(0, TrialsMax).TakeWhile(_ => runner.EventCount < eventsLimit)
                 .Any(trial => Fails(searches[trial % searches.Count]));
 
-        bool Fails(Scenario scenario) => ExposesBug(bug, runner.Draw(bug.Job, scenario, (ulong)random.NextInt64()));
+        bool Fails(Scenario scenario) => ExposesBug(bug, runner.RunNewTrial(bug.Job, scenario, (ulong)random.NextInt64()));
     }
 
     // Whether a run of the changed code has failed because of the change. The student's own code must pass the same run. Then the changed
     // code is run again: Runner limits its events according to the longest run of the student's code so far, so the first failure may only
     // mean that this scenario is longer than all before it. The run of the student's code in between has raised that limit.
-    private bool ExposesBug(Bug bug, Run changed) => changed.Result.Verdict == Verdict.Failed
-        && runner.Repeat(runner.Code.Job, changed).Passes
-        && runner.Repeat(bug.Job, changed).Result.Verdict == Verdict.Failed;
+    private bool ExposesBug(Bug bug, QuizRun changed) => changed.Result.Verdict == Verdict.Failed
+        && runner.Replay(runner.Code.Job, changed).Passes
+        && runner.Replay(bug.Job, changed).Result.Verdict == Verdict.Failed;
 }

@@ -6,7 +6,7 @@ namespace Labs.Grader.Questions;
 /// <summary>Finds bugs for quiz questions and debugging exercises by mutation testing: it changes one line in a copy of the student's code,
 /// and runs random trials until the copy breaks a rule of the lab.</summary>
 /// <param name="scenarios">The scenarios to run. The unchanged code must have passed them.</param>
-internal sealed class BugSearch(Runner runner, IReadOnlyList<Scenario> scenarios, Random random)
+internal sealed class BugSearch(QuizTrialRunner runner, IReadOnlyList<Scenario> scenarios, Random random)
 {
     // The budget for one change. A change that uses it up without a failure is harmless, or too hard to expose.
     private const int TrialsMax = 50;
@@ -18,7 +18,7 @@ internal sealed class BugSearch(Runner runner, IReadOnlyList<Scenario> scenarios
     private readonly Dictionary<CodeChange, WorkerJob?> _compiled = [];
 
     /// <summary>The candidate changes, in the random order in which they are tried.</summary>
-    public IReadOnlyList<CodeChange> Changes { get; } = CodeChange.Draw(runner.Code.Own, random);
+    public IReadOnlyList<CodeChange> Changes { get; } = CodeChange.ListShuffled(runner.Code.LabIndex, random);
 
     /// <summary>Tries the changes lazily, one for each element that the caller takes from the result.</summary>
     /// <param name="isWanted">Whether to try a change. It is called just before the change would be tried, so it may depend on earlier
@@ -37,10 +37,10 @@ internal sealed class BugSearch(Runner runner, IReadOnlyList<Scenario> scenarios
     private Bug? Find(CodeChange change)
     {
         if (Compile(change) is not { } job) return null;
-        var (eventsAtStart, firstIndex) = (runner.Events, random.Next(scenarios.Count));
-        for (int trial = 0; trial < TrialsMax && (trial < scenarios.Count || runner.Events - eventsAtStart < EventsMax); trial++)
+        var (eventsAtStart, firstIndex) = (runner.EventCount, random.Next(scenarios.Count));
+        for (int trial = 0; trial < TrialsMax && (trial < scenarios.Count || runner.EventCount - eventsAtStart < EventsMax); trial++)
         {
-            var run = runner.Draw(job, scenarios[(firstIndex + trial) % scenarios.Count], (ulong)random.NextInt64());
+            var run = runner.RunNewTrial(job, scenarios[(firstIndex + trial) % scenarios.Count], (ulong)random.NextInt64());
             if (run.Result.Verdict == Verdict.Failed)
                 return run.BreaksRule && run.Result.Run.Events <= RunEventsMax ? new Bug(change, job, run) : null;
         }
@@ -52,7 +52,8 @@ internal sealed class BugSearch(Runner runner, IReadOnlyList<Scenario> scenarios
 /// <summary>A bug, together with a run in which it breaks a rule of the lab.</summary>
 /// <param name="Change">The change that planted the bug; null if the bug is the student's own.</param>
 /// <param name="Job">The compiled code that contains the bug.</param>
-internal sealed record Bug(CodeChange? Change, WorkerJob Job, Run Failing)
+internal sealed record Bug(CodeChange? Change, WorkerJob Job, QuizRun Failing)
 {
-    public Run ReplayWithout(FaultStep fault, Runner runner) => runner.Repeat(Job, Failing.With(Failing.Keys.Except([fault.Key])));
+    public QuizRun ReplayWithout(FaultStep fault, QuizTrialRunner runner) =>
+        runner.Replay(Job, Failing.WithDeviations(Failing.DeviationKeys.Except([fault.Key])));
 }

@@ -23,10 +23,10 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
 
     /// <summary>Finds the first difference between two traced runs; returns null if there is none, or if it isn't a node's
     /// output.</summary>
-    public static Divergence? Between(Run original, Run changed)
+    public static Divergence? Between(QuizRun original, QuizRun changed)
     {
         var changedEvents = Visible(changed);
-        int prefixLength = Agreement(original, changed);
+        int prefixLength = CommonPrefixLength(original, changed);
         var (expected, seen) = KeepEarlier(
             Visible(original).ElementAtOrDefault(prefixLength),
             changedEvents.ElementAtOrDefault(prefixLength),
@@ -39,7 +39,7 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
     }
 
     /// <summary>Returns the length of the common prefix of two runs' visible events.</summary>
-    public static int Agreement(Run one, Run other) => Visible(one).Zip(Visible(other))
+    public static int CommonPrefixLength(QuizRun one, QuizRun other) => Visible(one).Zip(Visible(other))
         .TakeWhile(pair => ComparisonKey(pair.First) == ComparisonKey(pair.Second))
         .Count();
 
@@ -47,11 +47,12 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
     public bool MayDisclose(StudentCode code) => new[] { Expected, Seen }.OfType<TraceEvent>().All(code.MayDisclose);
 
     /// <summary>Describes for the student what the changed code does, and what the unchanged code does instead.</summary>
-    public string Tell(Wording wording) => $"At {Wording.Time(At)} ms, {wording.NameOf(Node)} " + (Expected, Seen) switch
+    public string Describe(RunDescriber wording) =>
+        $"At {RunDescriber.FormatTime(At)} ms, {wording.NameOf(Node)} " + (Expected, Seen) switch
     {
-        (null, _) => $"{wording.Action(Seen!)}. The unchanged code does not.",
-        (_, null) => $"does nothing more. The unchanged code {wording.Action(Expected)}.",
-        _ => $"{wording.Action(Seen)}. The unchanged code {wording.Action(Expected)}.",
+        (null, _) => $"{wording.DescribeEvent(Seen!)}. The unchanged code does not.",
+        (_, null) => $"does nothing more. The unchanged code {wording.DescribeEvent(Expected)}.",
+        _ => $"{wording.DescribeEvent(Seen)}. The unchanged code {wording.DescribeEvent(Expected)}.",
     };
 
     // Given the first pair of events that don't match, decides whether an event was replaced, added or omitted. If both have the same node
@@ -62,14 +63,16 @@ internal sealed record Divergence(TraceEvent? Expected, TraceEvent? Seen, TraceE
     private static (TraceEvent? Expected, TraceEvent? Seen) KeepEarlier(TraceEvent? expected, TraceEvent? seen, string? runningNode)
     {
         if (expected is null || seen is null || (expected.Node, expected.At) == (seen.Node, seen.At)) return (expected, seen);
-        bool isSeenFirst = expected.At == seen.At ? seen.Node == runningNode && seen.Is(EventRoles.Output) : seen.At < expected.At;
+        bool isSeenFirst = expected.At == seen.At ? seen.Node == runningNode && seen.HasRole(EventRoles.Output) : seen.At < expected.At;
         return isSeenFirst ? (null, seen) : (expected, null);
     }
 
-    private static TraceEvent? AsOutput(TraceEvent? happened) => happened is not null && happened.Is(EventRoles.Output) ? happened : null;
+    private static TraceEvent? AsOutput(TraceEvent? happened) => happened is not null && happened.HasRole(EventRoles.Output)
+        ? happened
+        : null;
 
     private static (TimeSpan, string, EventKind, EventVariant, string?, string) ComparisonKey(TraceEvent one) =>
         (one.At, one.Node, one.Event, one.Variant, one.Peer, one.Value ?? one.Text);
 
-    private static List<TraceEvent> Visible(Run run) => [.. run.Trace.Where(NodeHistory.IsVisible)];
+    private static List<TraceEvent> Visible(QuizRun run) => [.. run.Trace.Where(NodeHistory.IsVisible)];
 }

@@ -14,5 +14,5 @@ internal sealed record FaultStep(PlanStep Step, StepRole Role)
     /// <summary>Whether two faults do the same kind of harm to the same node. They would be unfair as options of one question, because only
     /// details of timing tell their effects apart.</summary>
     public bool IsLike(FaultStep other) => (Role == other.Role || (LosesMessages && other.LosesMessages))
-        && (Wording.NodesIn(Step.Text).Intersect(Wording.NodesIn(other.Step.Text)).Any() || Step.Text == other.Step.Text);
+        && (RunDescriber.NodesIn(Step.Text).Intersect(RunDescriber.NodesIn(other.Step.Text)).Any() || Step.Text == other.Step.Text);
 }

@@ -17,16 +17,16 @@ internal sealed class NodeHistory
     /// <summary>The maximum number of events that a question may show.</summary>
     public const int EventsMax = 20;
 
-    private readonly Wording _wording;
+    private readonly RunDescriber _wording;
     private readonly bool _hidesSaves;
 
     // The save from which the node has restarted; null if the node started with an empty disk.
     private readonly TraceEvent? _restoredSave;
 
     /// <summary>Collects the history of the node at which <paramref name="last"/> happens, up to and including that event.</summary>
-    public NodeHistory(Run run, StudentCode code, TraceEvent last, bool showsSaves)
+    public NodeHistory(QuizRun run, StudentCode code, TraceEvent last, bool showsSaves)
     {
-        (_wording, Node) = (new Wording(run), last.Node);
+        (_wording, Node) = (new RunDescriber(run), last.Node);
         _hidesSaves = !showsSaves && run.Trace.Any(happened => happened.Event == EventKind.Save);
         var runEvents = run.Trace.TakeWhile(happened => happened.Id <= last.Id).ToList();
         var nodeEvents = runEvents.FindAll(happened => happened.Node == Node);
@@ -34,9 +34,9 @@ internal sealed class NodeHistory
         _restoredSave = SaveRestoredAt(start, nodeEvents);
 
         var visible = VisibleSince(start, nodeEvents, showsSaves);
-        var fromSuite = SuiteActions.On(Node, start, run, runEvents);
+        var fromSuite = SuiteActions.FindAffecting(Node, start, run, runEvents);
         var events = visible.Where(code.MayDisclose).Concat(fromSuite.Shown).OrderBy(happened => happened.Id).ToList();
-        var repeats = RedundantCalls.In(events);
+        var repeats = RedundantCalls.FindIn(events);
         Events = events.FindAll(happened => !repeats.Contains(happened));
         RepeatsNote = repeats.Count > 0 ? " If identical calls and replies repeat, it shows only the first and the last." : "";
         HiddenSteps = fromSuite.HiddenSteps;
@@ -44,7 +44,7 @@ internal sealed class NodeHistory
         bool showsAllInFull = visible.Append(_restoredSave).OfType<TraceEvent>()
             .All(happened => code.MayDisclose(happened) && !RecordText.IsShortened(happened.Value ?? ""));
         // Once the test has run all its steps and ended the faults, it calls the nodes directly. No step records these calls.
-        bool hasPlanEnded = runEvents.Exists(Steps.IsRepair);
+        bool hasPlanEnded = runEvents.Exists(PlanEvents.IsRepair);
         IsComplete = start.Event == EventKind.Start && showsAllInFull && !DependsOnSnapshot(nodeEvents, start) && !hasPlanEnded;
     }
 
@@ -65,12 +65,13 @@ internal sealed class NodeHistory
 
     /// <summary>A sentence that says what the table shows.</summary>
     public string Caption =>
-        $"The table shows everything that {_wording.Introduce(Node)} has done since it started{(_hidesSaves ? ", except its saves" : "")}."
+        $"The table shows everything that {_wording.NameWithGroupSize(Node)} has done since it started{(_hidesSaves ? ", except its saves" : "")}."
         + RepeatsNote;
 
     /// <summary>Whether an event can be observed from outside a node: an input, an output, a crash or a pause.</summary>
     public static bool IsVisible(TraceEvent happened) =>
-        happened.IsAtNode() && (happened.Is(EventRoles.Input | EventRoles.Output) || happened.Event is EventKind.Crash or EventKind.Pause);
+        happened.IsAtNode()
+            && (happened.HasRole(EventRoles.Input | EventRoles.Output) || happened.Event is EventKind.Crash or EventKind.Pause);
 
     /// <summary>Turns some or all of <see cref="Events"/> into rows. A request that is sent to several nodes at once takes one
     /// row.</summary>
@@ -102,8 +103,8 @@ internal sealed class NodeHistory
     }
 
     private string Describe(TraceEvent happened) => happened.Event == EventKind.Start && _restoredSave is not null
-        ? PlainText.Line($"restarts, and its disk has {Wording.Content(_restoredSave)}", most: 1000)
-        : _wording.Action(happened);
+        ? PlainText.Line($"restarts, and its disk has {RunDescriber.PayloadText(_restoredSave)}", most: 1000)
+        : _wording.DescribeEvent(happened);
 
     // The trace shows neither a snapshot's content nor when the service asked for it, so a history that depends on a snapshot is
     // incomplete. A snapshot from before the start matters only if the node has restarted with its saved state.

@@ -10,7 +10,7 @@ namespace Labs.Grader.Questions;
 internal static class RedundantCalls
 {
     /// <summary>Given one node's events in order, returns the events of the redundant calls.</summary>
-    public static HashSet<TraceEvent> In(List<TraceEvent> events)
+    public static HashSet<TraceEvent> FindIn(List<TraceEvent> events)
     {
         var calls = events.Where(happened => happened.Peer is not null)
             .GroupBy(happened => happened.Call, (_, ends) => new Exchange([.. ends]));

@@ -7,5 +7,5 @@ namespace Labs.Grader.Questions;
 internal sealed record Row(string Text, IReadOnlyList<TraceEvent> Events)
 {
     /// <summary>The virtual time, in milliseconds.</summary>
-    public string Time => Wording.Time(Events[0].At);
+    public string Time => RunDescriber.FormatTime(Events[0].At);
 }

@@ -16,30 +16,33 @@ internal sealed record SuiteActions(IReadOnlyList<TraceEvent> Shown, IReadOnlyLi
     /// <summary>Finds the actions that may have affected a node.</summary>
     /// <param name="start">The event with which the node last started.</param>
     /// <param name="events">The events of all nodes, from the beginning of the run to the table's last event.</param>
-    public static SuiteActions On(string node, TraceEvent start, Run run, List<TraceEvent> events)
+    public static SuiteActions FindAffecting(string node, TraceEvent start, QuizRun run, List<TraceEvent> events)
     {
         // The setup is what the suite announces at time zero, before its first step.
-        var shown = events.TakeWhile(happened => happened.At == TimeSpan.Zero && Steps.At(happened) is null)
+        var shown = events.TakeWhile(happened => happened.At == TimeSpan.Zero && PlanEvents.StepStartedBy(happened) is null)
             .Where(happened => happened.Event == EventKind.Story).ToList();
         List<string> hiddenSteps = [];
         var effectsOf = events.Where(happened => happened.Node == node && happened.Id > start.Id).ToLookup(happened => happened.Cause);
         foreach (var stepEvent in events)
         {
-            if (Steps.At(stepEvent) is not { } step || !run.IsInput(step)) continue;
+            if (PlanEvents.StepStartedBy(stepEvent) is not { } step || !run.IsInput(step)) continue;
             var effects = effectsOf[stepEvent.Id];
             // If the step starts a client operation at this node, the operation's own event already gives the table a row.
             if (effects.Any(effect => effect.Event == EventKind.Invoke)) continue;
             // A step is taken to be about the first node that its text names. A step that names no node may concern all nodes, and is shown
             // even if it came before this node's start.
-            bool? namesNodeFirst = Wording.IsAbout(step.Action, node);
+            bool? namesNodeFirst = RunDescriber.IsAbout(step.Action, node);
             bool mayConcernAllNodes = namesNodeFirst is null;
             if (stepEvent.Id <= start.Id && !mayConcernAllNodes) continue;
-            if (mayConcernAllNodes || namesNodeFirst == true || effects.Any(effect => effect.Is(EventRoles.Output))) shown.Add(stepEvent);
+            if (mayConcernAllNodes || namesNodeFirst == true || effects.Any(effect => effect.HasRole(EventRoles.Output)))
+            {
+                shown.Add(stepEvent);
+            }
             else hiddenSteps.Add(step.Key);
         }
 
         // To save rows, if an action was repeated before the node's start, show only its last occurrence.
-        var earlier = shown.Where(action => action.Id < start.Id).Reverse().DistinctBy(new Wording(run).Action);
+        var earlier = shown.Where(action => action.Id < start.Id).Reverse().DistinctBy(new RunDescriber(run).DescribeEvent);
         return new([.. earlier, .. shown.Where(action => action.Id > start.Id)], hiddenSteps);
     }
 }

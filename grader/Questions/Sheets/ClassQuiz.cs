@@ -73,8 +73,8 @@ internal sealed class ClassQuiz
     private Sheet? Make(CompilerClient compiler, QuizFolder folder, Examinee student, CancellationToken cancel)
     {
         var submission = student.Submission;
-        var choice = Course with { Given = submission.First.Path };
-        string sourcesHash = submission.First.Refusal is null ? ReadSubmission.HashOf(choice, Suite.Suite.Lab) : "";
+        var choice = Course with { Given = submission.DefaultVersion.Path };
+        string sourcesHash = submission.DefaultVersion.Refusal is null ? SourcesToCompile.HashOf(choice, Suite.Suite.Lab) : "";
         // The same secret may be used for grading, where SeedOf is given a scenario's name. No such name contains a line break, so the
         // "sheet\n" and "quiz\n" prefixes ensure that neither the id nor the questions reveal a grading seed.
         string identity = $"sheet\n{student.Login}\n{sourcesHash}\n{string.Join(' ', Scenarios.Select(one => one.Name))}";
@@ -84,15 +84,16 @@ internal sealed class ClassQuiz
         folder.Delete(student.FileName);
         try
         {
-            if (submission.First.Refusal is { } refusal) throw new InputException(refusal);
+            if (submission.DefaultVersion.Refusal is { } refusal) throw new InputException(refusal);
             var code = new StudentCode(compiler, Suite, choice, RequiredSandbox, cancel);
-            using var runner = new Runner(code, cancel);
+            using var runner = new QuizTrialRunner(code, cancel);
             sheet = sheet with { Code = code, Questions = Quiz.Make(runner, Scenarios, Secret.SeedOf($"quiz\n{student.Login}", 0)) };
         }
         catch (InputException error)
         {
             // The reason is printed on the student's sheet, so replace the instructor's local path, and keep the text short.
-            string reason = error.Message.Replace(Path.GetFullPath(submission.First.Path), submission.Name, StringComparison.Ordinal);
+            string reason =
+                error.Message.Replace(Path.GetFullPath(submission.DefaultVersion.Path), submission.Name, StringComparison.Ordinal);
             sheet = sheet with { Problem = PlainText.Line(string.Join(' ', reason.Split('\n').Take(2)).TrimEnd('.'), ProblemLengthMax) };
         }
 

@@ -16,7 +16,7 @@ internal sealed record Examinee(string Login, string Label, ClassSubmission Subm
     public static IReadOnlyList<Examinee> All(ClassImport import)
     {
         var taken = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
-        var recipients = Recipient.All(import.Authorship, AdjustmentFile.None).Where(one => one.Submission is not null);
+        var recipients = GradeRecipient.All(import.Authorship, AdjustmentFile.None).Where(one => one.Submission is not null);
         return
         [
             .. recipients.GroupBy(one => one.Submission!.Name)

@@ -112,12 +112,13 @@ internal sealed class QuizFolder(UserPath path, Lab lab)
         OutputFile.WriteAll(sources, files.Select(file => file with { Path = SafeName.OfPath(file.Path) }));
         var plan = folder.Combine($"{number}{PlanFile.Extension}");
         Write(plan, new PlanFile(lab.Name, question.Run.Scenario.Name, question.Run.Attempt).Write($"The run of question {number}."));
-        return new SuggestedCommands(lab.Name, sources.Shown, code.WithReference).WithModels(lab, code.Job.Models).Plan(plan.Shown);
+        return new SuggestedCommands(lab.Name, sources.Shown, code.WithReference).WithModels(lab, code.Job.Models).ReplayPlan(plan.Shown);
     }
 
     // Renders the student's sheet if replays is null, and otherwise the answer key, with one replay command for each question. The data for
     // a sheet contains no answers (Keys is empty), so no mistake in the template can print them.
-    private string Page(Sheet sheet, string[]? replays) => HtmlPage.Write($"{(replays is null ? "Quiz" : "Key")}: {lab.Title}", "sheet", new
+    private string Page(Sheet sheet, string[]? replays) =>
+        HtmlPage.RenderPage($"{(replays is null ? "Quiz" : "Key")}: {lab.Title}", "sheet", new
     {
         Lab = lab.Title,
         Student = sheet.Student.Label,

@@ -16,7 +16,7 @@ internal sealed class HistoryFile
         var operations = new List<Operation>();
         foreach (var (line, operation) in parsed)
         {
-            if (model.Objection(operation) is { } objection) throw text.Mistake(line, objection);
+            if (model.Objection(operation) is { } objection) throw text.ErrorAt(line, objection);
             operations.Add(operation);
             _lines.Add(operation, line);
         }
@@ -30,7 +30,7 @@ internal sealed class HistoryFile
     /// <exception cref="InputException">The file has an invalid line.</exception>
     /// <exception cref="OperationCanceledException">The read was canceled.</exception>
     public static HistoryFile Read(HistoryText text, ServiceModel model, CancellationToken cancel) =>
-        new(text, model, text.Items(line => new OperationReader(model, line).Read(), new JepsenOperations(model).Read, cancel));
+        new(text, model, text.ParseItems(line => new OperationReader(model, line).Read(), new JepsenOperations(model).Read, cancel));
 
     /// <summary>Reads the history of a declared service, whose lab defines its own operations and model.</summary>
     /// <inheritdoc cref="Read(HistoryText, ServiceModel, CancellationToken)"/>
@@ -40,7 +40,7 @@ internal sealed class HistoryFile
         // Results are compared as text, and releases 1.4.0 and 1.5.0 wrote some results differently. Neither release named its format, so
         // accept both spellings if the file does not name the current format.
         Func<Operation, Operation> inModel = text.NamesFormat() ? service.InModel : service.InModelWithEarlierTexts;
-        return new(text, service.Model, text.Items(line => inModel(ReadDeclaredOperation(line)), _ => throw wrongFormat, cancel));
+        return new(text, service.Model, text.ParseItems(line => inModel(ReadDeclaredOperation(line)), _ => throw wrongFormat, cancel));
 
         // The file has no key for a declared operation. The call of inModel derives the key from "input".
         static Operation ReadDeclaredOperation(HistoryLine line) =>

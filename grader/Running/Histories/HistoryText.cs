@@ -56,7 +56,8 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
     /// <param name="fromLine">Parses a line, if the file has the grader's format.</param>
     /// <param name="fromCall">Converts a call, if the file is from Jepsen. It returns null to leave out a call that had no effect.</param>
     /// <exception cref="InputException">The file is invalid.</exception>
-    public IEnumerable<(int Line, T Item)> Items<T>(Func<HistoryLine, T> fromLine, Func<JepsenCall, T?> fromCall, CancellationToken cancel)
+    public IEnumerable<(int Line,
+        T Item)> ParseItems<T>(Func<HistoryLine, T> fromLine, Func<JepsenCall, T?> fromCall, CancellationToken cancel)
         where T : class
     {
         if (JepsenHistory.Of(this) is not { } jepsen)
@@ -72,7 +73,7 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
     }
 
     /// <summary>Creates the error for an invalid line, in the form <c>path:line: message</c>.</summary>
-    public InputException Mistake(int line, string message) => new($"{Path}:{line}: {PlainText.Line(message)}");
+    public InputException ErrorAt(int line, string message) => new($"{Path}:{line}: {PlainText.Line(message)}");
 
     // Refuses only unknown versions of our own format, because another program may use the field "format" for something else.
     private void RefuseLaterFormat()
@@ -104,7 +105,7 @@ internal sealed record HistoryText(string Path, ReadOnlyMemory<byte> Content)
         }
         catch (FormatException error)
         {
-            throw Mistake(line, error.Message);
+            throw ErrorAt(line, error.Message);
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class ListAppendHistory() : HistoryModel(ModelName)
     {
         if (html is not null) throw new InputException("--html can't draw transactions yet, only operations on keys; leave it out");
         var lines = new Dictionary<Transaction, int>(ReferenceEqualityComparer.Instance);
-        foreach (var (number, transaction) in text.Items(TransactionReader.Read, TransactionReader.Read, context.Cancel))
+        foreach (var (number, transaction) in text.ParseItems(TransactionReader.Read, TransactionReader.Read, context.Cancel))
             lines.Add(transaction, number);
         Transaction[] transactions = [.. lines.Keys];
         long start = Stopwatch.GetTimestamp();

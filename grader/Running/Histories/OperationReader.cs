@@ -59,7 +59,7 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
         }
 
         string shown = PlainText.Line(name, HistoryLine.ShownMax);
-        throw new FormatException($"{model.Name} has no op '{shown}'; {Nearest.Hint(shown, model.Kinds.Select(OperationText.Name))}");
+        throw new FormatException($"{model.Name} has no op '{shown}'; {DidYouMean.Hint(shown, model.Kinds.Select(OperationText.Name))}");
     }
 
     private string Key() =>
@@ -109,7 +109,7 @@ internal sealed class OperationReader(ServiceModel model, HistoryLine line)
         if (line.Text("result") is not { } name) return null;
         string shown = PlainText.Line(name, HistoryLine.ShownMax);
         if (!ResultsByName.TryGetValue(name, out var result))
-            throw new FormatException($"unknown result '{shown}'; {Nearest.Hint(shown, ResultsByName.Keys)}");
+            throw new FormatException($"unknown result '{shown}'; {DidYouMean.Hint(shown, ResultsByName.Keys)}");
         return HasVersions || result == OperationResult.Ok
             ? result
             : throw new FormatException($"{model.Name} has no result '{shown}', only 'ok'");

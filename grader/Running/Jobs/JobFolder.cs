@@ -16,7 +16,7 @@ internal sealed record JobFolder(string Path, IReadOnlyDictionary<string, string
     public static JobFolder Create(UserPath given)
     {
         if (!Directory.Exists(given)) throw new InputException($"{given} can't be read: the folder does not exist");
-        return InputException.OnFileError($"{given} can't be copied", () =>
+        return InputException.WrapFileErrors($"{given} can't be copied", () =>
         {
             var namesByValidity = Directory.EnumerateFiles(given)
                 .Select(file => System.IO.Path.GetFileName(file))

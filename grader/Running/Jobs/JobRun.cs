@@ -168,7 +168,7 @@ internal sealed class JobRun : IDisposable
             if (_processes[node] != process) return;
             string name = _addresses[node].Replace('/', ' ');
             if (report is null) _failure ??= process.Explain(name);
-            else process.Take(report, name, _print);
+            else process.ApplyReport(report, name, _print);
         }
     }
 }

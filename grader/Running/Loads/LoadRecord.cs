@@ -8,7 +8,7 @@ namespace Labs.Grader.Running;
 /// measures latencies and the outages that faults and membership changes cause.</summary>
 /// <remarks>
 /// <para>Recording starts with <see cref="Begin"/>. Operations arrive with raw <see cref="Stopwatch"/> timestamps, and are written with
-/// nanoseconds since the start. A write error is not thrown, but stored in <see cref="Problem"/>, which the caller must check.</para>
+/// nanoseconds since the start. A write error is not thrown, but stored in <see cref="WriteError"/>, which the caller must check.</para>
 /// <para>Operations arrive on a different thread than faults and changes, hence the lock. <see cref="Faults"/> and <see cref="Changes"/>
 /// are live lists, so they must not be read while entries are being added.</para>
 /// </remarks>
@@ -41,7 +41,7 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
     }
 
     /// <summary>The reason why the history can't be written, such as a full disk; null if there is no problem.</summary>
-    public string? Problem { get; private set; }
+    public string? WriteError { get; private set; }
 
     /// <summary>The number of operations that were reported without a return time.</summary>
     public int Unanswered { get; private set; }
@@ -98,7 +98,7 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
         lock (_lock)
         {
             // After a write error, the writer can't be used again.
-            if (_isClosed || _start == 0 || Problem is not null) return;
+            if (_isClosed || _start == 0 || WriteError is not null) return;
             TryWrite(() =>
             {
                 foreach (var operation in operations) WriteAndMeasure(operation);
@@ -135,7 +135,7 @@ internal sealed class LoadRecord(Stream file, ServiceModel model, Action<Injecte
         }
         catch (IOException error)
         {
-            Problem ??= $"the history can't be written: {error.Message}";
+            WriteError ??= $"the history can't be written: {error.Message}";
         }
     }
 

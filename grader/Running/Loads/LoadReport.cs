@@ -26,14 +26,14 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
     private (TimeSpan At, int Operations) _lastProgressLine;
 
     /// <summary>Prints the test's settings, and calls <paramref name="run"/> while a progress bar is shown.</summary>
-    public LoadResult Watch(LoadRecord record, Func<LoadResult> run)
+    public LoadResult RunWithProgress(LoadRecord record, Func<LoadResult> run)
     {
         PrintLine($"{request.Suite.Suite.Lab.Name}, {request.Submission.Name}: {Count(request.Servers, "server")}, "
             + $"{Count(request.Clients, "client")}, {Seconds(plan.Duration)}; faults: {FaultKindNames()}"
             + $"{(plan.Gets is { } gets ? $"; {gets} % gets" : "")}{(request.Reads is { } reads ? $"; reads: {reads}" : "")}.");
         LoadResult? result = null;
         _record = record;
-        console.Watch(false, "Starting", (int)plan.Duration.TotalMilliseconds, bar =>
+        console.RunWithProgress(false, "Starting", (int)plan.Duration.TotalMilliseconds, bar =>
         {
             _progress = bar;
             result = run();
@@ -50,7 +50,7 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         lock (_lock)
         {
             string time = at > TimeSpan.Zero ? $"{Seconds(at),8}  " : "";
-            console.PrintAboveBar([console.Fit(time + text)]);
+            console.PrintAboveBar([console.Wrap(time + text)]);
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class LoadReport(IAnsiConsole console, RunRequest request, LoadP
         PrintLine($"{text}{Circumstances(change)}: no answers for {Seconds(change.Outage)}", change.At);
     }
 
-    /// <summary>Refreshes the progress. It may be called only while <see cref="Watch"/> runs.</summary>
+    /// <summary>Refreshes the progress. It may be called only while <see cref="RunWithProgress"/> runs.</summary>
     public void Update()
     {
         var (elapsed, operations) = (_record!.Elapsed, _record.Returned);

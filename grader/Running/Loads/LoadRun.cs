@@ -11,8 +11,8 @@ namespace Labs.Grader.Running;
 /// <para>The test waits for a first reply, so that startup is not measured. It then runs the load with faults for the planned time. Finally
 /// it ends all faults, and gives the clients time to finish. The operations go into <paramref name="record"/>, whose history the caller
 /// checks for consistency afterwards.</para>
-/// <para><see cref="RunningService.CheckMachine"/> throws if a process died through no fault of the submission. It must be called before a
-/// failure is blamed on the submission.</para>
+/// <para><see cref="RunningService.ThrowIfMachineFault"/> throws if a process died through no fault of the submission. It must be called
+/// before a failure is blamed on the submission.</para>
 /// </remarks>
 /// <param name="update">Updates the displayed progress; called every few milliseconds.</param>
 internal sealed class LoadRun(
@@ -30,7 +30,7 @@ internal sealed class LoadRun(
         using var service = new RunningService(request, disks, print, _ => { }, OnOperations, cancel);
         if (plan.Faults.Contains(FaultKind.Members)) CheckMemberChangesSupported(service);
         bool isAnswered = AwaitFirstAnswer(service, cancel);
-        service.CheckMachine();
+        service.ThrowIfMachineFault();
         if (!isAnswered)
             return new LoadResult(TimeSpan.Zero, 0, record, service.Failure ?? $"no operation was answered within {TimeLimits.FirstAnswer.TotalSeconds} s");
 
@@ -66,8 +66,8 @@ internal sealed class LoadRun(
         while (record.Elapsed < plan.Duration && !_clientsEnded.Task.IsCompleted)
         {
             cancel.ThrowIfCancellationRequested();
-            if (record.Problem is { } problem) throw new InputException(problem);
-            service.CheckMachine();
+            if (record.WriteError is { } problem) throw new InputException(problem);
+            service.ThrowIfMachineFault();
             faults.Step();
             members?.Step(faults.Hit);
             update();
@@ -80,7 +80,7 @@ internal sealed class LoadRun(
         // load's duration. Allow four times as much.
         var limit = TimeLimits.LastAnswers + (plan.Duration / 50);
         bool hasEnded = StopClients(service, limit, cancel);
-        service.CheckMachine();
+        service.ThrowIfMachineFault();
         string? failure = service.Failure ?? (hasEnded && record.Unanswered == 0 ? null : DescribeUnanswered(record.Unanswered, limit));
         return new LoadResult(time, operations, record, failure);
     }

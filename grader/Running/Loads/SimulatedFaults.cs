@@ -26,7 +26,7 @@ internal static class SimulatedFaults
         foreach (var kind in kinds.Where(kind => request.Deployment.Faults[kind].Count > 0))
         {
             yield return $"Scenarios that inject '{Name(kind)}'. In the simulation, each failure can be repeated from its seed:";
-            foreach (string scenario in request.Deployment.Faults[kind]) yield return $"  {request.Submission.Replay.Grade(scenario)}";
+            foreach (string scenario in request.Deployment.Faults[kind]) yield return $"  {request.Submission.Commands.Grade(scenario)}";
         }
     }
 

@@ -145,6 +145,6 @@ internal sealed class ClientMain
     {
         var failure = await failing;
         ReportWithUnfinished();
-        _outbox.End(failure);
+        _outbox.FailAndExit(failure);
     }
 }

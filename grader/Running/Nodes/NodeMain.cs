@@ -21,7 +21,7 @@ internal static class NodeMain
     public static int Run(ChildSide side)
     {
         if (side.Incoming.Read<NodeConfig>() is not { } config) return ChildExit.Done;
-        ParentDeath.EndsThisProcess();
+        ParentDeath.KillOnParentExit();
 
         // The inbox also ends this process when the pipe closes, as it does if the parent dies.
         var inbox = new OrderInbox<NodeOrder>(side.Incoming);
@@ -34,12 +34,12 @@ internal static class NodeMain
         catch (Exception error) when (error is HostException or SubjectException)
         {
             // These messages are written for the user, and need no stack trace.
-            outbox.End(new NodeFailure(config.Address ?? "", error.Message, ""));
+            outbox.FailAndExit(new NodeFailure(config.Address ?? "", error.Message, ""));
         }
         catch (Exception error) when (!LoadError.Is(error))
         {
             // The filter lets a missing or damaged file of the grader or of .NET escape, so that the submission is not blamed for it.
-            outbox.End(new NodeFailure(config.Address ?? "", error.Message, error.ToString()));
+            outbox.FailAndExit(new NodeFailure(config.Address ?? "", error.Message, error.ToString()));
         }
 
         return ChildExit.Done;

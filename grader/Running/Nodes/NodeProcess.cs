@@ -11,7 +11,7 @@ namespace Labs.Grader.Running;
 /// <remarks>
 /// <para>The properties hold what is known about the process from its reports. A restarted server gets a new instance.</para>
 /// <para>Reports arrive on a background thread, and this class has no lock. So the owner's callback must take the owner's lock, and then
-/// pass the report to <see cref="Take"/>. Reports can still arrive after <see cref="Kill"/>.</para>
+/// pass the report to <see cref="ApplyReport"/>. Reports can still arrive after <see cref="Kill"/>.</para>
 /// </remarks>
 internal sealed class NodeProcess : IDisposable
 {
@@ -57,7 +57,9 @@ internal sealed class NodeProcess : IDisposable
     /// <summary>The addresses of the servers whose messages the process drops, as it has last confirmed.</summary>
     public IReadOnlyList<string> CutOff { get; private set; }
 
-    /// <summary>The server's last reported status; null before the first. The owner sets it, because <see cref="Take"/> does not.</summary>
+    /// <summary>
+    /// The server's last reported status; null before the first. The owner sets it, because <see cref="ApplyReport"/> does not.
+    /// </summary>
     public ServerStatus? Status { get; set; }
 
     /// <summary>The error that the process reported before it ended itself; null if there is none.</summary>
@@ -67,7 +69,7 @@ internal sealed class NodeProcess : IDisposable
 
     /// <summary>Updates the properties from a report, and prints any output of the student's code in it.</summary>
     /// <param name="name">The process's name in messages, such as <c>server 1</c>.</param>
-    public void Take(NodeReport report, string name, Action<string> print)
+    public void ApplyReport(NodeReport report, string name, Action<string> print)
     {
         if (report.Printed is { } text) print($"{name} prints: {PrintedLines.Safe(text)}");
         Failure = report.Failure ?? Failure;
@@ -81,8 +83,8 @@ internal sealed class NodeProcess : IDisposable
     /// <remarks>Call it only after the last report, and before <see cref="Dispose"/>.</remarks>
     public NodeEnd Explain(string name)
     {
-        var death = _process.Death();
-        if (Failure is null && !death.IsOfSubmission) return new NodeEnd(PlainText.Lines(death.Explain(name)), IsOfMachine: true);
+        var death = _process.Reap();
+        if (Failure is null && !death.IsSubmissionFault) return new NodeEnd(PlainText.Lines(death.Explain(name)), IsMachineFault: true);
         var (message, stack) = (Failure, death.Status) switch
         {
             ({ } failure, _) => (failure.Message, failure.Details),
@@ -94,9 +96,9 @@ internal sealed class NodeProcess : IDisposable
         message = address.Length > 0 && message.StartsWith(address, StringComparison.Ordinal)
             ? address.Replace('/', ' ') + message[address.Length..]
             : $"{name} has ended: {message}";
-        var frames = stack.Split('\n').Where(StudentFrames.Has).Take(StackFramesMax)
+        var frames = stack.Split('\n').Where(StudentFrames.IsStudentFrame).Take(StackFramesMax)
             .Select(frame => PlainText.Line(frame.Trim()));
-        return new NodeEnd(string.Join("\n  ", [PlainText.Line(message), .. frames]), IsOfMachine: false);
+        return new NodeEnd(string.Join("\n  ", [PlainText.Line(message), .. frames]), IsMachineFault: false);
     }
 
     public void Pause()
@@ -118,5 +120,5 @@ internal sealed class NodeProcess : IDisposable
 }
 
 /// <summary>Why a process has ended although <c>labs run</c> did not kill it.</summary>
-/// <param name="IsOfMachine">Whether the machine is at fault rather than the submission, so that the run has no verdict.</param>
-internal sealed record NodeEnd(string Reason, bool IsOfMachine);
+/// <param name="IsMachineFault">Whether the machine is at fault rather than the submission, so that the run has no verdict.</param>
+internal sealed record NodeEnd(string Reason, bool IsMachineFault);

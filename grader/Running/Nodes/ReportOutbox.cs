@@ -24,7 +24,7 @@ internal sealed class ReportOutbox
     public void Send(NodeReport report) => _waiting.Add(report);
 
     /// <summary>Reports an error, waits until that and all earlier reports are written, and kills this process.</summary>
-    public void End(NodeFailure failure)
+    public void FailAndExit(NodeFailure failure)
     {
         Send(new NodeReport(Failure: failure));
         _writer.Join();

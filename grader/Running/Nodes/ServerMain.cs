@@ -47,7 +47,7 @@ internal static class ServerMain
 
     /// <summary>Waits until the host fails, as after an exception in the student's code, then reports the error and ends the
     /// process.</summary>
-    public static async Task ReportFailureAsync(NodeHost host, ReportOutbox outbox) => outbox.End(await host.Failure);
+    public static async Task ReportFailureAsync(NodeHost host, ReportOutbox outbox) => outbox.FailAndExit(await host.Failure);
 
     private static void ReportStatusChanges(INode node, Func<ServerStatus> getStatus, ReportOutbox outbox)
     {

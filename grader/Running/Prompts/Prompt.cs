@@ -61,7 +61,7 @@ internal sealed partial class Prompt : IDisposable
         }
 
         // A script must not appear to succeed if the machine ended one of the processes, for example for lack of memory.
-        if (!_console.IsTerminal) _service.CheckMachine();
+        if (!_console.IsTerminal) _service.ThrowIfMachineFault();
         return _allCommandsValid || _console.IsTerminal ? ExitStatus.Passed : ExitStatus.WrongInput;
     }
 
@@ -83,7 +83,7 @@ internal sealed partial class Prompt : IDisposable
 
     private PromptCommand Find(string name) =>
         _commands.FirstOrDefault(command => command.Name == name)
-        ?? throw new InputException($"unknown command '{PlainText.Line(name)}'; {Nearest.Hint(name, _commands.Select(command => command.Name), "'help' shows them all")}");
+        ?? throw new InputException($"unknown command '{PlainText.Line(name)}'; {DidYouMean.Hint(name, _commands.Select(command => command.Name), "'help' shows them all")}");
 
     // ---- Commands of a client ------------------------------------------------------------------------------------------------
 

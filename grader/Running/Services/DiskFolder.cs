@@ -34,7 +34,8 @@ internal sealed class DiskFolder : IDisposable
     /// <exception cref="InputException">The folder can't be used, is in use, or contains something else.</exception>
     public static DiskFolder Open(UserPath? given, string lab, int servers)
     {
-        return InputException.OnFileError($"{given?.Shown ?? "the folder for temporary files"} can't be used for the servers' disks", () =>
+        return InputException.WrapFileErrors($"{given?.Shown ?? "the folder for temporary files"} can't be used for the servers' disks",
+            () =>
         {
             string path = (given is null ? Folders.CreateTemporary("labs-run-") : Directory.CreateDirectory(given)).FullName;
             return Open(path, given, lab, servers);

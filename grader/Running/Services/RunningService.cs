@@ -101,7 +101,7 @@ internal sealed class RunningService : IRealServers, IDisposable
     /// <summary>Throws if a process has ended through the machine's fault, as when the operating system kills it, because the run then says
     /// nothing about the submission.</summary>
     /// <exception cref="GraderException">The machine has ended a process.</exception>
-    public void CheckMachine()
+    public void ThrowIfMachineFault()
     {
         if (_monitor.MachineFault is { } fault) throw new GraderException(fault);
     }
@@ -270,7 +270,7 @@ internal sealed class RunningService : IRealServers, IDisposable
 
             Clients.Start();
             WaitUntilReady(cancel);
-            CheckMachine();
+            ThrowIfMachineFault();
             if (Failure is { } failure) throw new InputException(failure);
             _monitor.HasStarted = true;
         }

@@ -90,7 +90,7 @@ internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonito
             if (monitor.IsOver || Process != process) return;
             if (report is null)
             {
-                monitor.NoteFailure("a client", process);
+                monitor.RecordFailure("a client", process);
                 foreach (var answer in _pendingOperations.Values) answer.TrySetCanceled();
                 foreach (var call in _pendingCommands.Values) call.TrySetCanceled();
                 _pendingOperations.Clear();
@@ -116,7 +116,7 @@ internal sealed class ServiceClients(NodeConfig config, int count, ServiceMonito
             else
             {
                 Missing = report.Missing ?? Missing;
-                monitor.Take("a client", process, report);
+                monitor.ApplyReport("a client", process, report);
             }
         }
 

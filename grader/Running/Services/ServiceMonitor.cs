@@ -29,14 +29,14 @@ internal sealed class ServiceMonitor(Action<string> print)
 
     /// <summary>Applies a report to its process, and wakes the waiting threads.</summary>
     /// <param name="name">The process's name in messages, such as <c>server 1</c>.</param>
-    public void Take(string name, NodeProcess process, NodeReport report)
+    public void ApplyReport(string name, NodeProcess process, NodeReport report)
     {
-        process.Take(report, name, print);
+        process.ApplyReport(report, name, print);
         Monitor.PulseAll(Gate);
     }
 
     /// <summary>Records that a process has ended unexpectedly, disposes of it, and wakes the waiting threads.</summary>
-    public void NoteFailure(string name, NodeProcess process)
+    public void RecordFailure(string name, NodeProcess process)
     {
         var (reason, isOfMachine) = process.Explain(name);
         process.Dispose();

@@ -60,7 +60,7 @@ internal sealed class ServiceServers(
             if (report is null)
             {
                 _processes[server] = null;
-                monitor.NoteFailure(numbers.Name(server), process);
+                monitor.RecordFailure(numbers.Name(server), process);
             }
             else if (report.Status is { } status)
             {
@@ -68,7 +68,7 @@ internal sealed class ServiceServers(
             }
             else
             {
-                monitor.Take(numbers.Name(server), process, report);
+                monitor.ApplyReport(numbers.Name(server), process, report);
             }
         }
     }

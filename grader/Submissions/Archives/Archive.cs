@@ -37,13 +37,13 @@ internal sealed class Archive : IDisposable
     /// none.</summary>
     /// <remarks>Such a file is still listed, without its leading slash and <c>..</c> parts. A caller may choose to refuse the
     /// archive.</remarks>
-    public string? NameOutside { get; private set; }
+    public string? FirstUnsafeName { get; private set; }
 
     /// <summary>Whether a file name has the extension of a supported archive.</summary>
     public static bool IsArchive(ReadOnlySpan<char> name) => ExtensionOf(name) is not null;
 
     /// <summary>Returns an archive's name without its extension, or the whole name of any other file.</summary>
-    public static string NameOf(string name) => ExtensionOf(name) is { } extension ? name[..^extension.Length] : name;
+    public static string WithoutExtension(string name) => ExtensionOf(name) is { } extension ? name[..^extension.Length] : name;
 
     /// <summary>Opens an archive. Its first bytes determine the format, whatever its extension.</summary>
     /// <param name="limits">The limits; null for those of a student's submission.</param>
@@ -105,7 +105,7 @@ internal sealed class Archive : IDisposable
     {
         string[] parts = name.Replace('\\', '/').Split('/');
         // The pattern matches an absolute path: '/x' or 'C:/x'.
-        if (parts is ["" or [_, ':'], _, ..] || parts.Contains("..")) NameOutside ??= name;
+        if (parts is ["" or [_, ':'], _, ..] || parts.Contains("..")) FirstUnsafeName ??= name;
         return string.Join('/', parts.Where(part => part is not ("" or "." or "..")));
     }
 
@@ -125,8 +125,8 @@ internal sealed class Archive : IDisposable
     {
         // ZipArchive loads its whole table of contents before the entries can be counted. So limit the bytes that it reads for that, and
         // then switch the meter off.
-        var metered = new MeteredStream(_stream) { Meter = bytes => _budget.AddContents(_name, bytes) };
-        var entries = new ZipArchive(metered, ZipArchiveMode.Read, leaveOpen: true, ZipNames.Undecided).Entries;
+        var metered = new MeteredStream(_stream) { Meter = bytes => _budget.AddIndexBytes(_name, bytes) };
+        var entries = new ZipArchive(metered, ZipArchiveMode.Read, leaveOpen: true, ZipNames.RawEncoding).Entries;
         metered.Meter = null;
         _budget.AddEntries(_name, entries.Count);
         var names = new ZipNames(entries.Select(entry => entry.FullName), userEncoding);
@@ -158,13 +158,13 @@ internal sealed class Archive : IDisposable
         foreach (var entry in packed)
         {
             _budget.AddEntries(_name, 1);
-            _budget.AddContents(_name, entry.Name.Length);
+            _budget.AddIndexBytes(_name, entry.Name.Length);
             if (entry.Content is not { } content) continue;
             string path = Normalize(entry.Name);
             // TarReader turns the bytes of a name that is not UTF-8 into U+FFFD, so two different files can end up with the same path. Make
             // the later path unique by inserting the file's number.
-            if (path.Contains(Encodings.Invalid) && !garbledPaths.Add(path))
-                path = path.Insert(path.LastIndexOf(Encodings.Invalid), $"{files.Count}");
+            if (path.Contains(Encodings.ReplacementChar) && !garbledPaths.Add(path))
+                path = path.Insert(path.LastIndexOf(Encodings.ReplacementChar), $"{files.Count}");
             var open = _budget.AllowsAllFiles ? KeepOnDisk(entry.Name, content, files.Count) : KeepInMemory(path, content, entry.Length);
             files.Add(new SourceEntry(path, entry.Length, entry.IsLink, open));
         }
@@ -191,7 +191,7 @@ internal sealed class Archive : IDisposable
     {
         // In the archive of a class, names identify students. TarReader garbles names that are not UTF-8, so two students could be
         // confused.
-        if (name.Contains(Encodings.Invalid))
+        if (name.Contains(Encodings.ReplacementChar))
             throw new InputException($"{_name} has names that are not UTF-8, such as {name}; pack the class as a zip archive");
         _temporaryFolder ??= Folders.CreateTemporary("labs-class-");
         string copy = Path.Combine(_temporaryFolder.FullName, $"{number}");

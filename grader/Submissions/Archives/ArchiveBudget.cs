@@ -26,7 +26,7 @@ internal sealed class ArchiveBudget(ArchiveLimits limits)
     }
 
     /// <summary>Counts bytes of a table of contents or, for formats that are read sequentially, of entry names.</summary>
-    public void AddContents(string archive, int bytes)
+    public void AddIndexBytes(string archive, int bytes)
     {
         long bytesMax = (long)limits.EntriesMax * ContentsBytesPerEntry;
         if ((_tableOfContentsBytes += bytes) > bytesMax)

@@ -135,7 +135,7 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
     private UnpackerReport AwaitReport(ChildProcess<UnpackerReport> process, string name) => _waiter!.Await(cancel) switch
     {
         (WaitEnd.Report, { } report) => report,
-        (WaitEnd.Death, _) => throw ErrorOf(process.Death(), name),
+        (WaitEnd.Death, _) => throw ErrorOf(process.Reap(), name),
         (WaitEnd.ProcessorLimit, _) => throw Refusal(name, $"takes more than {ProcessLimits.Processor.TotalSeconds:0.###} s of processor time"),
         _ => throw new GraderException("the process that unpacks archives got no processor time; the machine may be overloaded"),
     };
@@ -143,7 +143,7 @@ internal sealed class SandboxedArchives(ArchiveLimits limits, CancellationToken 
     // Decides who is to blame for the child's death. An InputException blames the submission, and a GraderException blames the machine.
     private Exception ErrorOf(ChildDeath death, string name)
     {
-        if (!death.IsOfSubmission) return new GraderException(death.Explain("the process that unpacks archives"));
+        if (!death.IsSubmissionFault) return new GraderException(death.Explain("the process that unpacks archives"));
         return death.Status == ChildExit.Memory
             ? Refusal(name, $"needs more than {ProcessLimits.Memory / ArchiveLimits.Megabyte} MB of memory")
             : Refusal(name, "ends in a crash");

@@ -6,8 +6,8 @@ namespace Labs.Grader.Submissions;
 /// <summary>Decodes the file names in a zip archive that are not marked as UTF-8, and whose encoding is therefore unknown.</summary>
 /// <remarks>
 /// <para>macOS writes such names in UTF-8, but Windows uses the code page of its language, and doesn't record which one that is.
-/// <c>ZipArchive</c> wants the encoding before any name has been seen. So the caller opens the archive with <see cref="Undecided"/>, which
-/// preserves the bytes, passes all names to the constructor, and then calls <see cref="Decode"/> for each.</para>
+/// <c>ZipArchive</c> wants the encoding before any name has been seen. So the caller opens the archive with <see cref="RawEncoding"/>,
+/// which preserves the bytes, passes all names to the constructor, and then calls <see cref="Decode"/> for each.</para>
 /// <para>A file's name must not cost a student any points. So a name that can't be decoded is not an error, and is <i>escaped</i> as in a
 /// URL: <c>Bär.cs</c> in Windows-1252 becomes <c>B%E4%72.cs</c>. Different names thus stay different on every file system. Names are part
 /// of a submission's hash, so a change to the escaping would make stored submissions look new.</para>
@@ -25,18 +25,18 @@ internal sealed class ZipNames
 
     /// <summary>Chooses one encoding for all names, because a short name in a code page may be valid UTF-8 by chance.</summary>
     /// <remarks>The choice is UTF-8, unless the names together are not valid UTF-8 and the user has named another encoding.</remarks>
-    /// <param name="names">All names in the archive, as they were read with <see cref="Undecided"/>.</param>
+    /// <param name="names">All names in the archive, as they were read with <see cref="RawEncoding"/>.</param>
     /// <param name="named">The value of <c>--encoding</c>; null if it was not given.</param>
     public ZipNames(IEnumerable<string> names, Encoding? named) =>
-        _encoding = TextDecoder.Decode(Undecided.GetBytes(string.Join('\n', names.Where(HasRawBytes))), named).Encoding;
+        _encoding = TextDecoder.Decode(RawEncoding.GetBytes(string.Join('\n', names.Where(HasRawBytes))), named).Encoding;
 
     /// <summary>An encoding that keeps the bytes of a name until the real one is known.</summary>
-    public static Encoding Undecided { get; } = new BytePreservingEncoding();
+    public static Encoding RawEncoding { get; } = new BytePreservingEncoding();
 
     /// <summary>The name of the chosen encoding, for messages.</summary>
     public string EncodingName => Encodings.NameOf(_encoding);
 
-    /// <summary>Decodes a path that was read with <see cref="Undecided"/>.</summary>
+    /// <summary>Decodes a path that was read with <see cref="RawEncoding"/>.</summary>
     /// <remarks>Each component is decoded separately, so that a folder gets the same name in all paths, even if a file in it is
     /// escaped.</remarks>
     public string Decode(string path) => string.Join('/', path.Split('/').Select(DecodeName));
@@ -62,9 +62,9 @@ internal sealed class ZipNames
     private string DecodeName(string name)
     {
         if (!HasRawBytes(name)) return name;
-        byte[] bytes = Undecided.GetBytes(name);
+        byte[] bytes = RawEncoding.GetBytes(name);
         string text = _encoding.GetString(bytes);
-        if (!text.Contains(Encodings.Invalid)) return text;
+        if (!text.Contains(Encodings.ReplacementChar)) return text;
         // The chosen encoding doesn't fit this name, but UTF-8 still may.
         if (TextDecoder.IsUtf8(bytes)) return Encoding.UTF8.GetString(bytes);
         string escaped = Escape(bytes);

@@ -2,8 +2,8 @@ namespace Labs.Grader.Submissions;
 
 /// <summary>A self-contained request to the compiler's process, which is sandboxed and opens no file of the course or of a
 /// submission.</summary>
-/// <remarks>The serialized job also determines its key in <see cref="CheckCache"/>. So any input that can affect the result, apart from the
-/// grader itself, must be part of the job.</remarks>
+/// <remarks>The serialized job also determines its key in <see cref="CompileCache"/>. So any input that can affect the result, apart from
+/// the grader itself, must be part of the job.</remarks>
 /// <param name="Labs">The sources of the lab, followed by those of the lower labs that it builds on. When a student's own tests are
 /// compiled, the list holds only the lab's sources, or is empty.</param>
 /// <param name="Contracts">The assemblies with the lab's interfaces, which the submission implements and the tests call.</param>

@@ -13,7 +13,7 @@ internal sealed record CompileJobBuilder(SubmissionChoice Choice, string Lab, IR
     public (CompileJob Job, string? Root) Build()
     {
         byte[][] contracts = [.. Contracts.Select(File.ReadAllBytes)];
-        var submission = Choice.Recorded ?? ReadSubmission.Of(Choice, Lab);
+        var submission = Choice.Recorded ?? SourcesToCompile.Read(Choice, Lab);
         return (new CompileJob(IsSimulated ? CompileKind.Simulated : CompileKind.Real, submission.Labs, contracts), submission.Root);
     }
 }

@@ -41,7 +41,7 @@ internal static class CompilePipeline
         {
             Warnings = [.. findings.SelectMany(lab => lab.Warnings), .. submitted.SelectMany(lab => lab.Warnings)],
             Sources = [.. submitted.Select(SourcesOf)],
-            FormerHashes = SourceHash.Former(files),
+            FormerHashes = SourceHash.FormerHashesOf(files),
             Notes = [.. submittedLabs.SelectMany(lab => lab.Notes)],
         };
     }
@@ -79,7 +79,7 @@ internal static class CompilePipeline
             // If the skeleton doesn't help, the student sees the errors of the files that were submitted.
             errorsAsSubmitted ??= errors;
             var unusedSkeleton = lab.FallbackFiles.Except(files);
-            var needed = unusedSkeleton.Where(file => errors!.QuoteName(Path.GetFileNameWithoutExtension(file.Path))).ToList();
+            var needed = unusedSkeleton.Where(file => errors!.MentionsName(Path.GetFileNameWithoutExtension(file.Path))).ToList();
             if (needed.Count == 0)
                 throw new InputException(errorsAsSubmitted!.Describe("the submission", linkedFile: lab.LinkedFile)
                     + DescribeSkippedLinks(lab));

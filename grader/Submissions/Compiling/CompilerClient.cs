@@ -23,7 +23,7 @@ namespace Labs.Grader.Submissions;
 /// <param name="cache">The results of earlier commands; null to compile every time.</param>
 /// <param name="server">The socket path of the <see cref="CompilerServer"/>, which is used only together with a cache; null to use a
 /// process that ends with this object.</param>
-internal sealed class CompilerClient(ProcessLimits limits, CheckCache? cache = null, string? server = null) : IDisposable
+internal sealed class CompilerClient(ProcessLimits limits, CompileCache? cache = null, string? server = null) : IDisposable
 {
     /// <summary>The grader's hidden subcommand that runs the compiler's process.</summary>
     public const string Verb = "compiler";
@@ -34,7 +34,7 @@ internal sealed class CompilerClient(ProcessLimits limits, CheckCache? cache = n
     /// it.</summary>
     public static CompilerClient For(SubmissionChoice choice)
     {
-        var cache = choice.Catalog.Cache is { } found && !found.CameWith(choice.Folder, choice.Catalog.Labs()) ? found : null;
+        var cache = choice.Catalog.Cache is { } found && !found.MayComeFrom(choice.Folder, choice.Catalog.Labs()) ? found : null;
         // Only students compile again and again, and they don't name a submission's path. Grading someone else's work, whose path is given,
         // leaves no server running.
         return new CompilerClient(ProcessLimits.Default, cache, choice.Given is null ? cache?.ServerSocket : null);
@@ -57,7 +57,7 @@ internal sealed class CompilerClient(ProcessLimits limits, CheckCache? cache = n
         cancel.ThrowIfCancellationRequested();
         report ??= _compiler.Ask(job, cancel);
         // Planting a bug for an exercise compiles dozens of changed copies, each only once, so caching them would be wasted.
-        if (job.Kind != CompileKind.ChangedCopy) cache?.Keep(job, report);
+        if (job.Kind != CompileKind.ChangedCopy) cache?.Store(job, report);
         return report;
     }
 

@@ -52,7 +52,7 @@ internal sealed class CompilerProcess(ProcessLimits limits) : IDisposable
                     hasAnswered = true;
                     return report;
                 case WaitEnd.Death:
-                    return ClassifyDeath(process.Death(), out fault);
+                    return ClassifyDeath(process.Reap(), out fault);
                 case WaitEnd.ProcessorLimit:
                     return DoesNotCompile($"the compiler had not finished after {limits.Processor.TotalSeconds:0.###} s of CPU time");
                 default:
@@ -75,7 +75,7 @@ internal sealed class CompilerProcess(ProcessLimits limits) : IDisposable
     // Decides who caused the process to die. Like TryAsk, it returns null and sets 'fault' if the machine did.
     private CompileReport? ClassifyDeath(ChildDeath death, out string? fault)
     {
-        fault = death.IsOfSubmission ? null : death.Explain("the compiler");
+        fault = death.IsSubmissionFault ? null : death.Explain("the compiler");
         return fault is null ? DoesNotCompile(DescribeExit(death.Status)) : null;
     }
 

@@ -31,7 +31,7 @@ internal static class CompilerServer
     public static int Run(string path)
     {
         DetachedProcess.Detach();
-        var program = ProgramFiles.Own;
+        var program = GraderFingerprint.Current;
         using var serverLock = TryLock(path);
         if (serverLock is null) return ChildExit.Done;
         using var listener = NewSocket();
@@ -41,7 +41,7 @@ internal static class CompilerServer
         listener.Listen();
         using var compiler = new CompilerProcess(ProcessLimits.Default);
         var idle = Stopwatch.StartNew();
-        while (idle.Elapsed < IdleTimeout && File.Exists(path) && !program.HaveChanged)
+        while (idle.Elapsed < IdleTimeout && File.Exists(path) && !program.HasChanged)
         {
             if (!listener.Poll(ExitCheckPeriod, SelectMode.SelectRead)) continue;
             Answer(listener.Accept(), compiler);

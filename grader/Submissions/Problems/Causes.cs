@@ -10,7 +10,7 @@ internal static class Causes
 
     /// <summary>Returns the first violation of each cause, annotated with the lines of the others.</summary>
     /// <param name="violations">The violations, sorted by file and line.</param>
-    public static IReadOnlyList<SourceProblem> Of(IEnumerable<SourceProblem> violations) =>
+    public static IReadOnlyList<SourceProblem> MergeByCause(IEnumerable<SourceProblem> violations) =>
         [.. violations.GroupBy(found => (found.Message, found.Fix, IsBannedUse(found) ? null : found.Location)).Select(Merge)];
 
     // A banned API or language feature is one mistake, however often it is used. For the other rules, the location is part of the grouping

@@ -28,7 +28,7 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
         new(SourceLocation.Of(found), found.Id, found.GetMessage()) { Excerpt = SourceExcerpt.Of(found.Location) };
 
     /// <summary>Whether one of the first few error messages mentions the name in quotes, as in <c>'LogEntry'</c>.</summary>
-    public bool QuoteName(string name) =>
+    public bool MentionsName(string name) =>
         _errors.Take(SearchedMax).Any(error => error.GetMessage().Contains($"'{name}'", StringComparison.Ordinal));
 
     /// <summary>Returns the complete message for the user.</summary>
@@ -63,7 +63,7 @@ internal sealed class CompileErrors(Compilation compilation, IEnumerable<Diagnos
     private IReadOnlyList<SourceProblem> MissingCode(SourceProblem? linkedFile)
     {
         if (linkedFile is not null && Array.Exists(_errors, UnknownName.Is)) return [linkedFile];
-        return Causes.Of(GeneratorUses.In(compilation).Select(SourceRules.ProblemOf));
+        return Causes.MergeByCause(GeneratorUses.FindIn(compilation).Select(SourceRules.ProblemOf));
     }
 
     // Groups the errors, with one array per mistake. Merge conflicts, syntax errors and double definitions all confuse the compiler, so

@@ -9,7 +9,7 @@ namespace Labs.Grader.Submissions;
 /// <param name="isScenario">Whether the sources are a student's own tests instead of a solution.</param>
 internal sealed class CompileHints(Compilation compilation, bool isScenario)
 {
-    /// <summary>Whether an error is about statements outside any class, as in a <c>Program.cs</c>.</summary>
+    /// <summary>Whether an error is about statements outside any class, as in a <c>Fingerprint.cs</c>.</summary>
     public static bool IsOutsideClasses(Diagnostic error) => error.Id is "CS8802" or "CS8803" or "CS8805";
 
     /// <summary>Returns the innermost syntax node at an error's location; null if the error is not in a source file.</summary>

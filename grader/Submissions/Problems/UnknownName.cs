@@ -59,7 +59,7 @@ internal static class UnknownName
         var known = model.LookupSymbols(written.SpanStart, owner, includeReducedExtensionMethods: owner is ITypeSymbol)
             .Where(symbol => !isInUsing || symbol is INamespaceOrTypeSymbol).Select(symbol => symbol.Name)
             .Where(other => other != name && Math.Abs(other.Length - name.Length) <= "Async".Length).Order(StringComparer.Ordinal);
-        if (Spelling.Nearest(name, known) is { } nearest) return problem with { Help = $"did you mean '{nearest}'?" };
+        if (Spelling.FindNearest(name, known) is { } nearest) return problem with { Help = $"did you mean '{nearest}'?" };
         return WithGeneralHelp(problem, owner, isInUsing, words[0]);
     }
 

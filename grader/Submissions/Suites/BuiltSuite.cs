@@ -21,7 +21,7 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
 
     /// <summary>The hashes that early releases of Labs, which treated line ends differently, may have stored for the same
     /// sources.</summary>
-    public IReadOnlyList<string> FormerHashes => field ??= Grader.SourceHash.Former(Sources);
+    public IReadOnlyList<string> FormerHashes => field ??= Grader.SourceHash.FormerHashesOf(Sources);
 
     /// <summary>A hash of the sources without <c>lab.json</c>, so that it stays the same when only the points in that file
     /// change.</summary>
@@ -32,7 +32,7 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
 
     /// <summary>Describes how much of the lab a grade of the given scenarios covers.</summary>
     /// <returns>Null if the grade counts as complete, because the scenarios that it leaves out, if any, are worth no points.</returns>
-    public Coverage? CoverageOf(IReadOnlyList<Scenario> graded)
+    public GradedScope? CoverageOf(IReadOnlyList<Scenario> graded)
     {
         string[] incompleteParts = [.. Suite.Scenarios.Except(graded).Select(scenario => scenario.Part)];
         // The students' copy of a suite lacks the instructor's hidden scenarios, but knows their points. Those points count for the lab,
@@ -43,15 +43,15 @@ internal sealed record BuiltSuite(Suite Suite, SuiteFiles Files, IReadOnlyList<S
         string[] parts = [.. Suite.Lab.Parts.Select(part => part.Name).Intersect(graded.Select(scenario => scenario.Part))];
         // Parts are named only if each of them was graded in full. An empty list stands for "some scenarios".
         bool hasWholeParts = !parts.Intersect(incompleteParts).Any();
-        return new Coverage { Parts = hasWholeParts ? parts : [], LabMaxScore = pointsOfLab };
+        return new GradedScope { Parts = hasWholeParts ? parts : [], LabMaxScore = pointsOfLab };
     }
 
     /// <summary>Loads a lab's suite from a build that matches its current sources, building it first if necessary.</summary>
     /// <exception cref="InputException">The suite can't be built, or its build is incompatible with this release of Labs.</exception>
     public static BuiltSuite Load(LabCatalog catalog, string lab)
     {
-        var files = new SuiteBuild(catalog, lab).Find();
-        SuiteFit.Check(catalog, lab, files, () => LoadAssembly(files));
+        var files = new SuiteBuild(catalog, lab).FindOrBuild();
+        SuiteCompatibility.Check(catalog, lab, files, () => LoadAssembly(files));
         return new BuiltSuite(Load(files), files, ReadSources(Path.Combine(catalog.LabsFolder, lab)))
         {
             CourseRelease = Submissions.CourseRelease.Of(catalog.Root),

@@ -14,7 +14,7 @@ internal static partial class DroppedParts
 
     /// <summary>Returns one sentence that names the dropped parts, or nothing if no part is dropped.</summary>
     public static IEnumerable<string> Name(Suite suite) =>
-        suite.DroppedParts.Count == 0 ? [] : [$"This course leaves out {Coverage.NameOf(suite.DroppedParts)} of {suite.Lab.Name}."];
+        suite.DroppedParts.Count == 0 ? [] : [$"This course leaves out {GradedScope.NameOf(suite.DroppedParts)} of {suite.Lab.Name}."];
 
     /// <summary>Returns one line for each lab that needs a dropped part of <paramref name="suite"/>, with advice on how to close the
     /// gap.</summary>
@@ -24,8 +24,8 @@ internal static partial class DroppedParts
         let lab = name == suite.Lab.Name ? suite.Lab : catalog.LabOf(name)
         let needs = lab.Parts.SelectMany(part => suite.DroppedPartsNeededBy(lab, part), (part, needed) => (part.Name, needed)).ToList()
         where needs.Count > 0
-        let users = Coverage.NameOf([.. needs.Select(need => need.Name).Distinct()])
-        let missing = Coverage.NameOf([.. needs.Select(need => need.needed).Distinct()])
+        let users = GradedScope.NameOf([.. needs.Select(need => need.Name).Distinct()])
+        let missing = GradedScope.NameOf([.. needs.Select(need => need.needed).Distinct()])
         select $"Students need the dropped {missing} of {suite.Lab.Name} for {users} of {name}. Restore {missing}, drop {users}, "
             + $"or change \"needs\" of {users} in labs/{name}/{Lab.FileName}.";
 
@@ -33,13 +33,13 @@ internal static partial class DroppedParts
     /// <remarks>Only the compiled suite knows which part a scenario belongs to, and loading the suite may need a slow build. So it is
     /// loaded only if there is a sign of a dropped part: a Markdown page of the lab has a heading for a part that <c>lab.json</c> doesn't
     /// list. In the students' repository this doesn't happen, because dropped parts are already removed from both files.</remarks>
-    public static Lab LabWithout(LabCatalog catalog, string name)
+    public static Lab ReadLab(LabCatalog catalog, string name)
     {
         var lab = catalog.LabOf(name);
         bool hasUnlistedPart = Folders.FilesIn(Path.Combine(catalog.LabsFolder, name), "*.md")
             .Where(File.Exists).SelectMany(File.ReadLines).Select(PartOfHeading)
             .Any(part => part is not null && !lab.Parts.Any(listed => listed.Name == part));
-        return hasUnlistedPart ? catalog.Open(name).Suite.Lab : lab;
+        return hasUnlistedPart ? catalog.LoadSuite(name).Suite.Lab : lab;
     }
 
     /// <summary>Returns the letter in a heading such as <c>## Part C: a lock</c>; null for any other line.</summary>
@@ -50,7 +50,7 @@ internal static partial class DroppedParts
     // labs, if it has one.
     private static IEnumerable<string> LabsOfCourse(LabCatalog catalog, Suite suite)
     {
-        var listed = catalog.IsInstructors ? CourseSettings.Load(catalog.Course).Labs : null;
+        var listed = catalog.HasSolutions ? CourseSettings.Load(catalog.Course).Labs : null;
         return listed is null or ["all"] ? catalog.Labs() : catalog.Labs().Intersect(listed.Append(suite.Lab.Name));
     }
 

@@ -20,7 +20,7 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     private readonly ConcurrentDictionary<string, bool> _warnedLabs = new();
 
     /// <summary>The command's working directory. Paths in messages are shown relative to it.</summary>
-    public string Here { get; init; } = Root;
+    public string WorkingFolder { get; init; } = Root;
 
     /// <summary>The writer for the notice that a suite is being built, and for its warnings.</summary>
     public TextWriter Progress { get; init; } = TextWriter.Null;
@@ -29,7 +29,7 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     public CancellationToken Cancel { get; init; }
 
     /// <summary>The current user's cache of the results of compiling and checking submissions; null if there is none.</summary>
-    public CheckCache? Cache { get; init; }
+    public CompileCache? Cache { get; init; }
 
     /// <summary>Whether the labs are those that came with the tool, because it runs outside a repository.</summary>
     public bool IsBuiltIn => BuiltIn is not null;
@@ -47,17 +47,17 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
     public string SolutionsFolder => SingleSolutions(Directory.GetDirectories(Root, "solutions-*")) ?? Path.Combine(Root, "solutions");
 
     /// <summary>Whether the repository has a folder of reference solutions, so that it is an instructor's.</summary>
-    public bool IsInstructors => Directory.EnumerateDirectories(Root, "solutions-*").Any();
+    public bool HasSolutions => Directory.EnumerateDirectories(Root, "solutions-*").Any();
 
     /// <summary>Finds the course for a command.</summary>
     /// <remarks><see cref="RootVariable"/> takes precedence. Without it, a grader that was built in a clone uses that clone. The installed
     /// tool uses the repository around the current folder, or else its bundled labs.</remarks>
     public static LabCatalog Find(CommandContext context) => Locate(context) with
     {
-        Here = context.Folder,
+        WorkingFolder = context.Folder,
         Progress = context.Error,
         Cancel = context.Cancel,
-        Cache = CheckCache.OfUser(context.Variable),
+        Cache = CompileCache.OfUser(context.Variable),
     };
 
     /// <summary>Lists the names of all labs.</summary>
@@ -87,7 +87,7 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
         if (context.Variable(RootVariable) is { Length: > 0 } given)
         {
             string named = Path.TrimEndingDirectorySeparator(Path.GetFullPath(given, context.Folder));
-            return new LabCatalog(RealPath.Like(context.Folder, named));
+            return new LabCatalog(RealPath.ResolveLike(context.Folder, named));
         }
 
         if (!Installation.IsPackage) return new LabCatalog(Installation.Folder);
@@ -106,11 +106,11 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
 
     /// <summary>Loads the suite of a lab, and prints its warnings the first time.</summary>
     /// <exception cref="InputException">There is no such lab.</exception>
-    public BuiltSuite Open(string lab)
+    public BuiltSuite LoadSuite(string lab)
     {
         var built = BuiltSuite.Load(this, Require(lab));
         // This is a student's repository. The warnings are about the lab itself, which students can't change.
-        if (built.CourseRelease is not null && !IsInstructors) return built;
+        if (built.CourseRelease is not null && !HasSolutions) return built;
         bool isFirstTime = _warnedLabs.TryAdd(lab, true);
         foreach (string warning in isFirstTime ? built.Suite.Warnings : []) Progress.WriteLine(warning);
         return built;
@@ -124,7 +124,7 @@ internal sealed record LabCatalog(string Root, string? BuiltIn = null)
         if (labs.Contains(lab)) return lab;
         string hint = LabFolderNames().Contains(lab)
             ? $"its lab.json has the name '{OriginalOf(lab)}'; to use a copy of a lab, write {OriginalOf(lab)} --submission labs/{lab}"
-            : Nearest.Hint(lab, labs);
+            : DidYouMean.Hint(lab, labs);
         throw new InputException($"there is no lab '{lab}'; {hint}");
     }
 

@@ -18,7 +18,7 @@ internal sealed class SuiteBuild
     private readonly LabCatalog _catalog;
     private readonly string _lab;
     private readonly bool _withHidden;
-    private readonly SuiteSupply _supply;
+    private readonly SuiteBuildSetup _supply;
     private readonly SuiteProject _project;
     private readonly SuiteCopies _copies;
 
@@ -26,7 +26,7 @@ internal sealed class SuiteBuild
     public SuiteBuild(LabCatalog catalog, string lab, bool withHidden = true)
     {
         (_catalog, _lab, _withHidden) = (catalog, lab, withHidden);
-        _supply = SuiteSupply.Of(catalog);
+        _supply = SuiteBuildSetup.Of(catalog);
         _project = new SuiteProject(catalog, lab, _supply, withHidden);
         _copies = new SuiteCopies(Path.Combine(_supply.BuildsFolder, lab), _supply.Version, _project.FilesIn);
     }
@@ -37,7 +37,7 @@ internal sealed class SuiteBuild
 
     /// <summary>Builds the outdated suites of several labs in one run of MSBuild, which is faster than a run for each.</summary>
     /// <remarks>This is only an optimization. It does nothing for a single outdated suite, and ignores build errors. A later
-    /// <see cref="Find"/> builds a broken suite again, and reports the errors with the lab's name.</remarks>
+    /// <see cref="FindOrBuild"/> builds a broken suite again, and reports the errors with the lab's name.</remarks>
     /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
     public static void BuildTogether(LabCatalog catalog, IEnumerable<string> labs)
     {
@@ -60,7 +60,7 @@ internal sealed class SuiteBuild
     /// <summary>Returns the files of an up-to-date build, and builds the suite first if necessary.</summary>
     /// <exception cref="InputException">The suite can't be built.</exception>
     /// <exception cref="OperationCanceledException">The command was interrupted.</exception>
-    public SuiteFiles Find()
+    public SuiteFiles FindOrBuild()
     {
         if (TryReuse() is { } existing) return existing;
 

@@ -8,7 +8,7 @@ namespace Labs.Grader.Submissions;
 /// <remarks>This class neither checks whether a build is needed, nor guards against concurrent builds. <see cref="SuiteBuild"/> does
 /// both.</remarks>
 /// <param name="withHidden">Whether to include the hidden scenarios.</param>
-internal sealed class SuiteProject(LabCatalog catalog, string lab, SuiteSupply supply, bool withHidden)
+internal sealed class SuiteProject(LabCatalog catalog, string lab, SuiteBuildSetup supply, bool withHidden)
 {
     private const int ErrorsMax = 20;
 

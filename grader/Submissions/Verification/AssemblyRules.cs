@@ -45,9 +45,9 @@ internal static class AssemblyRules
 
     private static IEnumerable<AssemblyProblem> BannedUses(ModuleDefinition module, BanList bans, SourceMap map)
     {
-        foreach (var use in MemberUses.Of(module))
+        foreach (var use in MemberUses.FindIn(module))
         {
-            if (bans.Find(use.Member) is not { } banned || Synthesized.Is(use)) continue;
+            if (bans.Find(use.Member) is not { } banned || Synthesized.IsGeneratedUse(use)) continue;
             var from = map.Find(use.Within, use.At);
             yield return DynamicBinderIds.Contains(banned)
                 ? AssemblyProblem.Forbidden(from, ForbiddenConstructs.Dynamic)
@@ -59,11 +59,14 @@ internal static class AssemblyRules
     // suggests a replacement.
     private static IEnumerable<AssemblyProblem> UnlistedUses(ModuleDefinition module, AllowList allowed, BanList bans, SourceMap map)
     {
-        foreach (var use in MemberUses.Of(module))
+        foreach (var use in MemberUses.FindIn(module))
         {
             var type = (use.Member as TypeReference ?? use.Member.DeclaringType).GetElementType();
             bool isInBaseLibrary = type.Scope is AssemblyNameReference assembly && Library.Contains(assembly.Name);
-            if (!isInBaseLibrary || allowed.Allows(use.Member) || bans.Find(use.Member) is not null || Synthesized.Is(use)) continue;
+            if (!isInBaseLibrary || allowed.Allows(use.Member) || bans.Find(use.Member) is not null || Synthesized.IsGeneratedUse(use))
+            {
+                continue;
+            }
             string name = use.Member is TypeReference ? type.FullName : $"{type.FullName}.{use.Member.Name}";
             yield return AssemblyProblem.Forbidden(map.Find(use.Within, use.At), $"{name} is not on the list of allowed APIs: remove it");
         }
@@ -74,7 +77,7 @@ internal static class AssemblyRules
     private static IEnumerable<AssemblyProblem> MutableStatics(ModuleDefinition module, SourceMap map)
     {
         // Compiler-generated types have static fields for delegates and constants, which never change.
-        var fields = module.GetTypes().Where(type => !Synthesized.IsType(type)).SelectMany(type => type.Fields);
+        var fields = module.GetTypes().Where(type => !Synthesized.IsGeneratedType(type)).SelectMany(type => type.Fields);
         foreach (var field in fields.Where(field => field is { IsStatic: true, IsLiteral: false }))
         {
             if (map.FindSymbol(field) is IFieldSymbol symbol && !MutableStaticAnalyzer.IsSharedAndMutable(symbol)) continue;

@@ -13,10 +13,10 @@ namespace Labs.Grader.Submissions;
 /// </remarks>
 internal static class MemberUses
 {
-    public static IEnumerable<MemberUse> Of(ModuleDefinition module) =>
-        module.GetTypes().Where(type => !Synthesized.IsData(type)).SelectMany(Of);
+    public static IEnumerable<MemberUse> FindIn(ModuleDefinition module) =>
+        module.GetTypes().Where(type => !Synthesized.IsConstantData(type)).SelectMany(FindIn);
 
-    private static IEnumerable<MemberUse> Of(TypeDefinition type)
+    private static IEnumerable<MemberUse> FindIn(TypeDefinition type)
     {
         var inDeclaration = type.Interfaces.Select(implemented => implemented.InterfaceType)
             .Concat(type.GenericParameters.SelectMany(Constraints))
@@ -28,18 +28,18 @@ internal static class MemberUses
         var inMembers = type.Properties.SelectMany(property => Attributes(property).Select(part => new MemberUse(part, property)))
             .Concat(type.Events.SelectMany(eventDefinition =>
                 Attributes(eventDefinition).Select(part => new MemberUse(part, eventDefinition))))
-            .Concat(type.Methods.SelectMany(Of));
+            .Concat(type.Methods.SelectMany(FindIn));
         // A field of a compiler-generated type holds a local variable. Its type is reported at the code that uses the field, which has a
         // source position.
-        return Synthesized.IsType(type)
+        return Synthesized.IsGeneratedType(type)
             ? inDeclaration.Concat(inMembers)
-            : inDeclaration.Concat(type.Fields.SelectMany(Of)).Concat(inMembers);
+            : inDeclaration.Concat(type.Fields.SelectMany(FindIn)).Concat(inMembers);
     }
 
-    private static IEnumerable<MemberUse> Of(FieldDefinition field) =>
+    private static IEnumerable<MemberUse> FindIn(FieldDefinition field) =>
         Parts(field.FieldType).Concat(Attributes(field)).Select(part => new MemberUse(part, field));
 
-    private static IEnumerable<MemberUse> Of(MethodDefinition method)
+    private static IEnumerable<MemberUse> FindIn(MethodDefinition method)
     {
         var signature = method.Parameters.SelectMany(parameter => Parts(parameter.ParameterType).Concat(Attributes(parameter)))
             .Concat(Parts(method.ReturnType))
@@ -77,7 +77,7 @@ internal static class MemberUses
         MethodReference method => TypeArgumentsOf(method.DeclaringType).Append(method),
         // Such a field is usually a local variable that the compiler has moved into a closure or a state machine. Its type is reported
         // where the variable gets its value, and not again at each read (ldfld).
-        FieldReference field when Synthesized.IsType(field.DeclaringType) =>
+        FieldReference field when Synthesized.IsGeneratedType(field.DeclaringType) =>
             instruction.OpCode.Code == Mono.Cecil.Cil.Code.Ldfld ? [] : Parts(field.FieldType),
         FieldReference field => TypeArgumentsOf(field.DeclaringType).Append(field),
         TypeReference type => Parts(type),

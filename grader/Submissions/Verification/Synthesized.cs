@@ -53,21 +53,21 @@ internal static class Synthesized
         && rest[FileHashLength..].StartsWith("__", StringComparison.Ordinal);
 
     /// <summary>Whether a type is compiler-generated, such as an iterator's state, a closure or an anonymous type.</summary>
-    public static bool IsType(TypeReference type) =>
+    public static bool IsGeneratedType(TypeReference type) =>
         (type.Name.Contains('<', StringComparison.Ordinal) && !IsFileLocal(type.Name))
-        || (type.DeclaringType is { } outer && IsType(outer));
+        || (type.DeclaringType is { } outer && IsGeneratedType(outer));
 
     /// <summary>Whether a type is, or is nested in, the class in which the compiler stores constant data, such as the contents of array
     /// initializers.</summary>
-    public static bool IsData(TypeReference type) =>
+    public static bool IsConstantData(TypeReference type) =>
         (type.Name.StartsWith(DataType, StringComparison.Ordinal) && !IsFileLocal(type.Name))
-        || (type.DeclaringType is { } outer && IsData(outer));
+        || (type.DeclaringType is { } outer && IsConstantData(outer));
 
     /// <summary>Whether a reference is one that the compiler generates for ordinary code, and that is therefore allowed.</summary>
-    public static bool Is(MemberUse use)
+    public static bool IsGeneratedUse(MemberUse use)
     {
         // The reference is in the declaration of a generated type, such as the attribute that gives the length of an inline array.
-        if (use.At is null && use.Within is TypeDefinition type && IsType(type)) return true;
+        if (use.At is null && use.Within is TypeDefinition type && IsGeneratedType(type)) return true;
         return DocumentationId.Of(use.Member)
             .Any(id => Members.Contains(id) || (CalledInRecords.Contains(id) && HasNoSourceLines(use.Within)));
     }

@@ -20,7 +20,7 @@ internal sealed class UnverifiableCode(ModuleDefinition module, BanList bans, So
 
     public IEnumerable<AssemblyProblem> Check()
     {
-        var types = module.GetTypes().Where(type => !Synthesized.IsData(type)).ToList();
+        var types = module.GetTypes().Where(type => !Synthesized.IsConstantData(type)).ToList();
         return CheckAssemblyAttributes()
             .Concat(types.SelectMany(Check))
             .Concat(types.SelectMany(type => type.Methods).SelectMany(Check));

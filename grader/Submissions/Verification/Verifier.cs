@@ -14,7 +14,7 @@ internal static class Verifier
     public static Findings Check(CompiledSubmission submission, CancellationToken cancel)
     {
         var all = FindAll(submission, cancel);
-        return all with { Violations = Causes.Of(all.Violations) };
+        return all with { Violations = Causes.MergeByCause(all.Violations) };
     }
 
     /// <summary>Lists every place that breaks a rule, sorted by file and line.</summary>

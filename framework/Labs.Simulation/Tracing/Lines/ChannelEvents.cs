@@ -15,7 +15,7 @@ internal sealed class ChannelEvents(Kernel kernel)
     private readonly Dictionary<(Incarnation Node, SourceLine Line), long> _lastRefusals = [];
 
     /// <summary>Records that a line is about to read from a channel.</summary>
-    public void Read(object reader, SourceLine line)
+    public void RecordRead(object reader, SourceLine line)
     {
         var lastRead = _lastReads.GetValue(reader, _ => new LastRead());
         // Several pending reads can be legitimate: different activities (chains of awaits) may share a channel, and one activity may start
@@ -33,7 +33,7 @@ internal sealed class ChannelEvents(Kernel kernel)
     }
 
     /// <summary>Records that a line's <c>TryWrite</c> returned false, at most once per node, line and instant.</summary>
-    public void Refuse(SourceLine line)
+    public void RecordFailedWrite(SourceLine line)
     {
         if (kernel.Current is not { } node || _lastRefusals.GetValueOrDefault((node, line), -1) == kernel.Now)
             return;

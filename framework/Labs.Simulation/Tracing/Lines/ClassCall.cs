@@ -50,5 +50,5 @@ internal sealed record ClassCall(SourceLine Line, CallText? Text, ClassCall? Par
 /// <summary>A call of a contract's method with its argument values, which a report prints like source code: <c>GetAsync("a")</c>.</summary>
 internal sealed record CallText(string Method, object?[] Arguments)
 {
-    public override string ToString() => $"{Method}({string.Join(", ", Arguments.Select(ValueText.OfData))})";
+    public override string ToString() => $"{Method}({string.Join(", ", Arguments.Select(ValueText.OfPlainData))})";
 }

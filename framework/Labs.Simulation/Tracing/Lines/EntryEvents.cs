@@ -4,9 +4,11 @@ namespace Labs.Simulation;
 /// student's code was asked to do.</summary>
 /// <remarks>
 /// <para>Instrumentation starts each method that implements one of the lab's interfaces with a call of <see cref="Begin"/>. If that returns
-/// true, it calls <see cref="Add"/> for each argument that is plain data, and then <see cref="End"/>, which records the event.</para>
+/// true, it calls <see cref="AddArgument"/> for each argument that is plain data, and then <see cref="End"/>, which records the
+/// event.</para>
 /// <para>The submission also calls these methods itself, and such calls should mostly stay out of the trace. But a method can't see who
-/// calls it. So callers in a submission call <see cref="Announce"/> first, and an unannounced call is taken to come from the suite.</para>
+/// calls it. So callers in a submission call <see cref="ExpectInternalCall"/> first, and an unannounced call is taken to come from the
+/// suite.</para>
 /// </remarks>
 internal sealed class EntryEvents(Kernel kernel)
 {
@@ -33,11 +35,11 @@ internal sealed class EntryEvents(Kernel kernel)
     /// <summary>Says that the next call of a method is not from the suite, or is already shown by another event.</summary>
     /// <param name="method">A plain name, such as <c>Apply</c>, hides the call. A name prefixed with the caller's assembly, such as
     /// <c>Raft:Apply</c>, hides it only if the callee is in that assembly too. Otherwise it is shown as a call from another lab.</param>
-    public void Announce(string method) => _announced = method;
+    public void ExpectInternalCall(string method) => _announced = method;
 
     /// <summary>Drops a pending announcement, so that it can't hide a later call from the suite. An announcement stays pending if, for
     /// example, the callee belongs to the suite, and so never calls <see cref="Begin"/>.</summary>
-    public void ForgetAnnouncement() => _announced = null;
+    public void ForgetExpectedCall() => _announced = null;
 
     /// <summary>Starts the event for a call, and returns whether the call should be recorded.</summary>
     /// <param name="method">The method's name, prefixed with its assembly, such as <c>Raft:Apply</c>.</param>
@@ -48,15 +50,15 @@ internal sealed class EntryEvents(Kernel kernel)
             return false;
         _methodName = WithoutAssembly(method);
         _kind = KindOf(method, _methodName);
-        ForgetAnnouncement();
+        ForgetExpectedCall();
         _arguments.Clear();
         return _kind != CallKind.Hidden;
     }
 
-    public void Add(string name, object? value)
+    public void AddArgument(string name, object? value)
     {
         // Format strings and bytes as they appear in messages, so that searching the trace for a value finds both calls and messages.
-        string text = value is string or byte[] or ReadOnlyMemory<byte> ? Content.Describe([value]) : ValueText.Of(value);
+        string text = value is string or byte[] or ReadOnlyMemory<byte> ? BoxedValues.Describe([value]) : ValueText.Of(value);
         _arguments.Add($"{name}: {text}");
     }
 

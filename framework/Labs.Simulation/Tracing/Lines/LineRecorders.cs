@@ -16,7 +16,7 @@ internal sealed class LineRecorders(Kernel kernel)
 
     public ExitEvents Exits { get; } = new(kernel);
 
-    public TaskWatch Tasks { get; } = new(kernel);
+    public TaskTracker Tasks { get; } = new(kernel);
 
     public ByteResults Bytes { get; } = new(kernel);
 
@@ -26,16 +26,16 @@ internal sealed class LineRecorders(Kernel kernel)
     public void BeginTurn()
     {
         Tasks.BeginTurn();
-        Entries.ForgetAnnouncement();
+        Entries.ForgetExpectedCall();
         Sources.BeginTurn();
     }
 
     /// <summary>Records the line that has created a reply, or another object that may be serialized.</summary>
     /// <remarks>The object may be sent as a reply or returned as bytes, so the line is remembered for both cases.</remarks>
-    public void AddMaker(object made, SourceLine line, string method)
+    public void RecordCreation(object made, SourceLine line, string method)
     {
         var maker = Sources.OriginOf(line, method);
-        Sources.AddMaker(made, maker with { MadeAt = kernel.Now });
+        Sources.SetReplyOrigin(made, maker with { MadeAt = kernel.Now });
         Bytes.LastMade = maker;
     }
 
@@ -43,8 +43,8 @@ internal sealed class LineRecorders(Kernel kernel)
     /// and watches the returned task, if any, for its result.</summary>
     public void EndContractCall(string method, Task? answer, SourceLine line)
     {
-        Sources.SetActing(null);
-        Entries.ForgetAnnouncement();
+        Sources.SetEffectOrigin(null);
+        Entries.ForgetExpectedCall();
         if (answer is not null)
             Exits.WatchAnswer(method, answer, new Origin(line, Caller: null));
     }

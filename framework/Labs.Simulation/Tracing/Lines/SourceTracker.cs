@@ -7,8 +7,8 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>A stack trace would lack inlined methods, so the submission is instrumented to report a line just before its effect. That line is
 /// the <i>acting</i> line. For example, line 10 calls <c>Persist</c>, which saves at line 50. Line 10 is reported to
-/// <see cref="AddCaller"/>, and then line 50 to <see cref="AboutToAct"/>. When the disk records the save, it gets both from
-/// <see cref="TakeActing"/>.</para>
+/// <see cref="AddCaller"/>, and then line 50 to <see cref="SetEffectLine"/>. When the disk records the save, it gets both from
+/// <see cref="TakeEffectOrigin"/>.</para>
 /// <para>That doesn't work for a reply, which is sent only after its handler has returned. So the line that creates a reply, its
 /// <i>maker</i>, is attached to the reply object instead.</para>
 /// </remarks>
@@ -31,22 +31,22 @@ internal sealed class SourceTracker
     /// <summary>Pairs a line with the last caller, in the current turn, of the method that contains the line.</summary>
     public Origin OriginOf(SourceLine line, string method) => new(line, _callers.GetValueOrDefault(method));
 
-    public void AboutToAct(SourceLine line, string method) => _acting = OriginOf(line, method);
+    public void SetEffectLine(SourceLine line, string method) => _acting = OriginOf(line, method);
 
     /// <summary>Replaces or clears the acting line. Code that sends a message later on the submission's behalf uses this to restore the
     /// line that it took earlier.</summary>
-    public void SetActing(Origin? origin) => _acting = origin;
+    public void SetEffectOrigin(Origin? origin) => _acting = origin;
 
     /// <summary>Returns the acting line and clears it, so that it explains only one effect; null if none has been set.</summary>
-    public Origin? TakeActing()
+    public Origin? TakeEffectOrigin()
     {
         var acting = _acting;
         _acting = null;
         return acting;
     }
 
-    public void AddMaker(object reply, Origin maker) => _replyMakers.AddOrUpdate(reply, maker);
+    public void SetReplyOrigin(object reply, Origin maker) => _replyMakers.AddOrUpdate(reply, maker);
 
     /// <summary>Returns the line that created a reply; null if it is unknown.</summary>
-    public Origin? MakerOf(object reply) => _replyMakers.TryGetValue(reply, out var origin) ? origin : null;
+    public Origin? OriginOfReply(object reply) => _replyMakers.TryGetValue(reply, out var origin) ? origin : null;
 }

@@ -6,11 +6,11 @@ namespace Labs.Simulation;
 /// <summary>Tracks the awaits at which the nodes' code is suspended, so that the report of a stalled run can say which lines are waiting,
 /// and for what.</summary>
 /// <remarks>
-/// <para>The submission is instrumented. Before an await it calls <see cref="Await(Task, SourceLine)"/>, which opens a
-/// <see cref="CodeWait"/>. After the await it calls <see cref="Resume"/>, which ends the wait. In a chain of async methods, only the
+/// <para>The submission is instrumented. Before an await it calls <see cref="RecordAwait(Task, SourceLine)"/>, which opens a
+/// <see cref="CodeWait"/>. After the await it calls <see cref="RecordResume"/>, which ends the wait. In a chain of async methods, only the
 /// innermost await opens a wait.</para>
-/// <para><see cref="Resume"/> isn't told which task has finished. So open waits are grouped by <i>place</i>: the node, the activity (the
-/// chain of awaits, such as the handling of one request) and the line. Within a place, the wait that has ended is guessed.</para>
+/// <para><see cref="RecordResume"/> isn't told which task has finished. So open waits are grouped by <i>place</i>: the node, the activity
+/// (the chain of awaits, such as the handling of one request) and the line. Within a place, the wait that has ended is guessed.</para>
 /// </remarks>
 internal sealed class AwaitTracker(Kernel kernel)
 {
@@ -28,21 +28,21 @@ internal sealed class AwaitTracker(Kernel kernel)
     // The last unfinished task that was passed to Promise; null if any line has begun a wait since.
     private (Task Task, SourceLine Line, int Segment)? _unawaitedPromise;
 
-    private CodeWaits Waits => kernel.Waits!.Code;
+    private CodeWaits Waits => kernel.WaitRecorders!.Code;
 
-    private WaitTargets Targets => kernel.Waits!.Targets;
+    private WaitTargets Targets => kernel.WaitRecorders!.Targets;
 
     // Identifies the current stretch of uninterrupted code: a turn of the event loop, or a part of one. If two calls see the same segment,
     // the event loop has not moved on between them.
     private int Segment => kernel.Trace.Causes.Segment;
 
-    public void Await(Task task, SourceLine line) => BeginAwait(task, Targets.Of(task), line);
+    public void RecordAwait(Task task, SourceLine line) => BeginAwait(task, Targets.Of(task), line);
 
     /// <summary>Records an await for which no task is available, such as a read from a channel.</summary>
-    public void Await(WaitTarget target, SourceLine line) => BeginAwait(task: null, target, line);
+    public void RecordAwait(WaitTarget target, SourceLine line) => BeginAwait(task: null, target, line);
 
-    /// <summary>Remembers the line that reads the task of a <see cref="TaskCompletionSource"/>, for <see cref="Return"/>.</summary>
-    public void Promise(Task task, SourceLine line)
+    /// <summary>Remembers the line that reads the task of a <see cref="TaskCompletionSource"/>, for <see cref="RecordReturn"/>.</summary>
+    public void RecordPromise(Task task, SourceLine line)
     {
         if (!task.IsCompleted)
             _unawaitedPromise = (task, line, Segment);
@@ -50,16 +50,16 @@ internal sealed class AwaitTracker(Kernel kernel)
 
     /// <summary>Records that a node's code has returned a task to the framework.</summary>
     /// <remarks>A method that ends with <c>return reply.Task;</c> leaves its caller waiting without any await. So the line that was just
-    /// passed to <see cref="Promise"/> counts as waiting. The two tasks aren't compared, because the suite may have wrapped the node's
-    /// task.</remarks>
-    public void Return(Task? task)
+    /// passed to <see cref="RecordPromise"/> counts as waiting. The two tasks aren't compared, because the suite may have wrapped the
+    /// node's task.</remarks>
+    public void RecordReturn(Task? task)
     {
         if (task is { IsCompleted: false } && _unawaitedPromise is { } promise && promise.Segment == Segment)
-            Await(promise.Task, promise.Line);
+            RecordAwait(promise.Task, promise.Line);
     }
 
     /// <summary>Ends the wait at a line that continues after an await, if the line has an open wait.</summary>
-    public void Resume(string file, int lineNumber)
+    public void RecordResume(string file, int lineNumber)
     {
         // This path must be cheap, because an endless loop may await a completed task millions of times.
         if (!_awaitingLineNumbers.Contains(lineNumber) || Waits.RecordedNode is not { } node)
@@ -73,7 +73,7 @@ internal sealed class AwaitTracker(Kernel kernel)
         if (waits.Count == 0)
             _open.Remove(place);
         if (wait.IsForDelay)
-            kernel.Waits!.Ends.EndDelay(line, wait.Begin.At);
+            kernel.WaitRecorders!.Ends.EndDelay(line, wait.Begin.At);
         Waits.End(wait);
     }
 

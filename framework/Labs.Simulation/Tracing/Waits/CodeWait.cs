@@ -10,7 +10,7 @@ internal sealed class CodeWait(Incarnation node, WaitTarget target, TraceEvent b
 
     public Incarnation Node => node;
 
-    public WaitTarget For => target;
+    public WaitTarget Target => target;
 
     /// <summary>The reserved event for the start of the wait. It has a number, a time and a source line, but no text yet.</summary>
     public TraceEvent Begin { get; set; } = begin;
@@ -31,26 +31,26 @@ internal sealed class CodeWait(Incarnation node, WaitTarget target, TraceEvent b
     /// there is nothing to say.</summary>
     public string? ClockRemark { get; set; }
 
-    public bool IsForDelay => For.Variant == EventVariant.ForDelay;
+    public bool IsForDelay => Target.Variant == EventVariant.ForDelay;
 
     /// <summary>Builds the wait's trace event. For a lock, the event in which the holder asked for that lock comes first.</summary>
     public IEnumerable<TraceEvent> Events(TimeSpan now)
     {
         bool isOpen = Lasted is null;
         bool isAlarmPending = isOpen && Alarm is { Event.IsCancelled: false } && Alarm.Due > now;
-        var holder = isOpen ? For.Holder : _holderAtBegin;
+        var holder = isOpen ? Target.Holder : _holderAtBegin;
         if (holder is not null)
             yield return holder.Asked;
         yield return Begin with
         {
-            Text = Lasted is { } time ? $"{time.TotalSeconds:0.###} s for {For.What}" : $"for {For.What}",
-            Variant = For.Variant,
+            Text = Lasted is { } time ? $"{time.TotalSeconds:0.###} s for {Target.What}" : $"for {Target.What}",
+            Variant = Target.Variant,
             Wait = new WaitDetail
             {
-                What = For.What + ClockRemark,
+                What = Target.What + ClockRemark,
                 Lasted = Lasted,
                 Timeout = isAlarmPending ? Alarm!.Due - Begin.At : null,
-                Event = holder?.Asked.Id ?? For.Sent,
+                Event = holder?.Asked.Id ?? Target.Sent,
                 Held = holder?.HeldBetween(Begin.At, now),
             },
         };
@@ -78,4 +78,4 @@ internal sealed record WaitTarget(EventVariant Variant, string What)
 }
 
 /// <summary>A delay or timeout that may cut short a wait for something else, and the virtual time at which it is due.</summary>
-internal sealed record WaitAlarm(CancelableEvent Event, TimeSpan Due);
+internal sealed record WaitAlarm(CancelableCallback Event, TimeSpan Due);

@@ -10,14 +10,15 @@ internal sealed class CodeWaits(Kernel kernel)
     private readonly ReportedWaits _reported = new();
 
     /// <summary>The node whose waits should be recorded at this moment; null if no node's code is running, or if it runs only because its
-    /// state is being observed (<see cref="Checks.IsObserving"/>).</summary>
+    /// state is being observed (<see cref="InvariantRunner.IsObserving"/>).</summary>
     public Incarnation? RecordedNode => kernel.Checks.IsObserving ? null : kernel.RunningNode;
 
     private TimeSpan Now => TimeSpan.FromTicks(kernel.Now);
 
     /// <summary>Creates an event for a source line, with its number and its cause, but doesn't add it to the trace.</summary>
     public TraceEvent Reserve(Incarnation node, SourceLine line, EventKind kind, string text = "") =>
-        kernel.Trace.Reserve(TraceEvent.Of(Now, node.Node.Address, kind, text) with { Incarnation = node.Node.Incarnation, Source = line });
+        kernel.Trace.ReserveEvent(
+            TraceEvent.Of(Now, node.Node.Address, kind, text) with { Incarnation = node.Node.Incarnation, Source = line });
 
     public void Add(CodeWait wait) => _open.Add(wait);
 
@@ -30,9 +31,9 @@ internal sealed class CodeWaits(Kernel kernel)
         _open.Remove(wait);
         wait.Lasted = Now - wait.Begin.At;
         // Only a wait for a lock has a request. Its end marks the moment at which the lock changed hands.
-        wait.For.Request?.Resumed = Now;
+        wait.Target.Request?.Resumed = Now;
         if (wait.IsForDelay)
-            wait.ClockRemark = kernel.Current?.Node.Clock.RemarkOnDelay(wait.Begin.At);
+            wait.ClockRemark = kernel.Current?.Node.Clock.ExplainShortDelay(wait.Begin.At);
         _reported.AddEnded(wait);
     }
 

@@ -10,30 +10,30 @@ internal sealed class LaggingNodes(Kernel kernel)
     private (long At, WaitDetail? Detail) _hint;
 
     /// <summary>The hint that was given at the current virtual time; null if there is none.</summary>
-    public WaitDetail? Now => _hint.At == kernel.Now ? _hint.Detail : null;
+    public WaitDetail? CurrentHint => _hint.At == kernel.Now ? _hint.Detail : null;
 
     /// <summary>Names the nodes that don't yet satisfy the condition that the scenario is waiting for.</summary>
     /// <param name="state">The names of the state values that the condition is about, such as <c>term</c>. If it is null, the nodes count
-    /// only as a guess, as in <see cref="NoteNeeded"/>.</param>
-    public void NoteLacking(IEnumerable<SimulatedNode> nodes, IReadOnlyList<string>? state)
+    /// only as a guess, as in <see cref="SuspectNodes"/>.</param>
+    public void BlameLagging(IEnumerable<SimulatedNode> nodes, IReadOnlyList<string>? state)
     {
         if (state is null)
-            NoteNeeded(nodes);
+            SuspectNodes(nodes);
         else
             SetHint(nodes, state);
     }
 
     /// <summary>Names the nodes that the wait depends on, without knowing which of them lag. This is only a guess, so it doesn't replace a
     /// current hint that names any nodes.</summary>
-    public void NoteNeeded(IEnumerable<SimulatedNode> nodes)
+    public void SuspectNodes(IEnumerable<SimulatedNode> nodes)
     {
-        if (Now?.Nodes is null or [])
-            SetHint(nodes, Now?.State);
+        if (CurrentHint?.Nodes is null or [])
+            SetHint(nodes, CurrentHint?.State);
     }
 
     /// <summary>Names a node that has failed to do what a liveness property demands of it after some event.</summary>
     /// <param name="demand">The number of that trace event; <see cref="Trace.NoEvent"/> if it is unknown.</param>
-    public void NoteDemand(SimulatedNode node, int demand) => _hint = (kernel.Now, new() { Nodes = [node.Address], Event = demand });
+    public void BlameUnmetDemand(SimulatedNode node, int demand) => _hint = (kernel.Now, new() { Nodes = [node.Address], Event = demand });
 
     public void Forget() => _hint = default;
 

@@ -6,7 +6,7 @@ namespace Labs.Simulation;
 /// <para>Usually the scenario has timed out waiting for a task. The late calls are then those that this task awaits, directly or
 /// not.</para>
 /// <para>Other checks, such as a polled condition, have no such task. They can name the late calls in a <i>hint</i> just before they fail,
-/// and the hint takes precedence. A hint expires when virtual time advances, except that <see cref="NoteStuck"/> can renew it.</para>
+/// and the hint takes precedence. A hint expires when virtual time advances, except that <see cref="BlameStuckCalls"/> can renew it.</para>
 /// </remarks>
 internal sealed class LateCalls(Kernel kernel)
 {
@@ -22,13 +22,13 @@ internal sealed class LateCalls(Kernel kernel)
     public bool IsLate(Task call, Task? overdueTask) => HasHint ? _hint.IsLate!(call) : WaitsFor(overdueTask, call);
 
     /// <summary>Marks as late the calls that a task awaits, directly or indirectly.</summary>
-    public void NoteAwaitedBy(Task task) => SetHint(call => Waiters.WaitsFor(task, call));
+    public void BlameCallsAwaitedBy(Task task) => SetHint(call => Waiters.WaitsFor(task, call));
 
     /// <summary>Marks as late the call of a client's operation, given the number of the trace event that began the operation.</summary>
-    public void NoteOperation(int begin) => SetHint(call => kernel.Waits!.Calls.OperationOf(call) == begin);
+    public void BlameOperation(int begin) => SetHint(call => kernel.WaitRecorders!.Calls.OperationOf(call) == begin);
 
     /// <summary>Marks all unfinished calls as late, unless a hint was already given at this instant.</summary>
-    public void NoteAll()
+    public void BlameAllByDefault()
     {
         if (!HasHint)
             SetHint(_ => true);
@@ -37,7 +37,7 @@ internal sealed class LateCalls(Kernel kernel)
     /// <summary>Marks as late the calls that the scenario awaits when a deadlock, or a limit on time or work, ends the run.</summary>
     /// <param name="waitBegan">The time at which the scenario's interrupted wait began; null if there is no such wait.</param>
     /// <param name="waiter">The task that this wait is for, or else the scenario's own task.</param>
-    public void NoteStuck(TimeSpan? waitBegan, Task? waiter)
+    public void BlameStuckCalls(TimeSpan? waitBegan, Task? waiter)
     {
         // A polled condition may name its call at each poll, and the run may end between two polls. So the latest hint still counts if it
         // was given during the wait.

@@ -14,7 +14,7 @@ internal sealed class LockQueue
         get
         {
             DropEarlierHolders();
-            return _first is { HasBegun: true } ? _first : null;
+            return _first is { IsGranted: true } ? _first : null;
         }
     }
 
@@ -28,7 +28,7 @@ internal sealed class LockQueue
 
     private void DropEarlierHolders()
     {
-        while (_first?.Next is { HasBegun: true } next)
+        while (_first?.Next is { IsGranted: true } next)
             _first = next;
     }
 }
@@ -41,7 +41,7 @@ internal sealed class LockRequest(Task entered, TraceEvent asked)
     public TraceEvent Asked => asked;
 
     /// <summary>Whether the request has been granted. It stays true after the lock is released.</summary>
-    public bool HasBegun => entered.IsCompleted;
+    public bool IsGranted => entered.IsCompleted;
 
     /// <summary>The time at which the caller continued after waiting for the lock; null if it has not waited, or still waits.</summary>
     public TimeSpan? Resumed { get; set; }

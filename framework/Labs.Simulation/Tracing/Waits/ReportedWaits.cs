@@ -40,7 +40,7 @@ internal sealed class ReportedWaits
         // A wait whose task is finished no longer blocks anything. Delays are kept even so, because a run can end at the very instant at
         // which a delay expires, before the code has continued.
         var waiting = open.Where(wait => wait.Task?.IsCompleted != true || wait.IsForDelay).OrderBy(wait => wait.Begin.Id).ToList();
-        var lockHolders = waiting.Select(wait => wait.For.Holder?.Asked.Activity ?? 0);
+        var lockHolders = waiting.Select(wait => wait.Target.Holder?.Asked.Activity ?? 0);
         var needed = lockHolders.Concat(activities).ToHashSet();
         return waiting.GroupBy(wait => (wait.Begin.Node, wait.Begin.Source, GroupOf(wait.Begin.Activity)))
             .SelectMany(sameLine => sameLine.Take(OldestPerLine).Union(sameLine.TakeLast(1)));

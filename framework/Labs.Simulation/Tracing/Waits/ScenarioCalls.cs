@@ -42,7 +42,7 @@ internal sealed class ScenarioCalls(Kernel kernel)
         }
 
         var pending = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), node.Node.Address, EventKind.Pending, Text);
-        _open[call] = (node, kernel.Trace.Reserve(pending with { Incarnation = node.Node.Incarnation }));
+        _open[call] = (node, kernel.Trace.ReserveEvent(pending with { Incarnation = node.Node.Incarnation }));
         kernel.Trace.UseAsCause(_open[call].Pending);
     }
 
@@ -57,7 +57,7 @@ internal sealed class ScenarioCalls(Kernel kernel)
             return;
         var pending = open.Pending;
         var now = TimeSpan.FromTicks(kernel.Now);
-        var returned = kernel.Trace.Reserve(TraceEvent.Of(now, pending.Node, EventKind.Returned, "the scenario's call returns"));
+        var returned = kernel.Trace.ReserveEvent(TraceEvent.Of(now, pending.Node, EventKind.Returned, "the scenario's call returns"));
         // The Called event takes over the number of the Pending event, which the node's events already give as their cause.
         var called = TraceEvent.Of(pending.At, pending.Node, EventKind.Called, "the scenario calls this node") with
         {

@@ -4,8 +4,8 @@ namespace Labs.Simulation;
 /// <remarks>
 /// <para>Each wait is represented by a reserved trace event, which enters the trace only if the run stalls.</para>
 /// <para>A scenario can have several waits at once, so the wait that fails the run (<see cref="Overdue"/>) need not be the latest. The
-/// suite identifies it either by its description, with <see cref="TimeOut"/>, or by the exception that it throws, with
-/// <see cref="AddTimeout"/> and then <see cref="EndBy"/>.</para>
+/// suite identifies it either by its description, with <see cref="MarkOverdue"/>, or by the exception that it throws, with
+/// <see cref="AddTimeout"/> and then <see cref="MarkOverdueByError"/>.</para>
 /// </remarks>
 internal sealed class ScenarioWaits(Kernel kernel)
 {
@@ -25,37 +25,37 @@ internal sealed class ScenarioWaits(Kernel kernel)
     /// <summary>The task of the scenario's own method; null until that method first awaits.</summary>
     public Task? MainTask { get; set; }
 
-    private LaggingNodes Lagging => kernel.Waits!.Lagging;
+    private LaggingNodes Lagging => kernel.WaitRecorders!.Lagging;
 
     /// <summary>Records that the scenario begins a wait with this description or, if it is null, that the wait has ended.</summary>
-    public void Expect(string? what)
+    public void SetCurrent(string? what)
     {
         Lagging.Forget();
         Current = null;
         if (what is null)
             return;
-        Current = kernel.Trace.Reserve(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), "tester", EventKind.Expects, what));
+        Current = kernel.Trace.ReserveEvent(TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), "tester", EventKind.Expects, what));
         _lastWaitByText[what] = Current;
     }
 
     public void SetTaskOfCurrent(Task task) => _taskByWaitId[Current!.Id] = task;
 
     /// <summary>Marks the latest wait with this description as overdue. If there is no such wait, none is overdue.</summary>
-    public void TimeOut(string what) => Overdue = _lastWaitByText.TryGetValue(what, out var wait) ? WithLagging(wait) : null;
+    public void MarkOverdue(string what) => Overdue = _lastWaitByText.TryGetValue(what, out var wait) ? WithLagging(wait) : null;
 
     /// <summary>Marks the current wait as overdue, unless a wait is already overdue.</summary>
-    public void TimeOutCurrent() => Overdue ??= CurrentWithLagging();
+    public void MarkCurrentOverdue() => Overdue ??= CurrentWithLagging();
 
     /// <summary>Associates a wait that has timed out with the exception that it throws. The wait isn't overdue yet, because several waits
     /// can time out at once, and only one of their exceptions ends the run.</summary>
     public void AddTimeout(TraceEvent wait, Exception error) => _waitByTimeout[error] = WithLagging(wait);
 
     /// <summary>Records the exception that ends the run. If it came from a wait's timeout, that wait becomes overdue.</summary>
-    public void EndBy(FailureException error) => Overdue = _waitByTimeout.GetValueOrDefault(error) ?? Overdue;
+    public void MarkOverdueByError(FailureException error) => Overdue = _waitByTimeout.GetValueOrDefault(error) ?? Overdue;
 
     public TraceEvent? CurrentWithLagging() => Current is null ? null : WithLagging(Current);
 
     // Attaches the suite's hint about which nodes are holding up the wait. The hint expires when virtual time advances, so it must be
     // copied at the moment of the timeout.
-    private TraceEvent WithLagging(TraceEvent wait) => wait with { Wait = Lagging.Now };
+    private TraceEvent WithLagging(TraceEvent wait) => wait with { Wait = Lagging.CurrentHint };
 }

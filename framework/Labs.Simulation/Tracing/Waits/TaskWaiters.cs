@@ -20,7 +20,7 @@ internal sealed class TaskWaiters
 
     /// <summary>Declares a dependency that the continuations don't reveal: code will complete <paramref name="promised"/>, the task of a
     /// <see cref="TaskCompletionSource"/>, when <paramref name="awaited"/> ends.</summary>
-    public void Promise(Task awaited, Task promised) => _promised.GetOrCreateValue(awaited).Add(promised);
+    public void AddDependency(Task awaited, Task promised) => _promised.GetOrCreateValue(awaited).Add(promised);
 
     /// <summary>Whether <paramref name="waiter"/> waits for the unfinished task <paramref name="open"/>, or is that task itself.</summary>
     public bool WaitsFor(Task waiter, Task open)

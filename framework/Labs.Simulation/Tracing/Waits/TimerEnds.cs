@@ -39,18 +39,18 @@ internal sealed class TimerEnds(Kernel kernel)
         .OrderBy(end => end.Id);
 
     // Returns a clause saying that a change of the clock's speed may have ended the timer early; null or empty if there is no such change.
-    private string? ClockRemark(TimeSpan begin) => kernel.Current?.Node.Clock.RemarkOnDelay(begin);
+    private string? ClockRemark(TimeSpan begin) => kernel.Current?.Node.Clock.ExplainShortDelay(begin);
 
     // Ask the event queue, because only it knows all timers, including those of cancellations and of remote calls. A node that is paused,
     // or whose clock is stopped, doesn't count as idle, because its timers are then held outside the queue.
     private bool IsIdle(Incarnation node) =>
-        node is { IsAlive: true, Node: { IsHalted: false, Clock.Stopped: null } } && !kernel.EventLoop.HasWorkOf(node);
+        node is { IsAlive: true, Node: { IsHalted: false, Clock.StoppedClock: null } } && !kernel.EventLoop.HasWorkOf(node);
 
     private void Add(SourceLine key, SourceLine? line, EventVariant variant, string text)
     {
         if (kernel.RunningNode is not { } node)
             return;
         var end = TraceEvent.Of(TimeSpan.FromTicks(kernel.Now), node.Node.Address, EventKind.Note, text);
-        _ends[(node, key)] = kernel.Trace.Reserve(end with { Variant = variant, Source = line });
+        _ends[(node, key)] = kernel.Trace.ReserveEvent(end with { Variant = variant, Source = line });
     }
 }

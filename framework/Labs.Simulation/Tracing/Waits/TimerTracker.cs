@@ -19,7 +19,7 @@ internal sealed class TimerTracker(Kernel kernel)
     private TimeSpan _setAt;
     private bool _isRunning;
 
-    private CodeWaits Waits => kernel.Waits!.Code;
+    private CodeWaits Waits => kernel.WaitRecorders!.Code;
 
     /// <summary>Creates a tracker; null in an untraced run, and for a timer that .NET creates itself, as for <c>Task.Delay</c>.</summary>
     public static TimerTracker? For(Kernel kernel, TimerCallback callback) =>
@@ -28,7 +28,7 @@ internal sealed class TimerTracker(Kernel kernel)
     /// <summary>Picks up the submission's line that is creating, changing or disposing of the timer right now.</summary>
     public void TakeLine()
     {
-        _lastChangeLine = kernel.Lines!.Sources.TakeActing()?.Line;
+        _lastChangeLine = kernel.LineRecorders!.Sources.TakeEffectOrigin()?.Line;
         _creationLine ??= _lastChangeLine;
     }
 
@@ -38,7 +38,7 @@ internal sealed class TimerTracker(Kernel kernel)
         _isRunning = true;
         _setAt = TimeSpan.FromTicks(kernel.Now);
         if (_creationLine is not null)
-            kernel.Waits!.Ends.Set(_creationLine);
+            kernel.WaitRecorders!.Ends.Set(_creationLine);
         if (_lastChangeLine is null || Waits.RecordedNode is not { } node)
             return;
         var target = new WaitTarget(EventVariant.ForDelay, $"a timer of {time.TotalSeconds:0.###} s");
@@ -58,7 +58,7 @@ internal sealed class TimerTracker(Kernel kernel)
     public void Stop()
     {
         if (_isRunning && _creationLine is not null)
-            kernel.Waits!.Ends.Stop(_creationLine, _lastChangeLine);
+            kernel.WaitRecorders!.Ends.Stop(_creationLine, _lastChangeLine);
         _isRunning = false;
     }
 
@@ -71,9 +71,9 @@ internal sealed class TimerTracker(Kernel kernel)
             Waits.End(_wait);
         _wait = null;
         if (_creationLine is not null)
-            kernel.Waits!.Ends.Fire(_creationLine, _lastChangeLine, _setAt);
+            kernel.WaitRecorders!.Ends.Fire(_creationLine, _lastChangeLine, _setAt);
         // For the record of field changes too, the callback continues the line that set the timer.
         if (_lastChangeLine is not null)
-            kernel.Fields?.Resume(_lastChangeLine.File, _lastChangeLine.Line);
+            kernel.FieldRecorder?.Resume(_lastChangeLine.File, _lastChangeLine.Line);
     }
 }

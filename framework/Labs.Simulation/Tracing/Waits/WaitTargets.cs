@@ -17,14 +17,14 @@ internal sealed class WaitTargets(Kernel kernel)
     private readonly ConditionalWeakTable<AsyncLock, LockQueue> _locks = [];
     private readonly Dictionary<(Incarnation Node, int Activity), WaitAlarm> _alarms = [];
 
-    private CodeWaits Waits => kernel.Waits!.Code;
+    private CodeWaits Waits => kernel.WaitRecorders!.Code;
 
     public WaitTarget Of(Task task) => _targets.TryGetValue(task, out var known) ? known : WaitTarget.Unknown;
 
     /// <summary>Describes an unfinished task that a node's code may await, for example as <c>a delay of 3 s</c>. Later descriptions of the
     /// same task are ignored.</summary>
     /// <param name="sent">For a remote call, the number of the trace event that sent the request.</param>
-    public void Describe(Task task, EventVariant variant, string what, int sent = Trace.NoEvent)
+    public void SetDescription(Task task, EventVariant variant, string what, int sent = Trace.NoEvent)
     {
         if (!task.IsCompleted)
             _targets.TryAdd(task, new WaitTarget(variant, what) { Sent = sent });
@@ -46,7 +46,7 @@ internal sealed class WaitTargets(Kernel kernel)
 
     /// <summary>Records that the running activity starts a delay or a timeout, which replaces its earlier alarm.</summary>
     /// <param name="localTicks">The time until the alarm is due, measured on the node's own clock, which may run fast or slow.</param>
-    public void SetAlarm(CancelableEvent alarm, long localTicks)
+    public void SetAlarm(CancelableCallback alarm, long localTicks)
     {
         if (Waits.RecordedNode is { } node)
             _alarms[(node, Activities.Current)] = new WaitAlarm(alarm, TimeSpan.FromTicks(node.Node.Clock.WorldTimeAfter(localTicks)));

@@ -6,15 +6,17 @@ namespace Labs.Testing;
 /// <param name="Rung">The settings of the scenario, such as its faults.</param>
 /// <param name="Calls">Generates the workload.</param>
 /// <param name="Scale">Has the steps that make a trial large, such as many repetitions or a long wait.</param>
-internal sealed record MoveContext(SearchParts Search, Dice Dice, DeclaredSystem Declared, Rung Rung, ICallDraw Calls, SearchScale Scale)
+internal sealed record MoveContext(SearchContext Search, Dice Dice, DeclaredSystem Declared, ScenarioProfile Rung, ICallGenerator Calls,
+    SearchScale Scale)
 {
     public PointHooks Hooks { get; } = new();
 
     public ClientMoves<NodeHandle> ClientMoves { get; } =
-        new(Search, Dice, Declared.Servers.Nodes, Calls.Clients, new OperationDraw<NodeHandle>(Calls.AnyReady, Calls.Draw, Calls.Await));
+        new(Search, Dice, Declared.Servers.Nodes, Calls.Clients,
+            new OperationCallbacks<NodeHandle>(Calls.PickReadyClient, Calls.DrawCall, Calls.Await));
 
     /// <summary>One action for each custom step that the lab's author has defined. It runs the step with random arguments.</summary>
-    public IReadOnlyList<Action> OwnMoves { get; init; } = [];
+    public IReadOnlyList<Action> CustomMoves { get; init; } = [];
 
     /// <summary>Returns the time without faults that must pass before a server may crash.</summary>
     public Func<TimeSpan> RecoveryTime { get; init; } = () => TimeSpan.Zero;

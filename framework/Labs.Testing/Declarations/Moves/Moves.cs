@@ -24,9 +24,9 @@ internal abstract class Moves(MoveContext context)
 
     protected DeclaredSystem Declared => context.Declared;
 
-    protected Rung Rung => context.Rung;
+    protected ScenarioProfile Profile => context.Rung;
 
-    protected ICallDraw Calls => context.Calls;
+    protected ICallGenerator Calls => context.Calls;
 
     protected SearchScale Scale => context.Scale;
 
@@ -50,99 +50,101 @@ internal abstract class Moves(MoveContext context)
     protected TimeSpan Timeout => Declared.Timeout;
 
     /// <summary>The time that a typical solution needs to notice a fault and work around it.</summary>
-    protected TimeSpan Reaction => 4 * Timeout;
+    protected TimeSpan FailoverTime => 4 * Timeout;
 
     /// <summary>True for a service, and false for a protocol, whose servers get their requests directly from the test.</summary>
     protected bool HasClients => Declared.ClientFaults is not null;
 
     /// <summary>Whether all servers may crash at once. Servers without disks rule that out by declaring a recovery time.</summary>
-    protected bool CanRestartAll => Can(Harm.Crash) && Declared.Recovery is null;
+    protected bool CanRestartAll => ServersMaySuffer(Harm.Crash) && Declared.Recovery is null;
 
-    protected static void Times(int count, Action move)
+    protected static void Repeat(int count, Action move)
     {
         for (int i = 0; i < count; i++)
             move();
     }
 
     /// <summary>Whether the servers can suffer any of these faults in this scenario.</summary>
-    protected bool Can(Harm faults) => (Declared.Servers.Faults & Rung.Faults & faults) != Harm.None;
+    protected bool ServersMaySuffer(Harm faults) => (Declared.Servers.Faults & Profile.Faults & faults) != Harm.None;
 
     /// <summary>Decides, with the given chance, whether to inject a fault. It returns false if the node may not suffer that fault
     /// now.</summary>
-    protected bool Hits(int percent, Harm harm, SimulatedNode node) => Faults.Allows(harm, node) && Dice.Chance(percent);
+    protected bool ShouldInject(int percent, Harm harm, SimulatedNode node) => Faults.Allows(harm, node) && Dice.Chance(percent);
 
     /// <summary>Picks the server at which to aim a fault: usually the presumed leader, and otherwise any.</summary>
-    protected SimulatedNode Target() => Dice.Chance(DeclaredOdds.HitsBusiest) ? Busiest() : Dice.Pick(Servers);
+    protected SimulatedNode PickTarget() => Dice.Chance(GeneratorTuning.TargetLeaderPercent) ? PresumedLeader() : Dice.Pick(Servers);
 
     /// <summary>Returns the presumed leader, or a random server if there is no guess.</summary>
-    protected SimulatedNode Busiest() => Calls.Busiest() ?? Dice.Pick(Servers);
+    protected SimulatedNode PresumedLeader() => Calls.GuessLeader() ?? Dice.Pick(Servers);
 
     /// <summary>Lists all other nodes except clients. This includes extra nodes, such as a master.</summary>
     protected List<SimulatedNode> PeersOf(SimulatedNode server) => [.. Nodes.Where(node => node != server && !node.IsClient)];
 
     /// <summary>Draws a duration for a fault that is long enough for other nodes to time out.</summary>
-    protected TimeSpan Outage() => Dice.Between(Timeout, 3 * Timeout);
+    protected TimeSpan DrawOutageTime() => Dice.Between(Timeout, 3 * Timeout);
 
     /// <summary>Draws a time for which each order of magnitude is equally likely.</summary>
-    protected TimeSpan AnyTime(TimeSpan min, TimeSpan max) =>
+    protected TimeSpan DrawTimeBetween(TimeSpan min, TimeSpan max) =>
         Dice.Magnitude(Math.Max(1, (int)min.TotalMilliseconds), (int)max.TotalMilliseconds).Milliseconds();
 
     /// <summary>Lets any ready client begin a random call, without awaiting it.</summary>
-    protected void Work() => Calls.Draw(Calls.AnyReady());
+    protected void BeginAnyCall() => Calls.DrawCall(Calls.PickReadyClient());
 
     /// <summary>Lets any ready client begin a write, and waits for its answer for at most the given time.</summary>
-    protected void Write(TimeSpan within) => Calls.Draw(Calls.AnyReady(), isWrite: true, within);
+    protected void WriteAndWait(TimeSpan within) => Calls.DrawCall(Calls.PickReadyClient(), isWrite: true, within);
 
-    protected void Observe(TimeSpan within) => Observe(Calls.AnyReady(), within);
+    protected void ReadBack(TimeSpan within) => ReadBack(Calls.PickReadyClient(), within);
 
     /// <summary>Lets a client read a key of the latest write, to show that write's effect, and waits for at most the given time.</summary>
-    protected void Observe(NodeHandle? client, TimeSpan within)
+    protected void ReadBack(NodeHandle? client, TimeSpan within)
     {
-        using var sameKey = Calls.FollowKey();
-        Calls.Draw(client, isWrite: false, within);
+        using var sameKey = Calls.UseLastWrittenKey();
+        Calls.DrawCall(client, isWrite: false, within);
     }
 
     /// <summary>Begins a call, usually a write, and invokes the hook at each point until the step that begins the call is over.</summary>
-    protected void WorkWith(Action<SearchPoint> hook)
+    protected void BeginCallWithHook(Action<SearchPoint> hook)
     {
         using var hooked = Hooks.OnPoint(hook);
-        Calls.Draw(Calls.AnyReady(), isWrite: Dice.Chance(75));
+        Calls.DrawCall(Calls.PickReadyClient(), isWrite: Dice.Chance(75));
     }
 
-    /// <summary>Prepares a fault for one of the next few points. The caller must still install <see cref="Strike.At"/> as a hook.</summary>
-    protected Strike StrikeSoon(Action<SearchPoint> fault)
+    /// <summary>
+    /// Prepares a fault for one of the next few points. The caller must still install <see cref="FaultCountdown.OnPoint"/> as a hook.
+    /// </summary>
+    protected FaultCountdown NewFaultCountdown(Action<SearchPoint> fault)
     {
-        int pointsMax = Dice.Pick(DeclaredOdds.StrikePointsMax);
-        return new Strike(Dice.Between(1, pointsMax), _ => true, fault);
+        int pointsMax = Dice.Pick(GeneratorTuning.StrikePointsMax);
+        return new FaultCountdown(Dice.Between(1, pointsMax), _ => true, fault);
     }
 
     /// <summary>Waits a limited time for one of the pending calls, if there is any.</summary>
     protected void AwaitAnswer()
     {
-        if (Calls.Waiting is { } client)
-            Calls.Await(client, Dice.OneOf(Timeout, Reaction));
+        if (Calls.WaitingClient is { } client)
+            Calls.Await(client, Dice.OneOf(Timeout, FailoverTime));
     }
 
     protected void RecoverAll() => ClientMoves.DrawRecovery(100);
 
     /// <summary>Ends the faults of nodes, links and messages, and switches off random faults at points.</summary>
-    protected void Calm()
+    protected void EndAllFaults()
     {
-        ClientMoves.DrawNothingAtPoints();
+        ClientMoves.DisableFaultsAtPoints();
         RecoverAll();
     }
 
     /// <summary>If servers may crash only after a fault-free time, ends the faults and waits for that long.</summary>
     protected void AwaitRecoveryTime()
     {
-        if (Declared.Recovery is null || !Can(Harm.Crash))
+        if (Declared.Recovery is null || !ServersMaySuffer(Harm.Crash))
             return;
-        Calm();
+        EndAllFaults();
         Time.Wait(context.RecoveryTime() + 1.Milliseconds());
     }
 
     /// <summary>Makes a server unavailable by a partition, a crash or, half as often, a pause. Does nothing if none is allowed.</summary>
-    protected void SendAway(SimulatedNode server, TimeSpan time)
+    protected void MakeUnavailable(SimulatedNode server, TimeSpan time)
     {
         List<Action<SimulatedNode, TimeSpan>> faults = [];
         if (Faults.Allows(Harm.Cut, server, time))
@@ -156,10 +158,10 @@ internal abstract class Moves(MoveContext context)
     }
 
     /// <summary>Makes a server unavailable for a while, and waits so that the others can take over its work.</summary>
-    protected void Replace(SimulatedNode server)
+    protected void ForceTakeover(SimulatedNode server)
     {
-        SendAway(server, Dice.Between(Timeout, Reaction));
-        Time.Wait(Reaction);
+        MakeUnavailable(server, Dice.Between(Timeout, FailoverTime));
+        Time.Wait(FailoverTime);
     }
 
     protected void Restart(SimulatedNode node) => Faults.Crash(node, TimeSpan.Zero);
@@ -186,14 +188,14 @@ internal abstract class Moves(MoveContext context)
         int durationFactor = from.IsClient || to.IsClient ? Dice.OneOf(1, 4) : 1;
         bool isAllowed = Faults.Allows(Harm.Cut, from) || Faults.Allows(Harm.Cut, to);
         if (from != to && isAllowed)
-            Faults.CutLink(from, to, durationFactor * Outage());
+            Faults.CutLink(from, to, durationFactor * DrawOutageTime());
     }
 
     /// <summary>Delays the message of the current point by a random time, unless a step has already lost or held it.</summary>
     protected void Delay(SearchMessage message)
     {
-        if (!message.IsTaken && Faults.Allows(Harm.Hold, message.Caller))
-            Messages.Hold(AnyTime(Timeout / 4, 8 * Timeout));
+        if (!message.IsLostOrHeld && Faults.Allows(Harm.Hold, message.Caller))
+            Messages.Hold(DrawTimeBetween(Timeout / 4, 8 * Timeout));
     }
 
     /// <summary>Until the scope is disposed, holds back a node's requests, or else the replies to them.</summary>

@@ -21,7 +21,7 @@ internal sealed class PointHooks
     /// new.</param>
     public Scope OnMessage(Action<SearchMessage, bool> hook) => OnPoint(point =>
     {
-        if (point.Message is { IsTaken: false } message)
+        if (point.Message is { IsLostOrHeld: false } message)
             hook(message, !point.IsIdle);
     });
 

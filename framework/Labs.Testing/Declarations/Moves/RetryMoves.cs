@@ -13,62 +13,62 @@ internal sealed class RetryMoves(MoveContext context) : Moves(context)
     /// <remarks>This finds servers that forget too early which requests they have executed.</remarks>
     public void RetryMuchLater()
     {
-        if (Calls.AnyReady() is not { } client)
+        if (Calls.PickReadyClient() is not { } client)
             return;
         // The client loses its next reply and is cut off. It stays cut off and paused until DrawEndOfRetry.
         ClientMoves.NextToBeCutOff = client;
-        Calls.Draw(client, isWrite: true);
+        Calls.DrawCall(client, isWrite: true);
         Faults.Pause(client.Node, Forever);
-        Observe(Reaction);
-        Write(Reaction);
+        ReadBack(FailoverTime);
+        WriteAndWait(FailoverTime);
 
         // Draw one more write, for Scale to repeat many times. The write may take several steps, such as a read that fetches a version
         // first, and all of them must be repeated. Scale can repeat at most the last three steps.
-        int drawnBefore = Calls.Drawn;
-        Write(TimeSpan.Zero);
-        int stepsOfWrite = Calls.Drawn - drawnBefore;
+        int drawnBefore = Calls.DrawnCount;
+        WriteAndWait(TimeSpan.Zero);
+        int stepsOfWrite = Calls.DrawnCount - drawnBefore;
         if (Scale.Drawn is Dimensions.Durations or Dimensions.Repetitions)
             Scale.DrawNow();
         else if (stepsOfWrite is > 0 and <= 3)
-            Scale.DrawCrowd(DeclaredOdds.CrowdMax, stepsOfWrite);
+            Scale.DrawCrowd(GeneratorTuning.CrowdMax, stepsOfWrite);
         ClientMoves.DrawEndOfRetry(client);
     }
 
     /// <summary>Delays a client's request until its retry, or its next operation, has taken effect without the client knowing it.</summary>
     public void OvertakeRequest()
     {
-        if (Calls.AnyReady() is not { } client)
+        if (Calls.PickReadyClient() is not { } client)
             return;
-        Observe(client, Reaction);
+        ReadBack(client, FailoverTime);
         // Hold back the first request of a write. Half of the time, give a retry the time to complete that write.
         using (HoldMessages(client.Node, areReplies: false))
-            Calls.Draw(client, isWrite: true);
+            Calls.DrawCall(client, isWrite: true);
         if (Dice.Chance(50))
         {
-            Calls.Await(client, Reaction);
-            Observe(client, Reaction);
+            Calls.Await(client, FailoverTime);
+            ReadBack(client, FailoverTime);
         }
 
         // Let the retry or, if the client is free again, a new write reach the servers, but hold back the replies.
         using (HoldMessages(client.Node, areReplies: true))
         {
-            Calls.Draw(client, isWrite: true);
-            Calls.Await(client, Reaction);
+            Calls.DrawCall(client, isWrite: true);
+            Calls.Await(client, FailoverTime);
         }
 
         // Only now does the first request arrive.
         DeliverHeld(client.Node, areReplies: false);
-        Calls.Await(client, Reaction);
-        Observe(Reaction);
+        Calls.Await(client, FailoverTime);
+        ReadBack(FailoverTime);
     }
 
     private void ChangeServers()
     {
         List<Action> moves = [ClientMoves.DrawWait];
-        if (Can(DeclaredSystem.Absences))
-            moves.AddRange([() => Replace(Target()), new RoleMoves(Context).Shift]);
+        if (ServersMaySuffer(DeclaredSystem.OutageFaults))
+            moves.AddRange([() => ForceTakeover(PickTarget()), new RoleMoves(Context).RotateOutages]);
         if (CanRestartAll)
             moves.Add(RestartAll);
-        Times(Dice.OneOf(1, 1, 2), () => Dice.Pick(moves).Invoke());
+        Repeat(Dice.OneOf(1, 1, 2), () => Dice.Pick(moves).Invoke());
     }
 }

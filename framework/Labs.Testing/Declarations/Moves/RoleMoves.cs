@@ -5,9 +5,9 @@ namespace Labs.Testing;
 /// <summary>Generates random patterns of faults that make servers take over each other's roles, to find bugs such as stale reads from an
 /// old leader, or writes that a failover loses.</summary>
 /// <remarks>
-/// <para>The patterns must suit any solution, so they never know who really leads: <c>Busiest</c> guesses the leader, and <c>Target</c>
-/// usually returns that guess. <c>SendAway</c> partitions, crashes or pauses a server, and <c>Observe</c> reads a key of the latest
-/// write.</para>
+/// <para>The patterns must suit any solution, so they never know who really leads: <c>PresumedLeader</c> guesses the leader, and
+/// <c>PickTarget</c> usually returns that guess. <c>MakeUnavailable</c> partitions, crashes or pauses a server, and <c>ReadBack</c> reads a
+/// key of the latest write.</para>
 /// <para>A fault that lasts <c>Forever</c> ends when <c>Faults.Recover</c> is called for its node. For a partition, that is the first node
 /// of the first group. Some patterns leave faults in force for the following steps.</para>
 /// </remarks>
@@ -18,10 +18,10 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
     public void Depose()
     {
         var staleClients = ReserveStaleClients();
-        var server = Target();
+        var server = PickTarget();
         Isolate(server);
         if (Dice.Chance(50))
-            Work();
+            BeginAnyCall();
         ContinueWithout(server, staleClients);
     }
 
@@ -29,16 +29,16 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
     public void DeposeDuringWork()
     {
         var staleClients = ReserveStaleClients();
-        var server = Target();
+        var server = PickTarget();
         bool isDeposed = false;
 
         // Often choose the first reply to the server, because a server that awaits its peers' replies is about to decide something.
-        var strike = Dice.Chance(50) ? new Strike(1, IsReplyToServer, DeposeAt) : StrikeSoon(DeposeAt);
-        WorkWith(point =>
+        var strike = Dice.Chance(50) ? new FaultCountdown(1, IsReplyToServer, DeposeAt) : NewFaultCountdown(DeposeAt);
+        BeginCallWithHook(point =>
         {
-            strike.At(point);
+            strike.OnPoint(point);
             // Hold back replies that were already under way, so that they reach the server long after it has been replaced.
-            if (isDeposed && IsReplyToServer(point) && Hits(DeclaredOdds.HoldLastReply, Harm.Hold, server))
+            if (isDeposed && IsReplyToServer(point) && ShouldInject(GeneratorTuning.HoldLastReply, Harm.Hold, server))
                 Messages.Hold(Forever);
         });
         ContinueWithout(server, staleClients);
@@ -54,13 +54,13 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
 
     /// <summary>Runs a few operations, each with a new random set of servers unavailable, so that roles move and successive quorums may
     /// overlap in only one server.</summary>
-    public void Shift() => Times(Dice.Between(2, 4), ShiftOnce);
+    public void RotateOutages() => Repeat(Dice.Between(2, 4), ShiftOnce);
 
     /// <summary>Lets a writer reach only a few servers. Then reads with each server unavailable in turn, so that different quorums must
     /// agree on whether the write has happened.</summary>
     public void WriteToSome()
     {
-        if (Calls.AnyReady() is not { } client)
+        if (Calls.PickReadyClient() is not { } client)
             return;
         if (Faults.Allows(Harm.Cut, client.Node) && Servers.Count > 1)
         {
@@ -69,11 +69,11 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
             Faults.Separate([client.Node], servers[reachableCount..], Forever);
         }
 
-        Calls.Draw(client, isWrite: true);
+        Calls.DrawCall(client, isWrite: true);
         foreach (var server in Dice.Shuffled(Servers))
         {
-            SendAway(server, Forever);
-            Observe(Reaction);
+            MakeUnavailable(server, Forever);
+            ReadBack(FailoverTime);
             Faults.Recover(server);
         }
 
@@ -82,29 +82,29 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
 
     /// <summary>Cuts links between servers, in one direction or both, while all other nodes stay connected. Then runs some calls, and reads
     /// after further waits or faults.</summary>
-    public void Hinder()
+    public void CutServerLinks()
     {
-        var server = Target();
+        var server = PickTarget();
         var others = Servers.Where(other => other != server).ToList();
         if (others.Count == 0)
             return;
-        var time = Dice.OneOf(Timeout / 4, Timeout, Reaction, Forever);
+        var time = Dice.OneOf(Timeout / 4, Timeout, FailoverTime, Forever);
         var cut = Dice.OneOf(
             () => Faults.Separate([server], others, time),
             () => others.ForEach(other => Faults.CutLink(server, other, time)),
             () => others.ForEach(other => Faults.CutLink(other, server, time)),
             () => Faults.Separate([server], [Dice.Pick(others)], time));
         cut();
-        Times(Dice.Between(1, 3), Work);
-        Times(Dice.Between(1, 3), () =>
+        Repeat(Dice.Between(1, 3), BeginAnyCall);
+        Repeat(Dice.Between(1, 3), () =>
         {
             var change = Dice.OneOf(
                 ClientMoves.DrawWait,
-                () => Replace(server),
-                () => Replace(Dice.Pick(Servers)),
+                () => ForceTakeover(server),
+                () => ForceTakeover(Dice.Pick(Servers)),
                 () => Isolate(Dice.Pick(Servers)));
             change();
-            Observe(Timeout);
+            ReadBack(Timeout);
         });
     }
 
@@ -112,32 +112,32 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
     public void FailOver()
     {
         AwaitRecoveryTime();
-        var server = Busiest();
-        SendAway(server, Forever);
-        Observe(Reaction);
+        var server = PresumedLeader();
+        MakeUnavailable(server, Forever);
+        ReadBack(FailoverTime);
         if (Dice.Chance(50))
-            Calls.Draw(Calls.AnyReady(), within: Reaction);
+            Calls.DrawCall(Calls.PickReadyClient(), within: FailoverTime);
         Faults.Recover(server);
     }
 
     /// <summary>Makes the presumed leader unavailable in the middle of a write, and lets all other servers try to take over at the same
     /// instant.</summary>
-    public void Contest()
+    public void RaceForTakeover()
     {
-        var server = Busiest();
+        var server = PresumedLeader();
         var rivals = Servers.Where(other => other != server).ToList();
 
         // Sometimes keep the write from one rival, so that the rivals differ in what they know.
-        if (Hits(50, Harm.Cut, server))
+        if (ShouldInject(50, Harm.Cut, server))
             Faults.Separate([server], [Dice.Pick(rivals)], Forever);
-        Write(TimeSpan.Zero);
-        SendAway(server, Forever);
+        WriteAndWait(TimeSpan.Zero);
+        MakeUnavailable(server, Forever);
 
         // The rivals' timers all expire during the pause, and so fire together when it ends.
-        rivals.ForEach(rival => Faults.Pause(rival, Reaction));
-        Time.Wait(Reaction);
-        Times(Dice.Between(1, 3), Work);
-        Observe(Reaction);
+        rivals.ForEach(rival => Faults.Pause(rival, FailoverTime));
+        Time.Wait(FailoverTime);
+        Repeat(Dice.Between(1, 3), BeginAnyCall);
+        ReadBack(FailoverTime);
         Faults.Recover(server);
     }
 
@@ -147,32 +147,32 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         var server = Dice.Pick(Servers);
         // A service that needs all its servers could not complete the writes, so its server stays.
         if (!HasClients || Declared.MayBeAway(Declared.Size) > 0)
-            SendAway(server, Forever);
-        Write(Reaction);
-        int before = Calls.Drawn;
-        Write(TimeSpan.Zero);
+            MakeUnavailable(server, Forever);
+        WriteAndWait(FailoverTime);
+        int before = Calls.DrawnCount;
+        WriteAndWait(TimeSpan.Zero);
         // DrawFill repeats the last step many times with new keys, which is useful only if that step was the write.
-        if (Calls.Drawn > before)
-            Scale.DrawFill(DeclaredOdds.FillMax);
+        if (Calls.DrawnCount > before)
+            Scale.DrawFill(GeneratorTuning.BacklogWritesMax);
         // Switch on random faults, and make them more likely at the returning server.
         RandomFaults.DrawStyle();
         RandomFaults.Pivot = server;
         Faults.Recover(server);
-        Time.Wait(Reaction);
+        Time.Wait(FailoverTime);
     }
 
     /// <summary>Crashes a server in the middle of an operation, and then reads.</summary>
     public void CrashDuringWork()
     {
         AwaitRecoveryTime();
-        var crash = StrikeSoon(point =>
+        var crash = NewFaultCountdown(point =>
         {
-            var server = Servers.Contains(point.Node) ? point.Node : Target();
-            Faults.Crash(server, Dice.OneOf(TimeSpan.Zero, Timeout, Reaction));
+            var server = Servers.Contains(point.Node) ? point.Node : PickTarget();
+            Faults.Crash(server, Dice.OneOf(TimeSpan.Zero, Timeout, FailoverTime));
         });
-        WorkWith(crash.At);
+        BeginCallWithHook(crash.OnPoint);
         AwaitAnswer();
-        Observe(Reaction);
+        ReadBack(FailoverTime);
     }
 
     private void ShiftOnce()
@@ -180,11 +180,11 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         int count = Math.Max(1, Declared.MayBeAway(Declared.Size));
         var away = Dice.Shuffled(Servers)[..count];
         foreach (var server in away)
-            SendAway(server, Forever);
+            MakeUnavailable(server, Forever);
         if (Dice.Chance(50))
-            Observe(Reaction);
+            ReadBack(FailoverTime);
         else
-            Write(Reaction);
+            WriteAndWait(FailoverTime);
         Array.ForEach(away, Faults.Recover);
     }
 
@@ -194,11 +194,11 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
     {
         List<NodeHandle> staleClients = [];
         int count = Dice.Between(1, 2);
-        while (staleClients.Count < count && Calls.AnyReady() is { } client)
+        while (staleClients.Count < count && Calls.PickReadyClient() is { } client)
         {
-            Calls.Draw(client, within: Timeout);
+            Calls.DrawCall(client, within: Timeout);
             staleClients.Add(client);
-            Calls.Reserved.Add(client);
+            Calls.ReservedClients.Add(client);
         }
 
         return staleClients;
@@ -211,10 +211,10 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
         var peers = PeersOf(server);
         bool canCut = peers.Count > 0 && Faults.Allows(Harm.Cut, server);
         if (!canCut || Dice.Chance(20))
-            SendAway(server, Forever);
-        else if (Declared.Given.Any() && Dice.Chance(DeclaredOdds.LosesOnlyGiven))
+            MakeUnavailable(server, Forever);
+        else if (Declared.ExtraNodes.Any() && Dice.Chance(GeneratorTuning.LosesOnlyGiven))
             Faults.Separate([server], [.. peers.Except(Servers)], Forever);
-        else if (Dice.Chance(DeclaredOdds.KeepsSomePeers))
+        else if (Dice.Chance(GeneratorTuning.KeepsSomePeers))
             Faults.Separate([server], Dice.SomeOf(peers), Forever);
         else
             Faults.Separate([server], peers, Forever);
@@ -224,20 +224,20 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
     private void ContinueWithout(SimulatedNode server, List<NodeHandle> staleClients)
     {
         if (Dice.Chance(50))
-            Time.Wait(Dice.Between(Timeout, Reaction));
-        if (Calls.AnyReady() is { } writer)
+            Time.Wait(Dice.Between(Timeout, FailoverTime));
+        if (Calls.PickReadyClient() is { } writer)
         {
-            if (Hits(DeclaredOdds.WriterLeaves, Harm.Cut, server))
+            if (ShouldInject(GeneratorTuning.WriterLeaves, Harm.Cut, server))
                 Faults.Separate([server], [writer.Node], Forever);
-            Times(Dice.OneOf(1, 1, 2, 3), () => Calls.Draw(writer, isWrite: true, Reaction));
+            Repeat(Dice.OneOf(1, 1, 2, 3), () => Calls.DrawCall(writer, isWrite: true, FailoverTime));
         }
 
         // A second failover may give the old server its role back, or leave it two leaders behind.
         if (Dice.Chance(25))
-            Replace(Dice.Pick(Servers));
+            ForceTakeover(Dice.Pick(Servers));
 
         // The stale clients call the old server before its held replies arrive, after they arrive, and (usually) once it has rejoined.
-        Calls.Reserved.Clear();
+        Calls.ReservedClients.Clear();
         if (staleClients.Count > 0)
             Ask(staleClients[0]);
         DeliverHeld(server, areReplies: true);
@@ -249,14 +249,14 @@ internal sealed class RoleMoves(MoveContext context) : Moves(context)
 
         if (Dice.Chance(50))
             AwaitAnswer();
-        Observe(Timeout);
+        ReadBack(Timeout);
     }
 
     private void Ask(NodeHandle client)
     {
         if (Dice.Chance(65))
-            Observe(client, TimeSpan.Zero);
+            ReadBack(client, TimeSpan.Zero);
         else
-            Calls.Draw(client, isWrite: true);
+            Calls.DrawCall(client, isWrite: true);
     }
 }

@@ -3,8 +3,8 @@ namespace Labs.Testing;
 /// <summary>A kind of fault, such as a long crash, or a kind of load, such as many requests, that generated tests combine in
 /// pairs.</summary>
 /// <remarks>Some bugs appear only when two things go wrong together. So the <see cref="Pairs"/> strategy picks two stresses at a time.
-/// For a new stress, extend <see cref="StressMoves"/> to apply it, and <see cref="PairLog"/> to recognize it afterwards. Changing a weight
-/// or the order of <see cref="All"/> changes the steps that a seed produces.</remarks>
+/// For a new stress, extend <see cref="StressMoves"/> to apply it, and <see cref="PairCoverageMeter"/> to recognize it afterwards. Changing
+/// a weight or the order of <see cref="All"/> changes the steps that a seed produces.</remarks>
 /// <param name="Name">The name in the coverage table of <c>labs soak</c>. It must be unique.</param>
 /// <param name="Fault">The kind of fault, or <see cref="Harm.None"/> for a load.</param>
 /// <param name="Weight">How often it is picked, relative to the others. Most short faults have low weights, because the other strategies
@@ -15,10 +15,10 @@ internal sealed record Stress(string Name, Harm Fault, int Weight)
     public const int LongTimeouts = 20;
 
     /// <summary>The smallest number of losses or requests in a row that counts as many.</summary>
-    public const int Many = 16;
+    public const int ManyCountMin = 16;
 
     /// <summary>The minimum length of a long text, in characters.</summary>
-    public const int LongLetters = 1000;
+    public const int LongTextLength = 1000;
 
     public static Stress Loss { get; } = new("lost message", Harm.Lose, 1);
 
@@ -69,7 +69,7 @@ internal sealed record Stress(string Name, Harm Fault, int Weight)
             allowed.Remove(ManyRequests);
 
         // Only the lab's final search uses long texts, so that a solution that can't handle them loses only that scenario's points.
-        if (!context.Calls.HasTexts || !context.Rung.IsSearch)
+        if (!context.Calls.HasTexts || !context.Rung.IsFinalSearch)
             allowed.Remove(LongText);
         return allowed;
     }

@@ -27,8 +27,8 @@ internal sealed class Churn : Moves, IStrategy
 
     private readonly IReadOnlyList<Action<SearchMessage>> _faultsAtMessages;
     private readonly Dictionary<string, int> _countsByType = [];
-    private int _faultsLeft = DeclaredOdds.ChurnFaultsMax;
-    private int _jittersLeft = DeclaredOdds.StormMessagesMax;
+    private int _faultsLeft = GeneratorTuning.ChurnFaultsMax;
+    private int _jittersLeft = GeneratorTuning.StormMessagesMax;
 
     public Churn(MoveContext context)
         : base(context)
@@ -45,33 +45,33 @@ internal sealed class Churn : Moves, IStrategy
 
     public void Draw()
     {
-        using var sameKey = Calls.FollowKey();
+        using var sameKey = Calls.UseLastWrittenKey();
         using var disturbed = Hooks.OnMessage(Disturb);
-        Times(DeclaredOdds.ChurnSteps, DrawStep);
+        Repeat(GeneratorTuning.ChurnSteps, DrawStep);
     }
 
     private void DrawStep()
     {
         var server = Dice.Pick(Servers);
-        if (Hits(_restartPercent, Harm.Crash, server))
+        if (ShouldInject(_restartPercent, Harm.Crash, server))
             Restart(server);
         if (Dice.Chance(_cutPercent))
-            CutAnyLink(Target());
+            CutAnyLink(PickTarget());
         if (Dice.Chance(_absencePercent))
-            SendAway(Target(), Outage());
-        if (Context.OwnMoves.Count > 0 && Dice.Chance(10))
-            Dice.Pick(Context.OwnMoves).Invoke();
-        Work();
+            MakeUnavailable(PickTarget(), DrawOutageTime());
+        if (Context.CustomMoves.Count > 0 && Dice.Chance(10))
+            Dice.Pick(Context.CustomMoves).Invoke();
+        BeginAnyCall();
         Time.Wait(Dice.Between(1.Milliseconds(), Timeout));
     }
 
     // Called just before each message arrives. isNew is false if the message repeats an earlier one, as a heartbeat does.
     private void Disturb(SearchMessage message, bool isNew)
     {
-        if (_jittersLeft > 0 && Hits(_jitterPercent, Harm.Hold, message.Caller))
+        if (_jittersLeft > 0 && ShouldInject(_jitterPercent, Harm.Hold, message.Caller))
         {
             _jittersLeft--;
-            Messages.Hold(AnyTime(Timeout / 8, Timeout));
+            Messages.Hold(DrawTimeBetween(Timeout / 8, Timeout));
         }
 
         if (!isNew || _faultsLeft == 0)
@@ -90,12 +90,12 @@ internal sealed class Churn : Moves, IStrategy
         if (Dice.Chance(40))
             CutAnyLink(ServerOf(message));
         if (isRare && Dice.Chance(30))
-            Work();
+            BeginAnyCall();
     }
 
     private void CutReverseLink(SearchMessage message) => CutLink(message.To, message.From);
 
-    private void SendEndpointAway(SearchMessage message) => SendAway(ServerOf(message), Outage());
+    private void SendEndpointAway(SearchMessage message) => MakeUnavailable(ServerOf(message), DrawOutageTime());
 
     private void RestartSender(SearchMessage message)
     {
@@ -109,10 +109,10 @@ internal sealed class Churn : Moves, IStrategy
         if (message.From.IsClient || message.To.IsClient || !Faults.Allows(Harm.Cut, message.From))
             return;
         Delay(message);
-        Faults.Separate([message.From], PeersOf(message.From), Outage());
+        Faults.Separate([message.From], PeersOf(message.From), DrawOutageTime());
     }
 
     // Picks an end of the message that is a server or, if neither is, some other server.
     private SimulatedNode ServerOf(SearchMessage message) =>
-        Dice.Shuffled([message.From, message.To]).FirstOrDefault(Servers.Contains) ?? Target();
+        Dice.Shuffled([message.From, message.To]).FirstOrDefault(Servers.Contains) ?? PickTarget();
 }

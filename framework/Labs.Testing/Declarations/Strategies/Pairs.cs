@@ -7,7 +7,7 @@ namespace Labs.Testing;
 /// <para>It draws (chooses at random, and runs) two <see cref="Stress"/>es, which are kinds of fault or load, in an otherwise calm run. The
 /// second begins during the first or just after it, on the same node or on another. Calls run throughout, to expose any damage.</para>
 /// <para>A trial knows only its seed, so trials can't divide the ordered pairs among themselves. Each samples a few, and
-/// <see cref="PairLog"/> measures which ones were covered.</para>
+/// <see cref="PairCoverageMeter"/> measures which ones were covered.</para>
 /// </remarks>
 internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
 {
@@ -22,14 +22,14 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
 
     // A stopped server never comes back, so after a stop, the run would not be calm for another pair.
     private bool MayBeginAnotherPair =>
-        Events < DeclaredOdds.EventsOfPairs
-        && Calls.Drawn < DeclaredOdds.DenseCallsMax
+        Events < GeneratorTuning.PairEventsMax
+        && Calls.DrawnCount < GeneratorTuning.DenseCallsMax
         && !Servers.Any(server => server.HasStopped);
 
     public void Draw()
     {
         var weighted = Stress.AllowedIn(Context).SelectMany(stress => Enumerable.Repeat(stress, stress.Weight)).ToList();
-        int pairsLeft = Dice.Pick(DeclaredOdds.PairsInTrial);
+        int pairsLeft = Dice.Pick(GeneratorTuning.PairsInTrial);
         do
         {
             var first = Dice.Pick(weighted);
@@ -46,22 +46,22 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         // Let the servers recover from the previous pair, and give them some data that they could lose.
         AwaitRecoveryTime();
         Calls.DrawStyle();
-        Times(Dice.Between(0, 2), () => Write(Reaction));
-        Time.Wait(AnyTime(Timeout / 4, Reaction));
+        Repeat(Dice.Between(0, 2), () => WriteAndWait(FailoverTime));
+        Time.Wait(DrawTimeBetween(Timeout / 4, FailoverTime));
         if (Choose(_stresses.VictimsOf(first)) is not { } node)
             return;
 
-        using var sameKey = Dice.Chance(70) ? Calls.FollowKey() : null;
-        if (Dice.Chance(DeclaredOdds.SecondDuringFirst))
+        using var sameKey = Dice.Chance(70) ? Calls.UseLastWrittenKey() : null;
+        if (Dice.Chance(GeneratorTuning.SecondDuringFirst))
             DrawOverlap(first, second, node);
         else
             DrawSequence(first, second, node);
 
         // Read at once, because the damage may be visible to clients only for a short time.
         if (HasClients)
-            Observe(Reaction);
+            ReadBack(FailoverTime);
         if (Dice.Chance(50))
-            _stresses.WorkAt(node);
+            _stresses.BeginCallAt(node);
         AwaitAnswer();
     }
 
@@ -85,7 +85,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
 
         var ends = Dice.Shuffled([endFirst, endSecond]);
         ends[0].Invoke();
-        WaitAtMost(Reaction);
+        WaitAtMost(FailoverTime);
         ends[1].Invoke();
     }
 
@@ -109,7 +109,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
     private SimulatedNode ChooseSecondVictim(Stress second, SimulatedNode first)
     {
         var victims = _stresses.VictimsOf(second);
-        if (victims.Contains(first) && Dice.Chance(DeclaredOdds.SecondOnSameNode))
+        if (victims.Contains(first) && Dice.Chance(GeneratorTuning.SecondOnSameNode))
             return first;
         victims.Remove(first);
         return Choose(victims) ?? first;
@@ -118,7 +118,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
     // Prefers the presumed leader. Returns null if there is no candidate.
     private SimulatedNode? Choose(List<SimulatedNode> victims)
     {
-        var server = Target();
+        var server = PickTarget();
         if (victims.Contains(server) && Dice.Chance(70))
             return server;
         return victims.Count > 0 ? Dice.Pick(victims) : null;
@@ -128,11 +128,11 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
     private void WorkNear(SimulatedNode node)
     {
         if (Dice.Chance(90))
-            _stresses.WorkAt(node);
+            _stresses.BeginCallAt(node);
         if (Dice.Chance(25))
-            Work();
-        if (Context.OwnMoves.Count > 0 && Dice.Chance(25))
-            Dice.Pick(Context.OwnMoves).Invoke();
+            BeginAnyCall();
+        if (Context.CustomMoves.Count > 0 && Dice.Chance(25))
+            Dice.Pick(Context.CustomMoves).Invoke();
     }
 
     private void WaitDuringStress(bool isLong)
@@ -140,13 +140,13 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
         if (isLong)
             WaitLong();
         else
-            WaitAtMost(Reaction);
+            WaitAtMost(FailoverTime);
     }
 
     private void WaitAtMost(TimeSpan time)
     {
         if (Dice.Chance(70))
-            Time.Wait(AnyTime(time / 16, time));
+            Time.Wait(DrawTimeBetween(time / 16, time));
     }
 
     // Waits for as long as a budget of simulator events allows, so that quiet servers get up to an hour, and servers that keep retrying get
@@ -154,7 +154,7 @@ internal sealed class Pairs(MoveContext context) : Moves(context), IStrategy
     // the events used so far, for as long as it can afford to at least double the total.
     private void WaitLong()
     {
-        int eventBudget = Dice.Pick(DeclaredOdds.EventsOfLongTime);
+        int eventBudget = Dice.Pick(GeneratorTuning.EventsOfLongTime);
         long start = Events;
         var passed = TimeSpan.Zero;
         var targetTime = Stress.LongTimeouts * Timeout;

@@ -18,13 +18,13 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
 
     public void Draw()
     {
-        using var sameKey = Calls.FollowKey();
+        using var sameKey = Calls.UseLastWrittenKey();
         string? type = GuessReplicationType();
         int calmPercent = Dice.OneOf(10, 30);
         int restartPercent = Dice.OneOf(0, 0, 30);
         bool delaysMessages = !Faults.Allowed.HasFlag(Harm.Lose) || Dice.Chance(50);
         using var blocking = Hooks.OnMessage((message, _) => Block(message, type, delaysMessages));
-        Times(DeclaredOdds.PartialWrites, () => DrawChange(calmPercent, restartPercent));
+        Repeat(GeneratorTuning.PartialWriteCount, () => DrawChange(calmPercent, restartPercent));
     }
 
     // Runs a write, and returns the type of a message that it causes, preferably one between servers. Heartbeats are ignored. Returns null
@@ -37,7 +37,7 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
             if (isNew && Servers.Contains(message.To))
                 seen.Add(message);
         });
-        Write(Reaction);
+        WriteAndWait(FailoverTime);
         if (seen.Count == 0)
             return null;
         var betweenServers = seen.FindAll(message => Servers.Contains(message.From));
@@ -78,14 +78,14 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
         {
             LetServersAgree();
         }
-        else if (Hits(restartPercent, Harm.Crash, acceptor))
+        else if (ShouldInject(restartPercent, Harm.Crash, acceptor))
         {
             Restart(acceptor);
         }
         else
         {
             _absentServer = acceptor;
-            SendAway(acceptor, Dice.OneOf(Forever, Outage()));
+            MakeUnavailable(acceptor, Dice.OneOf(Forever, DrawOutageTime()));
         }
     }
 
@@ -93,24 +93,24 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
     {
         ResetBlockedLinks(0);
         RecoverAll();
-        Calls.Draw(Calls.AnyReady(), within: Reaction);
+        Calls.DrawCall(Calls.PickReadyClient(), within: FailoverTime);
         Time.Wait(Dice.Between(Timeout / 2, 2 * Timeout));
     }
 
     // Lets a client begin an operation, usually a write. Returns the server that answers it or keeps it waiting; null if none does.
     private SimulatedNode? Offer()
     {
-        if (Calls.AnyReady() is not { } client)
+        if (Calls.PickReadyClient() is not { } client)
             return null;
         int earlierMessages = Messages.All.Count;
         bool isWrite = Dice.Chance(80);
-        Calls.Draw(client, isWrite, within: Dice.Chance(25) ? Reaction : TimeSpan.Zero);
+        Calls.DrawCall(client, isWrite, within: Dice.Chance(25) ? FailoverTime : TimeSpan.Zero);
 
         // The client may have to try several servers. Wait until it has its answer, or until a server is sitting on its request.
         var waited = TimeSpan.Zero;
         while (Calls.IsWaiting(client) && LastRequest()?.IsAwaited != true)
         {
-            if (waited >= Reaction)
+            if (waited >= FailoverTime)
                 return null;
             Calls.Await(client, Timeout / 4);
             waited += Timeout / 4;
@@ -118,10 +118,10 @@ internal sealed class PartialWrites(MoveContext context) : Moves(context), IStra
 
         var acceptor = LastRequest()?.To;
         if (Dice.Chance(30))
-            Work();
+            BeginAnyCall();
         // Sometimes pause the client, so that it doesn't retry the unfinished operation right away.
-        if (Calls.IsWaiting(client) && Hits(60, Harm.Pause, client.Node))
-            Faults.Pause(client.Node, Dice.Between(Reaction / 2, 2 * Reaction));
+        if (Calls.IsWaiting(client) && ShouldInject(60, Harm.Pause, client.Node))
+            Faults.Pause(client.Node, Dice.Between(FailoverTime / 2, 2 * FailoverTime));
         return acceptor;
 
         // The latest request that the client has sent during this operation to any server but _absentServer.

@@ -17,7 +17,7 @@ internal sealed class Storm : Moves, IStrategy
     private readonly int _cutPercent;
     private readonly TimeSpan _delayMax;
     private readonly TimeSpan _delayMin;
-    private int _messagesLeft = DeclaredOdds.StormMessagesMax;
+    private int _messagesLeft = GeneratorTuning.StormMessagesMax;
 
     public Storm(MoveContext context)
         : base(context)
@@ -34,13 +34,13 @@ internal sealed class Storm : Moves, IStrategy
         _delayMin = Dice.OneOf(1.Milliseconds(), _delayMax / 8);
     }
 
-    private bool IsOver => _messagesLeft == 0 || Calls.Drawn >= DeclaredOdds.DenseCallsMax;
+    private bool IsOver => _messagesLeft == 0 || Calls.DrawnCount >= GeneratorTuning.DenseCallsMax;
 
     public void Draw()
     {
-        using var sameKey = Calls.FollowKey();
+        using var sameKey = Calls.UseLastWrittenKey();
         using var disturbed = Hooks.OnMessage(Disturb);
-        for (int step = 0; step < DeclaredOdds.StormStepsMax && !IsOver; step++)
+        for (int step = 0; step < GeneratorTuning.StormStepsMax && !IsOver; step++)
             DrawStep();
     }
 
@@ -48,18 +48,18 @@ internal sealed class Storm : Moves, IStrategy
     {
         if (Dice.Chance(_cutPercent))
             CutAnyLink(Dice.Pick(Servers));
-        if (Calls.AnyReady() is not { } client)
+        if (Calls.PickReadyClient() is not { } client)
         {
             Calls.Await(Dice.Pick(Calls.Clients), Dice.Between(_delayMax / 4, _delayMax));
             return;
         }
 
-        if (HasClients && Hits(_clientRestartPercent, Harm.Crash, client.Node))
+        if (HasClients && ShouldInject(_clientRestartPercent, Harm.Crash, client.Node))
             Restart(client.Node);
-        Calls.Draw(client);
+        Calls.DrawCall(client);
         // A protocol's requests return at once, so time would hardly pass.
         if (!HasClients)
-            Time.Wait(AnyTime(_delayMin, _delayMax));
+            Time.Wait(DrawTimeBetween(_delayMin, _delayMax));
     }
 
     // Called just before each message arrives, and injects at most one fault. isNew is false if the message repeats an earlier one, as a
@@ -69,15 +69,15 @@ internal sealed class Storm : Moves, IStrategy
         if (!isNew || _messagesLeft == 0)
             return;
         _messagesLeft--;
-        if (message.IsReply && Hits(_restartAtReplyPercent, Harm.Crash, message.From))
+        if (message.IsReply && ShouldInject(_restartAtReplyPercent, Harm.Crash, message.From))
             Restart(message.From);
-        else if (Hits(_lostPercent, Harm.Lose, message.Caller))
+        else if (ShouldInject(_lostPercent, Harm.Lose, message.Caller))
             Messages.Lose();
-        else if (!message.IsReply && Hits(_duplicatePercent, Harm.Duplicate, message.Caller))
-            Messages.Duplicate(AnyTime(_delayMin, 4 * _delayMax));
-        else if (message.IsReply && Hits(_duplicatePercent, Harm.Duplicate, message.Caller))
+        else if (!message.IsReply && ShouldInject(_duplicatePercent, Harm.Duplicate, message.Caller))
+            Messages.Duplicate(DrawTimeBetween(_delayMin, 4 * _delayMax));
+        else if (message.IsReply && ShouldInject(_duplicatePercent, Harm.Duplicate, message.Caller))
             RandomFaults.ReplyToCopy(message);
-        else if (Hits(_latePercent, Harm.Hold, message.Caller))
-            Messages.Hold(AnyTime(_delayMin, _delayMax));
+        else if (ShouldInject(_latePercent, Harm.Hold, message.Caller))
+            Messages.Hold(DrawTimeBetween(_delayMin, _delayMax));
     }
 }

@@ -10,16 +10,16 @@ internal sealed class Takeovers(MoveContext context) : Moves(context), IStrategy
 {
     public void Draw()
     {
-        using var sameKey = Calls.FollowKey();
-        Times(Dice.Between(2, 5), TakeOver);
+        using var sameKey = Calls.UseLastWrittenKey();
+        Repeat(Dice.Between(2, 5), TakeOver);
     }
 
     private void TakeOver()
     {
         // Let every client learn which server is the leader now.
         foreach (var client in Calls.Clients)
-            Calls.Draw(client, within: Reaction);
-        var server = Busiest();
+            Calls.DrawCall(client, within: FailoverTime);
+        var server = PresumedLeader();
         var clients = Dice.Shuffled(Calls.Clients);
         var stuckClient = clients[0];
         var reader = clients[1];
@@ -33,24 +33,24 @@ internal sealed class Takeovers(MoveContext context) : Moves(context), IStrategy
             // Sometimes wait, so that replies to its heartbeats are held too.
             if (holdsReplies && Dice.Chance(40))
                 Time.Wait(Timeout / 4);
-            Calls.Draw(stuckClient, isWrite: !holdsReplies || Dice.Chance(50));
+            Calls.DrawCall(stuckClient, isWrite: !holdsReplies || Dice.Chance(50));
         }
 
         // The write is not replicated and can still be lost, so this read must not see it.
         if (!holdsReplies)
-            Calls.Draw(reader, isWrite: false);
-        if (Hits(50, Harm.Pause, stuckClient.Node))
+            Calls.DrawCall(reader, isWrite: false);
+        if (ShouldInject(50, Harm.Pause, stuckClient.Node))
             Faults.Pause(stuckClient.Node, Forever);
 
         // Let the others take over. One client must find the new leader, while another still calls the old one.
         Remove(server, clientOfNewLeader);
-        Calls.Draw(clientOfNewLeader, isWrite: holdsReplies, Reaction);
-        Calls.Draw(clientOfOldLeader, isWrite: false);
+        Calls.DrawCall(clientOfNewLeader, isWrite: holdsReplies, FailoverTime);
+        Calls.DrawCall(clientOfOldLeader, isWrite: false);
 
         // Give the old leader its outdated replies, bring it back, and read at once.
         DeliverHeld(server, areReplies: true);
         Faults.Recover(server);
-        Calls.Draw(reader, isWrite: false);
+        Calls.DrawCall(reader, isWrite: false);
         RecoverAll();
         Time.Wait(Dice.Between(Timeout / 2, 2 * Timeout));
     }
@@ -59,14 +59,14 @@ internal sealed class Takeovers(MoveContext context) : Moves(context), IStrategy
     // that they are waiting for it when it resumes.
     private void Remove(SimulatedNode server, NodeHandle clientOfNewLeader)
     {
-        int pausePercent = Can(Harm.Cut) ? 40 : 100;
-        if (Hits(pausePercent, Harm.Pause, server))
+        int pausePercent = ServersMaySuffer(Harm.Cut) ? 40 : 100;
+        if (ShouldInject(pausePercent, Harm.Pause, server))
         {
             Faults.Pause(server, Forever);
             DeliverHeld(server, areReplies: true);
         }
 
-        if (Can(Harm.Cut))
+        if (ServersMaySuffer(Harm.Cut))
             Faults.Separate([server], [.. PeersOf(server), clientOfNewLeader.Node], Forever);
     }
 }

@@ -5,7 +5,7 @@ namespace Labs.Testing;
 /// <summary>Builds the rows of a failure report that show where a key/value service lost an append, or applied it twice.</summary>
 /// <remarks>
 /// <para>The damage may be done long before a read reveals it, and on another server. So we search the recorded history of the student's
-/// fields for the appended text. <see cref="WrongAppend"/> says which text to follow, <see cref="ValuePlaceChoice"/> finds where the
+/// fields for the appended text. <see cref="WrongAppend"/> says which text to follow, <see cref="ValuePlaceLocator"/> finds where the
 /// student stores the key's value, and <see cref="AppendTrail"/> picks the steps (recorded changes of fields) to show.</para>
 /// <para>For example, a row has the detail <c>loses "[2]": _values["k"]: "[1][2]" -> "[1]"</c>.</para>
 /// </remarks>
@@ -36,11 +36,11 @@ internal sealed class AppendRows
     private string Name => TraceText.Excerpt(_append.Text, at: 0);
 
     /// <summary>Returns the rows; none if the failure is not about an append, or if the student's fields don't show its text.</summary>
-    public static List<Evidence> Of(FailureScene scene)
+    public static List<Evidence> Build(FailureScene scene)
     {
-        if (WrongAppend.Of(scene) is not { } append || scene.Reply?.Node is not { } answerer)
+        if (WrongAppend.FindIn(scene) is not { } append || scene.Reply?.Node is not { } answerer)
             return [];
-        var choice = new ValuePlaceChoice(scene, append, answerer);
+        var choice = new ValuePlaceLocator(scene, append, answerer);
         if (choice.Find() is not { } place)
             return [];
         var rows = new AppendRows(scene, append, place, answerer) { IsCertain = append.IsUnique && choice.IsCertain(place) };
@@ -64,7 +64,7 @@ internal sealed class AppendRows
     private List<Evidence> OfLoss()
     {
         var loss = _trail.FindLoss();
-        if (loss is null || !_trail.Explains(loss))
+        if (loss is null || !_trail.ExplainsAnswer(loss))
             return [.. OfMissedServer(), .. loss is null ? (Evidence[])[] : [RowOfLoss(loss)]];
         List<Evidence> rows = [WithReadsAndChanges(RowOfLoss(loss), loss.StepIndex) with { Kind = KindOfHarm(loss) }];
         if (_trail.GainBefore(loss) is { } gain)
@@ -98,27 +98,27 @@ internal sealed class AppendRows
     private Evidence? LastRequestWithText(string server)
     {
         string quoted = FieldText.Quote(_append.Text);
-        var calls = _scene.Index.Calls.Where(call => call.Target == server && call.Send.Id > _append.Began)
+        var calls = _scene.Index.Calls.Where(call => call.Target == server && call.Send.Id > _append.BeginEventId)
             .Where(call => call.Send.Id < _scene.FocusEvent.Id && call.Send.Value?.Contains(quoted, StringComparison.Ordinal) == true)
             .ToList();
         if (calls.FindLast(call => call.Receive?.Id < _scene.FocusEvent.Id) is not { } arrived)
         {
             var lost = calls.FindLast(call => !IsAmongCallsOfWrite(call));
-            return lost is null ? null : new CallTree(_scene.Index, _scene.Words).Row([lost]);
+            return lost is null ? null : new CallTree(_scene.Index, _scene.Formatter).Row([lost]);
         }
 
-        var turn = _scene.Turns.Of(arrived.Receive!);
+        var turn = _scene.Turns.OfEvent(arrived.Receive!);
         var reads = _scene.Reads.BeforeEvent(arrived.Reply ?? arrived.Receive!, turn);
-        return new SliceRows(_scene).WithReads(new TurnText(_scene).Of(turn), turn, reads);
+        return new SliceRows(_scene).WithReads(new TurnRows(_scene).RowOf(turn), turn, reads);
     }
 
-    // Whether AnswerFinder already shows the call. It lists the calls of the write that the read contradicts, and those that the handlers
-    // of these calls make.
+    // Whether ResultOriginFinder already shows the call. It lists the calls of the write that the read contradicts, and those that the
+    // handlers of these calls make.
     private bool IsAmongCallsOfWrite(TracedCall call)
     {
-        if (FailedOperation.WriteBefore(_scene.Index, _scene.Operation!) is not { } write || write.Begin.Id != _append.Began)
+        if (OperationLocator.WriteBefore(_scene.Index, _scene.Operation!) is not { } write || write.Begin.Id != _append.BeginEventId)
             return false;
-        var begin = _scene.Index.ActivityOf(call.Send.Activity, call.Caller).FirstOrDefault();
+        var begin = _scene.Index.ActivityEventsOf(call.Send.Activity, call.Caller).FirstOrDefault();
         var request = begin?.Event == EventKind.Receive ? _scene.Index.CallOf(begin) : call;
         return request?.Send.Activity == write.Activity;
     }
@@ -127,8 +127,8 @@ internal sealed class AppendRows
     // at a restart, if the node had not yet revealed the text to anyone, or can rebuild it from its log.
     private FactKind KindOfHarm(CountChange harm)
     {
-        bool isHarmless = harm.After < harm.Before && Restart.At(_scene, harm.StepIndex) is { } restart
-            && (_place.Count(_append.Text, restart.LastRevealed) <= harm.After || restart.CanRebuild(_place.Root, _append.Text));
+        bool isHarmless = harm.After < harm.Before && Restart.FindInStep(_scene, harm.StepIndex) is { } restart
+            && (_place.CountCopies(_append.Text, restart.LastRevealedState) <= harm.After || restart.CanRebuild(_place.Root, _append.Text));
         return IsCertain && !isHarmless ? FactKind.Loss : FactKind.LastWrite;
     }
 
@@ -139,11 +139,11 @@ internal sealed class AppendRows
     // The value may be stored in pieces, such as a list of appends. The row names the piece that gained or lost the text.
     private Evidence RowOf(CountChange change, string what, string text)
     {
-        var (before, after) = (_fields.Before(change.StepIndex), _fields.After(change.StepIndex));
+        var (before, after) = (_fields.StateBefore(change.StepIndex), _fields.StateAfter(change.StepIndex));
         int holder = _place.HoldersOf(text).First(path => Math.Sign(GainOf(path)) == Math.Sign(change.After - change.Before));
         return RowOf(change.StepIndex, what, holder);
 
-        int GainOf(int path) => _place.Count(text, after, path) - _place.Count(text, before, path);
+        int GainOf(int path) => _place.CountCopies(text, after, path) - _place.CountCopies(text, before, path);
     }
 
     private Evidence RowOf(int stepIndex, string what, int path)
@@ -151,16 +151,17 @@ internal sealed class AppendRows
         var change = FieldChange.InStep(stepIndex, path, _fields);
         // The usual description of a long string leaves out its middle, where the change may be. So if the string is known and not empty on
         // both sides, show the part that differs.
-        string text = (_scene.Contents.Of(change.Before, path), _scene.Contents.Of(change.After, path)) is ([_, ..] old, [_, ..] now)
+        string text = (_scene.Contents.ContentOf(change.Before, path), _scene.Contents.ContentOf(change.After, path)) is ([_, ..] old, [_,
+            ..] now)
             ? $"{_fields.NameOf(path)}: {TraceText.Contrast(old, now)} -> {TraceText.Contrast(now, old)}"
             : change.ToString();
-        return new TurnText(_scene).OfStep(stepIndex, [$"{what}: {text}"], [.. new[] { path, _place.Root }.Distinct()]);
+        return new TurnRows(_scene).RowOfStep(stepIndex, [$"{what}: {text}"], [.. new[] { path, _place.Root }.Distinct()]);
     }
 
     // Adds the other fields that the step read and changed. They usually show why it went wrong, as a client's request number does.
     private Evidence WithReadsAndChanges(Evidence row, int stepIndex)
     {
-        var turn = _scene.Turns.At(stepIndex);
+        var turn = _scene.Turns.OfStep(stepIndex);
         return new SliceRows(_scene).WithReads(WithOtherChanges(row, stepIndex), turn, _scene.Reads.UpToStep(stepIndex, turn));
     }
 
@@ -169,8 +170,8 @@ internal sealed class AppendRows
     private Evidence WithOtherChanges(Evidence row, int stepIndex)
     {
         var enclosing = _fields.AncestryOf(_place.Root).ToList();
-        var others = FieldChange.In(_scene.Turns.At(stepIndex) with { StepIndexes = [stepIndex] }, _fields)
-            .Where(change => !change.IsFlag && !enclosing.Contains(change.Path))
+        var others = FieldChange.ListInTurn(_scene.Turns.OfStep(stepIndex) with { StepIndexes = [stepIndex] }, _fields)
+            .Where(change => !change.IsRoutine && !enclosing.Contains(change.Path))
             .Where(change => !_fields.AncestryOf(change.Path).Any(path => path == _place.Root || _scene.Key!.IsEntryOfOther(path)))
             .OrderByDescending(change => _fields.AncestryOf(change.Path).Count(enclosing.Contains));
         return row with { Changes = [.. others.Take(OtherChangesMax)] };

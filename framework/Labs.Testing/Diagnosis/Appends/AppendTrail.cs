@@ -38,13 +38,13 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
         Changes.FindLast(change => change.Node == later.Node && change.StepIndex < later.StepIndex && change.After > change.Before);
 
     /// <summary>Returns the first gain on any server since the append began; null if there is none.</summary>
-    public CountChange? FindFirstGain() => Changes.Find(change => change.After > change.Before && change.Step.Event >= append.Began);
+    public CountChange? FindFirstGain() => Changes.Find(change => change.After > change.Before && change.Step.Event >= append.BeginEventId);
 
     /// <summary>Returns the loss that best explains the answer; null if no server has lost the text.</summary>
     /// <remarks>Losses that have fed the answer come first. Next, an overwritten value says more than a cleared value, and both say more
     /// than a restart. Among equals the latest wins, because it removed the last copy.</remarks>
     public CountChange? FindLoss() => Losses.Where(loss => !IsCopyOfLoss(loss))
-        .MaxBy(loss => (HasFedAnswer(loss), !loss.Step.IsStart, place.HasContent(_fields.After(loss.StepIndex)), loss.StepIndex));
+        .MaxBy(loss => (HasFedAnswer(loss), !loss.Step.IsStart, place.HasContent(_fields.StateAfter(loss.StepIndex)), loss.StepIndex));
 
     /// <summary>Returns the answering server's own loss; null if it has none.</summary>
     public CountChange? FindLossOfAnswerer() => Losses.Find(loss => loss.Node == answerer);
@@ -52,9 +52,9 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
     /// <summary>Whether a loss explains the answer.</summary>
     /// <remarks>The loss must have fed the answer. But it is no explanation if it was caused by a message from a newer leader that never
     /// had the append, because such a leader rightly overwrites the other servers' values.</remarks>
-    public bool Explains(CountChange loss)
+    public bool ExplainsAnswer(CountChange loss)
     {
-        var input = scene.Turns.At(loss.StepIndex).Input;
+        var input = scene.Turns.OfStep(loss.StepIndex).Input;
         bool isOverwrittenByLeader = input?.Peer is { } sender && !HasHeld(sender)
             && LeadsSince(sender, input) > LeadsSince(loss.Node, input);
         return HasFedAnswer(loss) && !isOverwrittenByLeader;
@@ -64,11 +64,12 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
     /// value. Only steps that have fed the answer count. Returns null if there is none.</summary>
     public CountChange? FindGap(string laterText) => Servers.Where(node => !HasHeld(node))
         .SelectMany(node => place.ChangesOf(laterText, node))
-        .Where(gain => gain.After > gain.Before && HasFedAnswer(gain) && !place.IsPartlyUnknown(append.Text, _fields.After(gain.StepIndex)))
+        .Where(gain =>
+            gain.After > gain.Before && HasFedAnswer(gain) && !place.IsPartlyUnknown(append.Text, _fields.StateAfter(gain.StepIndex)))
         .MinBy(gain => gain.StepIndex);
 
     /// <summary>Whether a node has held the text at any time since the append began.</summary>
-    public bool HasHeld(string node) => Changes.Exists(change => change.Node == node && change.Step.Event >= append.Began);
+    public bool HasHeld(string node) => Changes.Exists(change => change.Node == node && change.Step.Event >= append.BeginEventId);
 
     private bool HasFedAnswer(CountChange change) => FeedingSteps.Contains(change.StepIndex);
 
@@ -81,12 +82,12 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
         .LastOrDefault()?.Since.Id ?? 0;
 
     // A lower count is a loss only if the place was recorded completely. It lasts if the server never gets back to the earlier count.
-    private bool IsLastingLoss(CountChange change) => change.After < change.Before && change.Step.Event >= append.Began
-        && !place.IsPartlyUnknown(append.Text, _fields.After(change.StepIndex))
+    private bool IsLastingLoss(CountChange change) => change.After < change.Before && change.Step.Event >= append.BeginEventId
+        && !place.IsPartlyUnknown(append.Text, _fields.StateAfter(change.StepIndex))
         && !Changes.Exists(later => later.Node == change.Node && later.StepIndex > change.StepIndex && later.After >= change.Before);
 
     // Whether the loss only came with a message from another server, which had already lost the text when it sent that message.
-    private bool IsCopyOfLoss(CountChange loss) => scene.Turns.At(loss.StepIndex).Sending(scene.Index) is { } sending
+    private bool IsCopyOfLoss(CountChange loss) => scene.Turns.OfStep(loss.StepIndex).FindSendEvent(scene.Index) is { } sending
         && Losses.Exists(earlier => earlier.Node == sending.Node && earlier.StepIndex < loss.StepIndex && earlier.Step.Event <= sending.Id);
 
     // Goes back in time from the answer, and keeps for each server the last event that can have influenced the answer. When a feeding step
@@ -95,13 +96,13 @@ internal sealed class AppendTrail(FailureScene scene, WrongAppend append, ValueP
     {
         Dictionary<string, int> lastInfluentialEvents = new() { [answerer] = scene.FocusEvent.Id };
         List<int> feeding = [];
-        foreach (int stepIndex in Servers.SelectMany(node => _fields.ChangesOf(node, place.Root)).OrderDescending())
+        foreach (int stepIndex in Servers.SelectMany(node => _fields.StepsThatChange(node, place.Root)).OrderDescending())
         {
             var step = _fields.Steps[stepIndex];
             if (step.Event > lastInfluentialEvents.GetValueOrDefault(step.Node, -1))
                 continue;
             feeding.Add(stepIndex);
-            if (scene.Turns.At(stepIndex).Sending(scene.Index) is { } sending)
+            if (scene.Turns.OfStep(stepIndex).FindSendEvent(scene.Index) is { } sending)
                 lastInfluentialEvents[sending.Node] = Math.Max(sending.Id, lastInfluentialEvents.GetValueOrDefault(sending.Node));
         }
 

@@ -22,7 +22,7 @@ internal sealed class KeyWrites(List<TracedOperation> writes)
         Math.Max(1, _byText[text].Count(write => write.Begin.Id <= upToEvent));
 
     /// <summary>Counts the copies of a write's text in a value.</summary>
-    public int Count(string text, string value)
+    public int CountCopies(string text, string value)
     {
         if (!Has(value, text))
             return 0;
@@ -37,7 +37,7 @@ internal sealed class KeyWrites(List<TracedOperation> writes)
 
     /// <summary>Lists the different texts of the writes that a value contains, in the order of the writes.</summary>
     public List<string> TextsIn(string value) =>
-        [.. _byText.Select(sameText => sameText.Key).Where(text => text.Length > 0 && Count(text, value) > 0)];
+        [.. _byText.Select(sameText => sameText.Key).Where(text => text.Length > 0 && CountCopies(text, value) > 0)];
 
     private static bool Has(string whole, string part) => whole.Contains(part, StringComparison.Ordinal);
 }

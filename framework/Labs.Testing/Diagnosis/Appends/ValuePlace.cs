@@ -23,7 +23,7 @@ internal sealed class ValuePlace(FailureScene scene, KeyWrites writes, Func<stri
     public int Root => root;
 
     /// <summary>Whether the root is an item that is named after the key, such as <c>_values["k"]</c>.</summary>
-    public bool IsEntryOfKey => scene.Key!.IsInNameOf(root);
+    public bool IsEntryOfKey => scene.Key!.IsInItemName(root);
 
     // The recorder of fields truncates large values. If one of these paths is present in a state, a part of the place may be missing.
     private List<int> TruncatedPaths => field ??= [.. _fields.TreeOf(root).Where(path => _fields.Paths[path].IsCut)];
@@ -37,12 +37,12 @@ internal sealed class ValuePlace(FailureScene scene, KeyWrites writes, Func<stri
     }
 
     /// <summary>Counts the copies of a text in the whole place, in one state of a node's fields.</summary>
-    public int Count(string text, NodeState state) => HoldersOf(text).Sum(holder => Count(text, state, holder));
+    public int CountCopies(string text, NodeState state) => HoldersOf(text).Sum(holder => CountCopies(text, state, holder));
 
     /// <summary>Counts the copies of a text in one holder. Unknown content, and content that belongs to another key, count as 0.</summary>
-    public int Count(string text, NodeState state, int holder)
+    public int CountCopies(string text, NodeState state, int holder)
     {
-        int count = writes.Count(text, scene.Contents.Of(state, holder) ?? "");
+        int count = writes.CountCopies(text, scene.Contents.ContentOf(state, holder) ?? "");
         return count > 0 && BelongsToOtherKey(state, holder) ? 0 : count;
     }
 
@@ -50,24 +50,25 @@ internal sealed class ValuePlace(FailureScene scene, KeyWrites writes, Func<stri
     public List<CountChange> ChangesOf(string text, string node)
     {
         int last = scene.StateOf(node).StepIndex;
-        var stepIndexes = HoldersOf(text).SelectMany(holder => _fields.ChangesOf(node, holder)).Where(index => index <= last);
+        var stepIndexes = HoldersOf(text).SelectMany(holder => _fields.StepsThatChange(node, holder)).Where(index => index <= last);
         var changes = stepIndexes.Distinct().Order().Select(index =>
-            new CountChange(index, _fields.Steps[index], Count(text, _fields.Before(index)), Count(text, _fields.After(index))));
+            new CountChange(index, _fields.Steps[index], CountCopies(text, _fields.StateBefore(index)),
+                CountCopies(text, _fields.StateAfter(index))));
         return [.. changes.Where(change => change.Before != change.After)];
     }
 
-    /// <summary>Whether a state may have more copies than <see cref="Count(string, NodeState)"/> finds, because the recorder has left
+    /// <summary>Whether a state may have more copies than <see cref="CountCopies(string, NodeState)"/> finds, because the recorder has left
     /// something out.</summary>
     public bool IsPartlyUnknown(string text, NodeState state)
     {
         // Only some entries of a large dictionary are recorded. So an entry also vanishes when other entries push it past that limit.
-        bool mayBeLeftOut = !state.Has(root) && !_fields.IsReadWhole(root);
+        bool mayBeLeftOut = !state.Has(root) && !_fields.IsAlwaysRecorded(root);
         return mayBeLeftOut || TruncatedPaths.Exists(state.Has)
-            || HoldersOf(text).Exists(holder => scene.Contents.Of(state, holder) is null);
+            || HoldersOf(text).Exists(holder => scene.Contents.ContentOf(state, holder) is null);
     }
 
     /// <summary>Whether the place holds a non-empty or unknown string, which tells an overwritten value from a cleared one.</summary>
-    public bool HasContent(NodeState state) => _fields.TreeOf(root).Any(path => scene.Contents.Of(state, path) is not "");
+    public bool HasContent(NodeState state) => _fields.TreeOf(root).Any(path => scene.Contents.ContentOf(state, path) is not "");
 
     private bool IsInPlace(int path) => _fields.AncestryOf(path).Contains(root) && (shape is null || _fields.ShapeOf(path) == shape);
 

@@ -7,26 +7,26 @@ namespace Labs.Testing;
 /// <remarks>For example, if clients append "[1]" and "[2]", then a later read of "[1]" has lost the second append, and a read of
 /// "[1][2][2]" has doubled it.</remarks>
 /// <param name="Text">The appended text.</param>
-/// <param name="Began">The number of the trace event with which the append began.</param>
-/// <param name="Ended">The number of the trace event with which it returned; 0 if it hasn't returned.</param>
+/// <param name="BeginEventId">The number of the trace event with which the append began.</param>
+/// <param name="EndEventId">The number of the trace event with which it returned; 0 if it hasn't returned.</param>
 /// <param name="Writes">The puts and appends of the same key that began before the read returned.</param>
-/// <param name="Read">The value that the wrong read returned.</param>
-internal sealed record WrongAppend(string Text, int Began, int Ended, KeyWrites Writes, string Read)
+/// <param name="ReadValue">The value that the wrong read returned.</param>
+internal sealed record WrongAppend(string Text, int BeginEventId, int EndEventId, KeyWrites Writes, string ReadValue)
 {
     /// <summary>The groups of nodes that form the service. A scenario may start several services, which use the same keys.</summary>
     public required IReadOnlySet<string> Groups { get; init; }
 
     /// <summary>Whether the read contains the text more often than clients have written it. Otherwise the append is lost.</summary>
-    public bool IsDoubled => Writes.Count(Text, Read) > Writes.TimesWritten(Text);
+    public bool IsDoubled => Writes.CountCopies(Text, ReadValue) > Writes.TimesWritten(Text);
 
     /// <summary>Whether no other write of the key has the same text. Only then can a copy of the text be traced to this append.</summary>
     public bool IsUnique => Writes.TimesWritten(Text) == 1;
 
     // An append that hasn't returned need not have taken effect, so it can't be missing.
-    private bool IsMissing => Ended > 0 && Writes.Count(Text, Read) < Writes.TimesWritten(Text);
+    private bool IsMissing => EndEventId > 0 && Writes.CountCopies(Text, ReadValue) < Writes.TimesWritten(Text);
 
     /// <summary>Returns the append that explains the failing read; null if the failure is about something else.</summary>
-    public static WrongAppend? Of(FailureScene scene)
+    public static WrongAppend? FindIn(FailureScene scene)
     {
         // The events of a client's operation have its key in Type.
         if (scene.Operation is not { IsRead: true, Begin.Type: { } key, End: { Operation.Value: { } read } end } get)
@@ -39,7 +39,7 @@ internal sealed record WrongAppend(string Text, int Began, int Ended, KeyWrites 
         // end (Cause), even if a long trace has dropped the append's own events.
         var marks = scene.Index.Events.Where(mark => mark.Event == EventKind.Conflict && mark.Type == key && TextOf(mark) is not null);
         List<WrongAppend> marked = [.. marks.Select(mark => Create(mark, mark.Call, mark.Cause))];
-        if (marked.Count > 0 || scene.Words.HasGaps)
+        if (marked.Count > 0 || scene.Formatter.TraceHasGaps)
             return marked.Find(append => append.IsDoubled) ?? marked.Find(append => append.IsMissing);
 
         // A scenario that only compares the read with an expected value marks no append. So test every append, which is reliable only
@@ -55,14 +55,14 @@ internal sealed record WrongAppend(string Text, int Began, int Ended, KeyWrites 
 
     /// <summary>Returns the text of the first append that began after this one had returned, and that the read contains; null if there is
     /// none.</summary>
-    public string? FindNextText() => Writes.All.Where(write => write.Begin.Id > Ended).Select(write => TextOf(write.Begin))
-        .FirstOrDefault(text => text is not null && Writes.Count(text, Read) > 0);
+    public string? FindNextText() => Writes.All.Where(write => write.Begin.Id > EndEventId).Select(write => TextOf(write.Begin))
+        .FirstOrDefault(text => text is not null && Writes.CountCopies(text, ReadValue) > 0);
 
     // Returns null if the event is not about an append, or if the append's text is empty.
     private static string? TextOf(TraceEvent happened) =>
         happened.Operation is { Kind: nameof(OperationKind.Append), Value: [_, ..] text } ? text : null;
 
     // The read must contain the append if the append returned before the read began, and every put ended before the append began.
-    private bool MustBeSeenBy(TracedOperation get) => Ended < get.Begin.Id
-        && Writes.All.TrueForAll(write => write.Begin.Operation!.Kind != nameof(OperationKind.Put) || write.End?.Id < Began);
+    private bool MustBeSeenBy(TracedOperation get) => EndEventId < get.Begin.Id
+        && Writes.All.TrueForAll(write => write.Begin.Operation!.Kind != nameof(OperationKind.Put) || write.End?.Id < BeginEventId);
 }

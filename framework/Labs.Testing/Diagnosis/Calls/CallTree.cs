@@ -5,16 +5,16 @@ namespace Labs.Testing;
 /// <summary>Builds the part of a failure report that shows what an operation did: its calls and file accesses (its <i>actions</i>), what
 /// the handlers of those calls did in turn, and who wrote the data that it read.</summary>
 /// <remarks>
-/// <para>An operation can make thousands of calls, so the list is condensed in two stages. First, <see cref="Folding"/> merges repeated
-/// actions into <i>folds</i>, and <see cref="ActionText"/> words each fold as one row. For example, 50 requests to a server that is down,
-/// followed by a request that is answered, give two rows.</para>
+/// <para>An operation can make thousands of calls, so the list is condensed in two stages. First, <see cref="ActionFolder"/> merges
+/// repeated actions into <i>folds</i>, and <see cref="ActionRowBuilder"/> words each fold as one row. For example, 50 requests to a server
+/// that is down, followed by a request that is answered, give two rows.</para>
 /// <para>Second, a long run of folds in the middle of the list forms a <i>stretch</i>. Its rows share one summary row,
-/// <see cref="Evidence.CountedIn"/>, which replaces them if the report would be too long. In the other direction,
-/// <see cref="Evidence.InFull"/> holds the less condensed rows for a verbose report.</para>
+/// <see cref="Evidence.SummaryRow"/>, which replaces them if the report would be too long. In the other direction,
+/// <see cref="Evidence.VerboseRows"/> holds the less condensed rows for a verbose report.</para>
 /// <para>The explanation of a timeout chooses its own calls, but gets their rows from this class, too. The tests are in
 /// <c>CallTreeTests</c>.</para>
 /// </remarks>
-internal sealed class CallTree(RunIndex index, Wording words)
+internal sealed class CallTree(RunIndex index, PhraseFormatter words)
 {
     private const int HandlerDepthMax = 2;
     private const int FoldsByFateMax = 6;
@@ -23,11 +23,11 @@ internal sealed class CallTree(RunIndex index, Wording words)
     private const int BroadcastFoldsMax = 2;
     private const int VerboseFoldsMax = 1000;
 
-    private readonly OperationActions _actions = new(index);
-    private readonly Folding _folding = new();
+    private readonly ActionExtractor _actions = new(index);
+    private readonly ActionFolder _folding = new();
 
     /// <summary>Selects the calls whose handlers are described elsewhere in the report, and so get no rows here.</summary>
-    public Predicate<TracedCall> IsFollowed { get; init; } = _ => false;
+    public Predicate<TracedCall> IsShownElsewhere { get; init; } = _ => false;
 
     /// <summary>Returns the rows of the actions, latest first, followed by the rows of their handlers and of the writes that they
     /// read.</summary>
@@ -36,7 +36,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
     public List<Evidence> Rows(List<OperationAction> actions, int depth = 0)
     {
         var folds = FoldsOf(actions);
-        var text = new ActionText(words, _folding);
+        var text = new ActionRowBuilder(words, _folding);
         List<Evidence> foldRows = [];
         List<Evidence> relatedRows = [];
         foreach (var group in Groups(folds))
@@ -50,7 +50,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
             }
 
             var summary = Summary([.. group.SelectMany(member => member.Actions)], depth);
-            foldRows.AddRange(group.Select(member => RowOf(member) with { CountedIn = summary }));
+            foldRows.AddRange(group.Select(member => RowOf(member) with { SummaryRow = summary }));
             // The summary may replace this stretch, so the next row must not refer back to it with "the same Get".
             text.ForgetLastRequest();
         }
@@ -58,39 +58,39 @@ internal sealed class CallTree(RunIndex index, Wording words)
         foldRows.Reverse();
         return [.. foldRows, .. relatedRows.DistinctBy(row => row.Event.Id)];
 
-        Evidence RowOf(Fold fold) => AtDepth(text.Of(fold), depth) with { InFull = VerboseRows(fold.Actions, depth) };
+        Evidence RowOf(ActionFold fold) => AtDepth(text.RowOf(fold), depth) with { VerboseRows = VerboseRows(fold.Actions, depth) };
     }
 
     /// <summary>Returns a single row for calls of one type from one node, including what became of them.</summary>
     public Evidence Row(IEnumerable<TracedCall> calls) =>
-        new ActionText(words, _folding).Of(new Fold([[.. calls.Select(_actions.OfCall)]]));
+        new ActionRowBuilder(words, _folding).RowOf(new ActionFold([[.. calls.Select(_actions.OfCall)]]));
 
     /// <summary>Returns a key that is equal for calls with the same kind of request and the same outcome.</summary>
     public object OutcomeKeyOf(TracedCall call) => _folding.OutcomeKeyOf(_actions.OfCall(call));
 
     private static Evidence AsBackground(Evidence row) =>
-        row with { Relevance = Relevance.Background, CountedIn = row.CountedIn is { } summary ? AsBackground(summary) : null };
+        row with { Relevance = Relevance.Background, SummaryRow = row.SummaryRow is { } summary ? AsBackground(summary) : null };
 
     // Usually a change of outcome starts a new fold. But random message loss breaks a retry loop into many short folds. In that case, fold
     // by the type of request alone, if that gives fewer folds.
-    private List<Fold> FoldsOf(List<OperationAction> actions)
+    private List<ActionFold> FoldsOf(List<OperationAction> actions)
     {
-        var byFate = _folding.ByFate(actions);
+        var byFate = _folding.FoldByOutcome(actions);
         if (byFate.Count <= FoldsByFateMax)
             return byFate;
-        var byType = _folding.ByType(actions);
+        var byType = _folding.FoldByRequestType(actions);
         return byType.Count < byFate.Count ? byType : byFate;
     }
 
     // Splits the folds into groups, each of which is either a stretch or a single fold. The most informative folds are never part of a
     // stretch: the first, the last few, the longest, and the first with an uncertain effect. The folds between two of these form a stretch
     // if there are enough of them. For example, ten folds may give groups of 1, 6, 1, 1 and 1.
-    private static List<Fold[]> Groups(List<Fold> folds)
+    private static List<ActionFold[]> Groups(List<ActionFold> folds)
     {
-        var doubtful = folds.Find(fold => fold.Actions.Exists(action => action.IsDoubtful));
+        var doubtful = folds.Find(fold => fold.Actions.Exists(action => action.HasUncertainEffect));
         var longest = folds.MaxBy(fold => fold.Actions.Count);
-        List<Fold[]> groups = [];
-        List<Fold> between = [];
+        List<ActionFold[]> groups = [];
+        List<ActionFold> between = [];
         foreach (var (i, fold) in folds.Index())
         {
             bool standsAlone = i == 0 || i >= folds.Count - LastFoldsOutsideStretch || fold == doubtful || fold == longest;
@@ -114,12 +114,12 @@ internal sealed class CallTree(RunIndex index, Wording words)
     // The rows for a verbose report, in which only identical actions are folded. It is an iterator, so the work is done only on demand.
     private IEnumerable<Evidence> VerboseRows(List<OperationAction> actions, int depth)
     {
-        var text = new ActionText(words, _folding);
-        var folds = _folding.Exactly(actions);
+        var text = new ActionRowBuilder(words, _folding);
+        var folds = _folding.FoldIdentical(actions);
         if (folds.Count > VerboseFoldsMax)
             yield return Summary([.. folds.SkipLast(VerboseFoldsMax).SelectMany(fold => fold.Actions)], depth);
         foreach (var fold in folds.TakeLast(VerboseFoldsMax))
-            yield return AtDepth(text.Of(fold), depth);
+            yield return AtDepth(text.RowOf(fold), depth);
     }
 
     // Marks a row as describing a handler's action. Such a row is only context: a Circumstance is never ranked as a cause of the failure.
@@ -132,7 +132,7 @@ internal sealed class CallTree(RunIndex index, Wording words)
     {
         if (depth > HandlerDepthMax)
             return [];
-        var calls = actions.Select(action => action.Call).OfType<TracedCall>().Where(call => !IsFollowed(call)).ToList();
+        var calls = actions.Select(action => action.Call).OfType<TracedCall>().Where(call => !IsShownElsewhere(call)).ToList();
         var servers = calls.SelectMany(_actions.OfHandlers).OrderBy(action => action.Event.Id).GroupBy(action => action.Event.Node);
         var rows = servers.SelectMany(server => RowsOfServer([.. server], depth));
         bool isRelevant = isLastFold && calls.FindLast(call => call.Receive is not null) is { } last && _actions.OfHandlers(last).Any();
@@ -144,24 +144,24 @@ internal sealed class CallTree(RunIndex index, Wording words)
     private List<Evidence> RowsOfServer(List<OperationAction> actions, int depth)
     {
         bool hasBroadcasts = actions.DistinctBy(action => (action.Event.At, action.Event.Type)).Count() < actions.Count;
-        if (!hasBroadcasts || _folding.ByFate(actions).Count <= BroadcastFoldsMax)
+        if (!hasBroadcasts || _folding.FoldByOutcome(actions).Count <= BroadcastFoldsMax)
             return Rows(actions, depth);
         return [AsBackground(Summary(actions, depth))];
     }
 
     private Evidence Summary(List<OperationAction> actions, int depth) =>
-        AtDepth(new ActionText(words, _folding).Summary(actions), depth) with { InFull = VerboseRows(actions, depth) };
+        AtDepth(new ActionRowBuilder(words, _folding).SummaryRow(actions), depth) with { VerboseRows = VerboseRows(actions, depth) };
 
     // Shows who wrote the data that a fold's actions read from others. Only one read is explained: a use of a half-written file if there is
     // any, and otherwise the read of the most recent write.
     private IEnumerable<Evidence> WriterRows(List<OperationAction> actions, bool isLastFold)
     {
-        var reads = actions.Where(action => action.IsOfPart || action.Writes.Any(write => write.Activity != action.Event.Activity));
-        if (reads.MaxBy(action => (action.IsOfPart, action.Writes[0].Id)) is not { } read)
+        var reads = actions.Where(action => action.UsesPartialFile || action.Writes.Any(write => write.Activity != action.Event.Activity));
+        if (reads.MaxBy(action => (action.UsesPartialFile, action.Writes[0].Id)) is not { } read)
             return [];
         if (read.Call is not null)
             return [StoreWriteRow(read, isLastFold)];
-        if (read.IsOfPart)
+        if (read.UsesPartialFile)
             return UnfinishedFileRows(read);
         return isLastFold ? [AsBackground(FileRow(read.Writes[0]))] : [];
     }
@@ -170,9 +170,9 @@ internal sealed class CallTree(RunIndex index, Wording words)
     // only if the read is in the last fold.
     private Evidence StoreWriteRow(OperationAction read, bool isLastFold)
     {
-        var row = new ActionText(words, _folding).Of(new Fold([[_actions.OfSend(read.Writes[0])]])) with
+        var row = new ActionRowBuilder(words, _folding).RowOf(new ActionFold([[_actions.OfSend(read.Writes[0])]])) with
         {
-            Details = [$"{words.Name(read.Event.Node)} finds this value at {Wording.When(read.Reply ?? read.Event)}"],
+            Details = [$"{words.NameNode(read.Event.Node)} finds this value at {PhraseFormatter.FormatTime(read.Reply ?? read.Event)}"],
         };
         return isLastFold ? row with { Kind = FactKind.LastWrite } : AsBackground(row) with { Kind = FactKind.Circumstance };
     }
@@ -180,9 +180,9 @@ internal sealed class CallTree(RunIndex index, Wording words)
     // Describes the write of a file that was used while only half written, and any renames of that file by others in between.
     private IEnumerable<Evidence> UnfinishedFileRows(OperationAction read)
     {
-        string sequel = $"; {words.Name(read.Event.Node)} uses the file before the rest is written";
+        string sequel = $"; {words.NameNode(read.Event.Node)} uses the file before the rest is written";
         var renames = read.Writes.SkipLast(1).Where(rename => rename.Activity != read.Event.Activity);
-        return [FileRow(read.Writes[^1]) with { Sequel = sequel, Kind = FactKind.Loss }, .. renames.Select(FileRow)];
+        return [FileRow(read.Writes[^1]) with { TextSuffix = sequel, Kind = FactKind.Loss }, .. renames.Select(FileRow)];
     }
 
     private static Evidence FileRow(TraceEvent writeOrRename) => new($"{writeOrRename.Kind}s {writeOrRename.Text}", writeOrRename);

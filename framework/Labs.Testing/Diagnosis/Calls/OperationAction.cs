@@ -34,15 +34,16 @@ internal sealed record OperationAction(TraceEvent Event)
     public IReadOnlyList<TraceEvent> Writes { get; init; } = [];
 
     /// <summary>Whether the request was sent by a method of the suite, and not by the student's code.</summary>
-    public bool IsOfSuite => Event.Variant == EventVariant.FromSuite;
+    public bool IsSentBySuite => Event.Variant == EventVariant.FromSuite;
 
     /// <summary>Whether the action reads or renames a file that is only partly written.</summary>
     /// <remarks>On the action's own event, <c>Incomplete</c> means that a read found no file at all, which doesn't count.</remarks>
-    public bool IsOfPart => Event.Variant != EventVariant.Incomplete && Writes is [.., { Variant: EventVariant.Incomplete }];
+    public bool UsesPartialFile => Event.Variant != EventVariant.Incomplete && Writes is [.., { Variant: EventVariant.Incomplete }];
 
     /// <summary>Whether the action's effect is uncertain, which makes it worth showing: its request was delayed, or arrived without the
     /// caller getting a reply, or it used a partly written file.</summary>
-    public bool IsDoubtful => IsOfPart || Call is { Receive.Variant: EventVariant.Delayed } or { Receive: not null, Answer: null };
+    public bool HasUncertainEffect =>
+        UsesPartialFile || Call is { Receive.Variant: EventVariant.Delayed } or { Receive: not null, ReplyArrival: null };
 
     /// <summary>The line of the student's code that caused the action; null if it is unknown.</summary>
     public SourceLine? Source => Event.Source ?? SuiteResult?.Source;

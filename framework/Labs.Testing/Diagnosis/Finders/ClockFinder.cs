@@ -21,13 +21,14 @@ internal static class ClockFinder
     private static IEnumerable<Evidence> Offsets(FailureScene scene)
     {
         var offsets = scene.Fields.Log.TimeOfDayOffsets;
-        var failingFirst = scene.Nodes.Where(offsets.ContainsKey).Union(offsets.Keys.Order(Wording.ByNumber));
+        var failingFirst = scene.Nodes.Where(offsets.ContainsKey).Union(offsets.Keys.Order(PhraseFormatter.AddressOrder));
         var shown = failingFirst.Take(ClocksMax).OrderBy(node => offsets[node]).ToList();
         if (shown is not [var earliest, .., var latest] || offsets[earliest] == offsets[latest])
             yield break;
-        var aheadBy = shown.Skip(1).Select(node => $"{Wording.Span(offsets[node] - offsets[earliest])} on {scene.Words.Name(node)}");
+        var aheadBy = shown.Skip(1)
+            .Select(node => $"{PhraseFormatter.FormatDuration(offsets[node] - offsets[earliest])} on {scene.Formatter.NameNode(node)}");
         string text = "the code reads the time of day, which differs between nodes from the start: "
-            + $"compared with {scene.Words.Name(earliest)}, it is ahead by {string.Join(", ", aheadBy)}";
+            + $"compared with {scene.Formatter.NameNode(earliest)}, it is ahead by {string.Join(", ", aheadBy)}";
         yield return new Evidence(text, scene.Index.Events[0])
         {
             At = TimeSpan.Zero,
@@ -53,8 +54,9 @@ internal static class ClockFinder
         var rows = shown.ConvertAll(jump => new Evidence($"its time of day {jump.Text}", jump) { Origin = EvidenceOrigin.Suite });
         if (jumps.Count > shown.Count)
         {
-            string nodes = scene.Words.Names(jumps.Select(jump => jump.Node));
-            rows[0] = rows[0].And($"on {nodes}, the time of day jumps {scene.Words.Times(jumps.Count)}{scene.Words.InAll}");
+            string nodes = scene.Formatter.NameNodes(jumps.Select(jump => jump.Node));
+            rows[0] = rows[0].WithDetail(
+                $"on {nodes}, the time of day jumps {scene.Formatter.FormatCount(jumps.Count)}{scene.Formatter.InAllSuffix}");
         }
 
         return rows;
@@ -62,20 +64,21 @@ internal static class ClockFinder
 
     /// <summary>Returns at most one row about the drifting clocks in the failing nodes' groups. Its subject is a failing node if any of
     /// them drifts, and other clocks follow in a detail line.</summary>
-    public static IEnumerable<Evidence> Drift(FailureScene scene)
+    public static IEnumerable<Evidence> FindDrift(FailureScene scene)
     {
         var changes = scene.Index.Events.Where(change => change.Event == EventKind.Drift).ToLookup(change => change.Node);
         var nodes = scene.Nodes.Take(NodesMax).ToList();
         var groups = nodes.Select(TracedEvents.GroupOf).ToList();
         var drifts = nodes.Union(scene.Index.Nodes.Where(node => groups.Contains(TracedEvents.GroupOf(node))))
-            .Select(node => FaultPeriod.Last(scene, changes[node], change => change.Variant != EventVariant.EndsFault))
+            .Select(node => FaultPeriod.FindLast(scene, changes[node], change => change.Variant != EventVariant.EndsFault))
             .OfType<FaultPeriod>()
             .ToList();
         if (drifts is not [var first, ..])
             yield break;
         var others = drifts.Skip(1).Take(NodesMax + 1)
-            .GroupBy(drift => drift.Begin.Value, (rate, alike) => $"{rate} on {scene.Words.Names(alike.Select(one => one.Begin.Node))}");
-        yield return new Evidence($"its clock runs {first.Begin.Value}{first.Until}", first.Begin)
+            .GroupBy(drift => drift.Begin.Value,
+                (rate, alike) => $"{rate} on {scene.Formatter.NameNodes(alike.Select(one => one.Begin.Node))}");
+        yield return new Evidence($"its clock runs {first.Begin.Value}{first.UntilClause}", first.Begin)
         {
             Details = drifts.Count == 1 ? [] : [$"other clocks: {string.Join("; ", others)}"],
             Relevance = Relevance.Background,

@@ -24,7 +24,7 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
         // A protocol event stores its value in Type. In a stalled run, the first of scene.Nodes is the node that is late.
-        if (scene is not { Demand: { Variant: EventVariant.Declared, Type: { } text }, Nodes: [var lagging, ..] })
+        if (scene is not { DemandEvent: { Variant: EventVariant.Declared, Type: { } text }, Nodes: [var lagging, ..] })
             return [];
         if (DemandedValue.Of(text, scene.Index) is not { } value)
             return [];
@@ -35,7 +35,7 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
 
     // Describes what the server did with the first message that carried the value; null if there is no such message.
     private Evidence? FirstArrival() => Arrivals.FirstOrDefault(value.IsIn) is { } first
-        ? new TurnText(scene).Of(scene.Turns.Of(first)) with { Kind = FactKind.Delivery }
+        ? new TurnRows(scene).RowOf(scene.Turns.OfEvent(first)) with { Kind = FactKind.Delivery }
         : null;
 
     // Returns null unless the trace proves that the value never arrived. If no request at all shows the value, the student's messages may
@@ -43,10 +43,10 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
     private Evidence? WhyNotArrived()
     {
         var sent = scene.Index.Calls.Where(call => value.IsIn(call.Send)).ToList();
-        if (sent.Count == 0 || scene.Words.HasGaps || Arrivals.Any(value.MayBeIn))
+        if (sent.Count == 0 || scene.Formatter.TraceHasGaps || Arrivals.Any(value.MayBeIn))
             return null;
         // If the value originated at the lagging server, that server is waiting for the others to get it, so look at its outgoing requests.
-        return lagging == scene.Demand!.Node
+        return lagging == scene.DemandEvent!.Node
             ? LostFromLagging(sent.FindAll(call => call.Caller == lagging))
             : LostToLagging(sent.FindAll(call => call.Target == lagging));
     }
@@ -56,8 +56,9 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
         var unreached = attempts.GroupBy(call => call.Target).Where(toTarget => toTarget.All(call => call.Receive is null)).ToList();
         if (unreached.Count == 0)
             return null;
-        var row = new CallTree(scene.Index, scene.Words).Row([unreached[0].Last()]) with { Kind = FactKind.LostRequest };
-        return row.And($"none of its requests with that value reaches {scene.Words.Names(unreached.Select(toTarget => toTarget.Key))}");
+        var row = new CallTree(scene.Index, scene.Formatter).Row([unreached[0].Last()]) with { Kind = FactKind.LostRequest };
+        return row.WithDetail(
+            $"none of its requests with that value reaches {scene.Formatter.NameNodes(unreached.Select(toTarget => toTarget.Key))}");
     }
 
     private Evidence? LostToLagging(List<TracedCall> attempts)
@@ -65,12 +66,12 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
         // The trace truncates long messages. A truncated request may have carried the value, so the count below could be wrong.
         if (scene.Index.Calls.Any(call => call.Target == lagging && RecordText.IsShortened(call.Send.Value ?? "")))
             return null;
-        string name = scene.Words.Name(lagging);
+        string name = scene.Formatter.NameNode(lagging);
         if (attempts is not [.., var last])
             return new Evidence($"no request with {value.Text} was ever sent to {name}", scene.FailureEvent);
-        string senders = scene.Words.Names(attempts.Select(call => call.Caller));
-        string text = $"no message with {value.Text} has reached {name}; {senders} sent it {scene.Words.Times(attempts.Count)}";
-        return new Evidence($"{text}, last at {Wording.When(last.Send)}", scene.FailureEvent);
+        string senders = scene.Formatter.NameNodes(attempts.Select(call => call.Caller));
+        string text = $"no message with {value.Text} has reached {name}; {senders} sent it {scene.Formatter.FormatCount(attempts.Count)}";
+        return new Evidence($"{text}, last at {PhraseFormatter.FormatTime(last.Send)}", scene.FailureEvent);
     }
 
     // Shows the server's fields that hold the value at the end, such as "ends with _log[0] = (Number=7)". Returns null if there are none,
@@ -79,10 +80,10 @@ internal sealed class DeliveryFinder(FailureScene scene, DemandedValue value, st
     {
         var state = scene.StateOf(lagging);
         List<int> holders = [.. value.HoldersIn(state)];
-        if (holders.Count == 0 || !scene.IsUp(lagging) || !scene.Fields.IsWhole)
+        if (holders.Count == 0 || !scene.IsUp(lagging) || !scene.Fields.IsRecordedToEnd)
             return null;
         var places = holders.DistinctBy(scene.Fields.FieldOf).Take(HoldersMax)
             .Select(path => $"{scene.Fields.NameOf(path)} = {state.Describe(path, HolderTextLength)}");
-        return new Evidence($"ends with {string.Join(" and ", places)}", scene.FailureEvent) { Node = lagging, Paths = holders };
+        return new Evidence($"ends with {string.Join(" and ", places)}", scene.FailureEvent) { Node = lagging, FieldPaths = holders };
     }
 }

@@ -24,7 +24,7 @@ internal sealed class EndStateFinder(FailureScene scene)
     public IEnumerable<Evidence> Find()
     {
         // The rows matter more if the scenario was waiting for the servers to reach some state, and not for a client's operation.
-        bool isAboutServers = scene.Operation is null && scene.Chain?.Run.Expected is not null;
+        bool isAboutServers = scene.Operation is null && scene.Chain?.Run.ScenarioWait is not null;
         if (DifferentNumbersRow() is { } numbers)
             yield return numbers with { Relevance = isAboutServers ? Relevance.Supporting : Relevance.Aside };
         if (isAboutServers && LagAndFaultsRow(scene.Chain!.Run) is { } lag)
@@ -42,23 +42,26 @@ internal sealed class EndStateFinder(FailureScene scene)
         scene.Index.Events.Where(note => note.Variant == EventVariant.Summary && note.At == scene.FailureEvent.At);
 
     private Evidence? SummaryOfSuite() =>
-        NotesOfTimeout().LastOrDefault(note => note.Wait is null) is { } text ? new Evidence(scene.Words.In(text.Text), text) : null;
+        NotesOfTimeout().LastOrDefault(note => note.Wait is null) is { } text
+            ? new Evidence(scene.Formatter.Reword(text.Text), text)
+            : null;
 
     private Evidence? DifferentShownStates()
     {
-        var lines = scene.Chain?.State.Differences() ?? [];
+        var lines = scene.Chain?.State.DescribeDifferences() ?? [];
         return lines.Count == 0 ? null : new Evidence(lines[0], scene.FailureEvent) { Details = [.. lines.Skip(1)] };
     }
 
     private Evidence? LagAndFaultsRow(StalledRun run)
     {
         // Expected is the event at which the scenario began the wait that timed out. Its Wait.Nodes are the servers that were late.
-        if (run.Expected?.Wait?.Nodes is not [var firstLagging, ..] lagging)
+        if (run.ScenarioWait?.Wait?.Nodes is not [var firstLagging, ..] lagging)
             return null;
         var onTime = NotesOfTimeout().LastOrDefault(note => note.Wait is not null)?.Wait?.Nodes;
         List<string> clauses = [];
         if (onTime is not null)
-            clauses.Add($"{scene.Words.Names(lagging)} {(lagging.Count == 1 ? "lags" : "lag")} behind {scene.Words.Names(onTime)}");
+            clauses.Add(
+                $"{scene.Formatter.NameNodes(lagging)} {(lagging.Count == 1 ? "lags" : "lag")} behind {scene.Formatter.NameNodes(onTime)}");
         if (FaultsInGroupOf(firstLagging, run) is { } faults)
             clauses.Add(faults);
         return clauses.Count == 0 ? null : new Evidence(string.Join("; ", clauses), scene.FailureEvent) { IsCited = onTime is not null };
@@ -68,27 +71,27 @@ internal sealed class EndStateFinder(FailureScene scene)
     // none.
     private string? FaultsInGroupOf(string lagging, StalledRun run)
     {
-        var group = run.GroupOf(lagging).ToList();
+        var group = run.NodesInGroupOf(lagging).ToList();
         if (group.Count > 2 && group.TrueForAll(IsIsolated))
-            return $"no two of {scene.Words.Names(group)} are connected";
+            return $"no two of {scene.Formatter.NameNodes(group)} are connected";
 
         // If a request got through a cut, the cut is one-way, and a plain "cut off" would mislead.
-        string direction = group.Exists(node => run.HasCrossedCut(node, lagging)) ? " in at least one direction" : "";
+        string direction = group.Exists(node => run.HasOneWayCut(node, lagging)) ? " in at least one direction" : "";
         // The clause about a cut ends with a list of nodes, so an "and" after it would be ambiguous. Put it last, and join with semicolons.
         var clauses = group.OrderBy(run.IsRunning).GroupBy(FaultOf).Where(nodes => nodes.Key is not null)
-            .Select(nodes => $"{scene.Words.Names(nodes)} {(nodes.Count() == 1 ? "is" : "are")} {nodes.Key}")
+            .Select(nodes => $"{scene.Formatter.NameNodes(nodes)} {(nodes.Count() == 1 ? "is" : "are")} {nodes.Key}")
             .ToList();
         return clauses.Count == 0 ? null : $"in a group of {group.Count}, {string.Join("; ", clauses)}";
 
         // A running node counts as connected to itself, so a count of 1 means that it reaches nobody else.
         bool IsIsolated(string node) => run.IsRunning(node) && group.Count(other => run.AreConnected(node, other)) == 1;
 
-        string? FaultOf(string node) => run.AtEnd(node) switch
+        string? FaultOf(string node) => run.FinalConditionOf(node) switch
         {
             { IsDown: true } => "down",
             { IsPaused: true } => "paused",
-            { CutOff: var cutOff } when cutOff.Contains(lagging) =>
-                $"cut off from {scene.Words.Names(group.Where(run.IsRunning).Intersect(cutOff).Append(lagging))}{direction}",
+            { CutOffFrom: var cutOff } when cutOff.Contains(lagging) =>
+                $"cut off from {scene.Formatter.NameNodes(group.Where(run.IsRunning).Intersect(cutOff).Append(lagging))}{direction}",
             _ => null,
         };
     }
@@ -97,14 +100,14 @@ internal sealed class EndStateFinder(FailureScene scene)
     // furthest apart.
     private Evidence? DifferentNumbersRow()
     {
-        if (!scene.IsStall || scene.Demand is not null)
+        if (!scene.IsStall || scene.DemandEvent is not null)
             return null;
         if (scene.Nodes.Where(scene.IsUp).ToList() is not [var node, var peer, ..] || !TracedEvents.AreInSameGroup(node, peer))
             return null;
 
         var state = scene.StateOf(node);
         var peerState = scene.StateOf(peer);
-        var paths = _fields.Fields.Where(_fields.IsOfTestedLab).SelectMany(Members)
+        var paths = _fields.TopLevelFields.Where(_fields.IsOfTestedLab).SelectMany(Members)
             .Where(path => IsWorthComparing(path) && Distance(state, peerState, path) > 0)
             .OrderByDescending(path => Distance(state, peerState, path))
             .Take(NumbersMax)
@@ -114,8 +117,8 @@ internal sealed class EndStateFinder(FailureScene scene)
             return null;
         var values = paths.Select(path => $"{_fields.NameOf(path)} = {state.TextOf(path)}");
         var peerValues = paths.Select(peerState.TextOf);
-        string text = $"ends with {string.Join(", ", values)} ({scene.Words.Name(peer)}: {string.Join(", ", peerValues)})";
-        return new Evidence(text, scene.FailureEvent) { Node = node, Paths = paths };
+        string text = $"ends with {string.Join(", ", values)} ({scene.Formatter.NameNode(peer)}: {string.Join(", ", peerValues)})";
+        return new Evidence(text, scene.FailureEvent) { Node = node, FieldPaths = paths };
     }
 
     // A field that holds an object, such as a log class, is replaced by that object's fields. Any other field stands for itself.
@@ -127,12 +130,12 @@ internal sealed class EndStateFinder(FailureScene scene)
     // Returns a number itself, or the length of a list or dictionary. Returns null for other values, and for an empty collection.
     private decimal? SizeOf(NodeState state, int path)
     {
-        int items = state.PartsOf(path).Count(item => _fields.IsItem(item) && !state.IsMember(item));
+        int items = state.PartsOf(path).Count(item => _fields.IsItem(item) && !state.IsSetElement(item));
         return items > 0 ? items : FieldChange.NumberIn(state, path);
     }
 
     // Skips times, and values that change only while a node starts. The latter are configuration, such as the server's own number.
     private bool IsWorthComparing(int path) =>
         !_fields.Paths[path].IsTime
-        && _fields.Nodes.SelectMany(node => _fields.ChangesOf(node, path)).Any(stepIndex => !_fields.Steps[stepIndex].IsStart);
+        && _fields.Nodes.SelectMany(node => _fields.StepsThatChange(node, path)).Any(stepIndex => !_fields.Steps[stepIndex].IsStart);
 }

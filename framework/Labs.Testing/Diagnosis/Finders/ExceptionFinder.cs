@@ -38,29 +38,29 @@ internal static class ExceptionFinder
             // only if the analysis of the stall (WaitChain) leads to it.
             var duringStall = events.Where(happened => happened.At >= run.Begin && scene.Nodes.Contains(happened.Node)
                 && run.InLiveIncarnation(happened));
-            if (StallingIn(duringStall) is { } stalling)
+            if (FindStallingException(duringStall) is { } stalling)
                 return stalling;
         }
 
-        if (LastIn(events.Where(happened => !Expected.Contains(happened.Type))) is { } unexpected)
+        if (FindLastThrow(events.Where(happened => !Expected.Contains(happened.Type))) is { } unexpected)
             return [Describe(unexpected) with { Relevance = Relevance.Background }];
-        return LastIn(events) is { } routine ? [Describe(routine) with { Relevance = Relevance.Aside }] : [];
+        return FindLastThrow(events) is { } routine ? [Describe(routine) with { Relevance = Relevance.Aside }] : [];
     }
 
     /// <summary>Returns a single row for the last exception among the events that suggests a bug and cut a node's work short; null if there
     /// is none.</summary>
     /// <remarks>Code that catches an exception on purpose goes on to send, reply or save at the same instant. So an exception counts only
     /// if its activity (its logical thread) produces no such output afterwards at that instant.</remarks>
-    public static Evidence[]? StallingIn(IEnumerable<TraceEvent> events)
+    public static Evidence[]? FindStallingException(IEnumerable<TraceEvent> events)
     {
         var instants = events.GroupBy(happened => (happened.Node, happened.Activity, happened.At));
-        var afterLastOutput = instants.SelectMany(instant => instant.Reverse().TakeWhile(happened => !happened.Is(EventRoles.Output)));
-        var thrown = LastIn(afterLastOutput.Where(happened => Bugs.Contains(happened.Type)).OrderBy(happened => happened.Id));
+        var afterLastOutput = instants.SelectMany(instant => instant.Reverse().TakeWhile(happened => !happened.HasRole(EventRoles.Output)));
+        var thrown = FindLastThrow(afterLastOutput.Where(happened => Bugs.Contains(happened.Type)).OrderBy(happened => happened.Id));
         return thrown is null ? null : [Describe(thrown) with { Kind = FactKind.StallingException }];
     }
 
     /// <summary>Returns the event that threw the last exception among some events; null if there is none.</summary>
-    public static TraceEvent? LastIn(IEnumerable<TraceEvent> events)
+    public static TraceEvent? FindLastThrow(IEnumerable<TraceEvent> events)
     {
         var thrown = events.Where(happened => happened.Event == EventKind.Throw).ToList();
         if (thrown is not [.., var last])

@@ -26,7 +26,7 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
         {
             Node = "",
             Source = null,
-            Paths = trail.Entries,
+            FieldPaths = trail.Entries,
             Origin = EvidenceOrigin.TestedLab,
             // A write often returns a wrong result although all servers hold correct data, so only a verbose report shows their values
             // then.
@@ -40,7 +40,7 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
     // server is left out if its state machine has restarted and not changed the key since, because it is merely catching up.
     private IEnumerable<string> ServersToCompare()
     {
-        string first = trail.AnswererOrLastWriter;
+        string first = trail.ReplierOrLastWriter;
         var changes = trail.Changes.Where(change => ShownEntries.Contains(change.Entry));
         var groups = changes.Select(change => TracedEvents.GroupOf(change.Node)).ToHashSet();
         // The first server's group may never have had the key. It still counts if the server has a collection in which the key would be.
@@ -62,7 +62,7 @@ internal sealed class KeyDisagreement(FailureScene scene, KeyTrail trail)
         {
             var lookAlike = statesByValue.Find(other => other != equal && LookAlike(other.Key, equal.Key));
             string part = lookAlike is null ? "" : $" ({DescribeHiddenDifference(equal.Key, lookAlike.Key)})";
-            return $"{Values(equal.Key)}{part} on {scene.Words.Names(equal.Select(state => state.Node))}";
+            return $"{Values(equal.Key)}{part} on {scene.Formatter.NameNodes(equal.Select(state => state.Node))}";
         });
     }
 

@@ -19,10 +19,10 @@ internal sealed class KeyFinder(FailureScene scene)
     public IEnumerable<Evidence> Find()
     {
         // If the recording of fields stopped early, the last changes of the key are unknown.
-        if (scene.Shape != FailureShape.WrongResult || !scene.Fields.IsWhole)
+        if (scene.Shape != FailureShape.WrongResult || !scene.Fields.IsRecordedToEnd)
             return [];
         var execution = ExecutionOfRefusedPut();
-        var appendRows = AppendRows.Of(scene);
+        var appendRows = AppendRows.Build(scene);
         if (Trail.Changes.Count == 0)
             return [.. execution, .. appendRows];
         List<Evidence> transactionRows = [.. TransactionRows.Of(scene, Trail)];
@@ -73,18 +73,18 @@ internal sealed class KeyFinder(FailureScene scene)
     {
         if (Failing.IsRead)
         {
-            var write = FailedOperation.WriteBefore(scene.Index, Failing);
+            var write = OperationLocator.WriteBefore(scene.Index, Failing);
             return write is { IsWrong: false } && write.Begin.Operation?.Value == Failing.End?.Operation?.Value;
         }
 
-        var exit = new OperationActions(scene.Index).EventsOf(Failing).FindLast(happened => happened.Event == EventKind.Exit);
+        var exit = new ActionExtractor(scene.Index).EventsOf(Failing).FindLast(happened => happened.Event == EventKind.Exit);
         return exit is { Value: null };
     }
 
     // Prefers the last change on the server that gave the wrong answer, then the loss, and then the last change on any node.
     private EntryChange FindLastChange(EntryChange? loss)
     {
-        var lastOfAnswerer = Trail.Changes.FindLast(change => change.Node == Trail.Answerer && !change.IsRestartOfMachine);
+        var lastOfAnswerer = Trail.Changes.FindLast(change => change.Node == Trail.ReplyingServer && !change.IsRestartOfMachine);
         return Trail.OriginOf(lastOfAnswerer ?? loss ?? Trail.Changes[^1]);
     }
 
@@ -95,12 +95,12 @@ internal sealed class KeyFinder(FailureScene scene)
         var holders = Trail.Changes.Select(change => change.Node).ToHashSet();
         // A replicated state machine gets its keys from a log, which makes up for lost requests.
         bool isInMachine = scene.Fields.MainObjectOf(Trail.Changes[0].Entry).IsMachine;
-        if (Trail.Answerer is not { } answerer || holders.Contains(answerer) || isInMachine)
+        if (Trail.ReplyingServer is not { } answerer || holders.Contains(answerer) || isInMachine)
             return null;
         var lost = scene.Index.Calls
             .Where(call => call.Target == answerer && holders.Contains(call.Caller) && call.Send.Id < scene.FocusEvent.Id)
             .GroupBy(call => (call.Caller, call.Send.Type))
             .LastOrDefault(calls => calls.All(call => call.Receive is null));
-        return lost is null ? null : new CallTree(scene.Index, scene.Words).Row(lost) with { Kind = FactKind.LostRequest };
+        return lost is null ? null : new CallTree(scene.Index, scene.Formatter).Row(lost) with { Kind = FactKind.LostRequest };
     }
 }

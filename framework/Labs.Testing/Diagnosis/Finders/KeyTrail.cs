@@ -26,7 +26,7 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
     /// <summary>The key's entries. Those in a collection that was too large to record in full are left out, because they can seem to come
     /// and go without any real change.</summary>
     public List<int> Entries => field ??=
-        [.. _fields.AllPaths.Where(path => scene.Key?.IsEntry(path) == true && _fields.IsReadWhole(path))];
+        [.. _fields.AllPaths.Where(path => scene.Key?.IsEntry(path) == true && _fields.IsAlwaysRecorded(path))];
 
     /// <summary>The changes of all entries on all nodes, oldest first. Only the latest changes of each entry on each node are
     /// kept.</summary>
@@ -34,11 +34,11 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
         [.. _fields.Nodes.SelectMany(node => Entries.SelectMany(entry => ChangesOf(node, entry))).OrderBy(change => change.StepIndex)];
 
     /// <summary>The server that gave the wrong answer; null if it is unknown.</summary>
-    public string? Answerer => scene.Reply?.Node;
+    public string? ReplyingServer => scene.Reply?.Node;
 
-    /// <summary><see cref="Answerer"/>, or else the node that made the last change, in which case <see cref="Changes"/> must not be
+    /// <summary><see cref="ReplyingServer"/>, or else the node that made the last change, in which case <see cref="Changes"/> must not be
     /// empty.</summary>
-    public string AnswererOrLastWriter => Answerer ?? Changes[^1].Node;
+    public string ReplierOrLastWriter => ReplyingServer ?? Changes[^1].Node;
 
     /// <summary>Lists the changes without repetitions. Every replica executes each command of the log, and does so again after a restart,
     /// so only the first execution is kept, separately for losses and other changes.</summary>
@@ -65,16 +65,16 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
     {
         var ofStep = Changes.Where(other => other.StepIndex == change.StepIndex).DefaultIfEmpty(change).Take(EntriesPerRowMax);
         var details = ofStep.Select(other => new FieldChange(other.Entry, other.Before, other.After).ToString());
-        var row = new TurnText(scene).OfStep(change.StepIndex, details, [change.Entry]);
+        var row = new TurnRows(scene).RowOfStep(change.StepIndex, details, [change.Entry]);
         // An earlier write may have the same value as the failing write, and readers would confuse the two without this remark.
         bool isEarlierWrite = scene.Operation is { IsWrite: true } failing && row.At < failing.Begin.At;
-        return isEarlierWrite ? row with { Sequel = ", before the failing operation begins" } : row;
+        return isEarlierWrite ? row with { TextSuffix = ", before the failing operation begins" } : row;
     }
 
     private IEnumerable<EntryChange> ChangesOf(string node, int entry)
     {
-        int lastStepIndex = _fields.At(node, upTo).StepIndex;
-        var stepIndexes = _fields.ChangesOf(node, entry).Where(stepIndex => stepIndex <= lastStepIndex);
+        int lastStepIndex = _fields.StateAt(node, upTo).StepIndex;
+        var stepIndexes = _fields.StepsThatChange(node, entry).Where(stepIndex => stepIndex <= lastStepIndex);
         HashSet<(int Incarnation, string Value)> earlierValues = [];
         foreach (int stepIndex in stepIndexes.TakeLast(ChangesPerEntryMax))
         {
@@ -90,12 +90,12 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
     private bool IsRecent(EntryChange loss)
     {
         int laterChanges = Changes.Count(other => other.Node == loss.Node && other.StepIndex > loss.StepIndex);
-        return laterChanges <= (loss.Node == Answerer ? LaterChangesMax : 0);
+        return laterChanges <= (loss.Node == ReplyingServer ? LaterChangesMax : 0);
     }
 
     private bool IsHarmless(EntryChange loss)
     {
-        string server = Answerer ?? loss.Node;
+        string server = ReplyingServer ?? loss.Node;
         return IsKeptInAnotherTable(loss) || HasKeyReturned(loss, server) || HasReceivedLostValue(loss, server)
             || IsHarmlessRestart(loss, server);
     }
@@ -104,12 +104,12 @@ internal sealed class KeyTrail(FailureScene scene, TraceEvent upTo)
     // the restarted node is not "server", the node that answered, the restart can't explain the answer while any node still has the value.
     private bool IsHarmlessRestart(EntryChange loss, string server)
     {
-        if (Restart.At(scene, loss.StepIndex) is not { } restart)
+        if (Restart.FindInStep(scene, loss.StepIndex) is not { } restart)
             return false;
         var others = _fields.Nodes.Select(node => loss.After with { Node = node });
         bool isKeptByOthers = loss.Node != server && others.Any(other => AreEqualIn(loss.Entry, loss.Before, other));
-        string? written = FailedOperation.WriteBefore(scene.Index, scene.Operation!)?.Begin.Operation?.Value;
-        return isKeptByOthers || AreEqualIn(loss.Entry, restart.LastRevealed, loss.After) || restart.CanRebuild(loss.Entry, written);
+        string? written = OperationLocator.WriteBefore(scene.Index, scene.Operation!)?.Begin.Operation?.Value;
+        return isKeptByOthers || AreEqualIn(loss.Entry, restart.LastRevealedState, loss.After) || restart.CanRebuild(loss.Entry, written);
     }
 
     // A key may leave one table, such as that of the locks, and keep its value in another.
@@ -144,9 +144,9 @@ internal sealed record EntryChange(FieldHistory Fields, string Node, int Entry, 
 
     public FieldStep Step => Fields.Steps[StepIndex];
 
-    public NodeState Before => Fields.Before(StepIndex);
+    public NodeState Before => Fields.StateBefore(StepIndex);
 
-    public NodeState After => Fields.After(StepIndex);
+    public NodeState After => Fields.StateAfter(StepIndex);
 
     public bool IsRemoval => !After.Has(Entry);
 

@@ -39,12 +39,13 @@ internal static class RemarkFinder
     {
         var fields = scene.Fields;
         var state = scene.StateOf(node);
-        var collections = fields.Fields.Where(fields.IsOfTestedLab).SelectMany(Outermost).Where(path => state.PartsOf(path).Count > 1);
+        var collections =
+            fields.TopLevelFields.Where(fields.IsOfTestedLab).SelectMany(Outermost).Where(path => state.PartsOf(path).Count > 1);
         var largest = collections.OrderByDescending(path => fields.TreeOf(path).Count(state.Has)).Take(CollectionsMax).ToList();
         if (largest.Count == 0 || !scene.IsUp(node))
             return null;
         string text = $"ends with {string.Join(", ", largest.Select(path => $"{fields.NameOf(path)} = {state.TextOf(path)}"))}";
-        return new Evidence(text, scene.FailureEvent) { Node = node, Paths = largest, Origin = EvidenceOrigin.TestedLab };
+        return new Evidence(text, scene.FailureEvent) { Node = node, FieldPaths = largest, Origin = EvidenceOrigin.TestedLab };
 
         // Descends through plain objects, and stops at each collection.
         IEnumerable<int> Outermost(int path) =>

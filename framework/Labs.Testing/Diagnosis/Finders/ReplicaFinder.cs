@@ -6,7 +6,7 @@ namespace Labs.Testing;
 /// than the failed check is. A row of the report says, for example, <c>_used[3] is false, but at the same index it was true on server
 /// 0</c>. This also exposes a field that is missing from snapshots, because the replica that restores a snapshot then differs from the
 /// replica that made it.</para>
-/// <para>This class guesses which of the student's fields are replicated, and words the result. <see cref="ReplicaGroup"/> does the
+/// <para>This class guesses which of the student's fields are replicated, and words the result. <see cref="ReplicaComparison"/> does the
 /// comparison. For <i>paths</i> (single values within fields) and <i>steps</i> (recorded changes), see <see cref="FieldHistory"/>.</para>
 /// </remarks>
 internal sealed class ReplicaFinder(FailureScene scene)
@@ -19,7 +19,7 @@ internal sealed class ReplicaFinder(FailureScene scene)
     {
         if (!scene.IsFailedCheck)
             yield break;
-        List<int> fields = [.. _fields.Fields.Where(IsReplicated)];
+        List<int> fields = [.. _fields.TopLevelFields.Where(IsReplicated)];
         if (FirstDifferenceIn(fields) is not { } first)
             yield break;
         yield return DescribeDifference(first) with { Kind = FactKind.Divergence };
@@ -35,9 +35,9 @@ internal sealed class ReplicaFinder(FailureScene scene)
     private bool IsReplicated(int field)
     {
         bool holdsTask = _fields.TreeOf(field).Any(path => _fields.Paths[path].IsWait);
-        if (!_fields.MainObjectOf(field).IsMachine || !_fields.IsComplete(field) || holdsTask)
+        if (!_fields.MainObjectOf(field).IsMachine || !_fields.HasAllPartsRecorded(field) || holdsTask)
             return false;
-        var changes = _fields.Nodes.SelectMany(node => _fields.ChangesOf(node, field)).Select(stepIndex => _fields.Steps[stepIndex]);
+        var changes = _fields.Nodes.SelectMany(node => _fields.StepsThatChange(node, field)).Select(stepIndex => _fields.Steps[stepIndex]);
         var sinceFirstIndex = changes.Where(step => step.Applied != 0 && !step.IsStart).ToList();
         return 3 * sinceFirstIndex.Count(step => step.Method is not null) > 2 * sinceFirstIndex.Count;
     }
@@ -48,13 +48,13 @@ internal sealed class ReplicaFinder(FailureScene scene)
         if (fields.Count == 0)
             return null;
         var comparedPaths = fields.SelectMany(_fields.TreeOf).Where(path => !_fields.Paths[path].IsTime).ToHashSet();
-        var groups = _fields.Nodes.GroupBy(TracedEvents.GroupOf, (_, servers) => new ReplicaGroup(scene, servers, comparedPaths));
+        var groups = _fields.Nodes.GroupBy(TracedEvents.GroupOf, (_, servers) => new ReplicaComparison(scene, servers, comparedPaths));
         var first = groups.Select(group => group.FirstDivergence()).OfType<DivergentStates>().MinBy(states => states.Later.StepIndex);
         if (first is null)
             return null;
 
-        var earlier = _fields.After(first.Earlier.StepIndex);
-        var later = _fields.After(first.Later.StepIndex);
+        var earlier = _fields.StateAfter(first.Earlier.StepIndex);
+        var later = _fields.StateAfter(first.Later.StepIndex);
         List<int> paths = [.. fields.SelectMany(field => later.Differences(field, earlier)).OrderByDescending(IsAboutFailure)];
         return paths.Count == 0 ? null : new Difference(earlier, later, paths);
     }
@@ -67,10 +67,10 @@ internal sealed class ReplicaFinder(FailureScene scene)
     {
         var (earlier, later, paths) = difference;
         int path = paths[0];
-        string where = earlier.Node == later.Node ? "before its restart" : $"on {scene.Words.Name(earlier.Node)}";
+        string where = earlier.Node == later.Node ? "before its restart" : $"on {scene.Formatter.NameNode(earlier.Node)}";
         string comparison = $"{_fields.NameOf(path)} is {later.DescribeBeside(path, earlier)}, "
             + $"but at the same index it was {earlier.DescribeBeside(path, later)} {where}{SnapshotClause(earlier)}";
-        var row = new TurnText(scene).OfStep(later.StepIndex, [comparison, .. NameOtherPaths(paths)], [path]);
+        var row = new TurnRows(scene).RowOfStep(later.StepIndex, [comparison, .. NameOtherPaths(paths)], [path]);
         string text = DescribeHowReached(later, row.Text);
         return row with { Text = text, StepIndex = later.StepIndex, Input = null, Origin = EvidenceOrigin.TestedLab };
     }

@@ -33,7 +33,7 @@ internal sealed class ShardFinder(FailureScene scene)
 
     public IEnumerable<Evidence> Find()
     {
-        if (scene.Key is not { Shard: not null } key || !scene.IsFailedCheck || !_fields.IsWhole)
+        if (scene.Key is not { Shard: not null } key || !scene.IsFailedCheck || !_fields.IsRecordedToEnd)
             yield break;
         var servers = Representatives();
         foreach (int stepIndex in servers.Select(LastCommandInGroupOf).OfType<int>().Take(CommandsMax))
@@ -64,7 +64,7 @@ internal sealed class ShardFinder(FailureScene scene)
     private int? LastCommandInGroupOf(string server)
     {
         var group = _fields.Nodes.Where(node => TracedEvents.AreInSameGroup(node, server));
-        var stepIndexes = group.SelectMany(node => StatusPaths.SelectMany(path => _fields.ChangesOf(node, path))).Order();
+        var stepIndexes = group.SelectMany(node => StatusPaths.SelectMany(path => _fields.StepsThatChange(node, path))).Order();
         var commands = stepIndexes.Where(stepIndex => IsCommandBeforeFailure(_fields.Steps[stepIndex])).ToList();
         return commands.Count == 0 ? null : commands.MaxBy(stepIndex => _fields.Steps[stepIndex].Applied);
     }
@@ -77,24 +77,24 @@ internal sealed class ShardFinder(FailureScene scene)
     {
         List<int> paths = [.. StatusPaths.Where(_fields.Steps[stepIndex].Changes.ContainsKey).Take(PathsPerRowMax)];
         var changes = paths.ConvertAll(path => FieldChange.InStep(stepIndex, path, _fields));
-        return new TurnText(scene).OfStep(stepIndex, [FieldChange.Describe(changes)], paths);
+        return new TurnRows(scene).RowOfStep(stepIndex, [FieldChange.Describe(changes)], paths);
     }
 
     // This row is about several nodes, so it has no node or source line of its own. Each node's entries become one detail.
-    private Evidence HoldingsRow(FailureKey key, List<string> nodes) =>
+    private Evidence HoldingsRow(OperationKey key, List<string> nodes) =>
         new($"the key {FieldText.Quote(key.Text)} is in shard {key.Shard}", scene.FocusEvent)
         {
             Node = "",
             Source = null,
             Origin = EvidenceOrigin.TestedLab,
             Details = [.. nodes.Select(scene.StateOf).Where(state => Entries.Exists(state.Has)).Select(HoldingsOf)],
-            Paths = Entries,
+            FieldPaths = Entries,
             Relevance = scene.IsStall ? Relevance.Supporting : Relevance.Background,
         };
 
     private string HoldingsOf(NodeState state)
     {
         var values = Entries.Where(state.Has).Take(PathsPerRowMax).Select(entry => $"{_fields.NameOf(entry)} = {state.Describe(entry)}");
-        return $"{scene.Words.Name(state.Node)} has {string.Join(", ", values)}";
+        return $"{scene.Formatter.NameNode(state.Node)} has {string.Join(", ", values)}";
     }
 }

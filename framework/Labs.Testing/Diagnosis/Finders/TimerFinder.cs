@@ -14,7 +14,7 @@ internal static class TimerFinder
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
-        if (!scene.IsStall || scene.Chain?.Run is not { Expected.Wait.Nodes: { } lateServers } run)
+        if (!scene.IsStall || scene.Chain?.Run is not { ScenarioWait.Wait.Nodes: { } lateServers } run)
             return [];
         var timerEnds = scene.Index.Events.Where(end => end.Variant is EventVariant.StoppedTimer or EventVariant.LastTimer);
         var endsByServer = timerEnds.Where(end => lateServers.Contains(end.Node)).ToLookup(end => end.Node);
@@ -26,7 +26,7 @@ internal static class TimerFinder
 
     private static Evidence Summary(FailureScene scene, string[] servers) => servers is [var only]
         ? new("has no timer or delay running", scene.FailureEvent) { Node = only, Origin = EvidenceOrigin.Suite }
-        : new($"{scene.Words.Names(servers)} have no timer or delay running", scene.FailureEvent) { Origin = EvidenceOrigin.Suite };
+        : new($"{scene.Formatter.NameNodes(servers)} have no timer or delay running", scene.FailureEvent) { Origin = EvidenceOrigin.Suite };
 
     // Loops and timers often expire for a good reason, together with the role that needed them. Stopping a timer is a deliberate act, so
     // stops are listed first. "rank" is the server's position among those shown, and only the first server's rows are prominent.

@@ -1,5 +1,5 @@
 using Labs.Simulation;
-using static Labs.Testing.Wording;
+using static Labs.Testing.PhraseFormatter;
 
 namespace Labs.Testing;
 
@@ -32,26 +32,26 @@ internal static class TrafficFinder
             bool isSmall = countsBytes && SmallShareDivisor * sum.Bytes < largest.Bytes;
             // Usually only the total is shown. The largest sender's row also quotes an example message, unless the report lists the calls
             // of an operation (scene.Followed), which include the example already.
-            if (row != largest || example.Peer is null || scene.Followed is not null)
+            if (row != largest || example.Peer is null || scene.FollowedOperation is not null)
             {
                 var relevance = row == largest ? Relevance.Supporting : Relevance.Background;
                 yield return fact with { At = traffic.To, Relevance = isSmall ? Relevance.Aside : relevance };
                 continue;
             }
 
-            string text = $"sends {Message(example)} to {scene.Words.Name(example.Peer)}";
+            string text = $"sends {FormatMessage(example)} to {scene.Formatter.NameNode(example.Peer)}";
             yield return fact with { Text = text, Details = [fact.Text], Kind = FactKind.Traffic };
         }
     }
 
     /// <summary>Returns a typical message of the largest sender, or null if the trace has none.</summary>
-    public static TraceEvent? Example(RunResult run, RunIndex index) =>
+    public static TraceEvent? FindTypicalMessage(RunResult run, RunIndex index) =>
         run.Traffic is { Rows: [var largest, ..] } traffic ? ExampleOf(index, traffic, largest) : null;
 
     // Whether all these messages were sent by the operation whose calls the report lists anyway. That list already gives their total, and
-    // the pauses between them, too. This can't be established if events were dropped from the trace (HasGaps).
+    // the pauses between them, too. This can't be established if events were dropped from the trace (TraceHasGaps).
     private static bool IsCoveredByOperation(FailureScene scene, CountedTraffic traffic, CountedTraffic.Row row) =>
-        scene is { Followed: { } operation, Words.HasGaps: false } && operation.Begin.Node == row.Sender
+        scene is { FollowedOperation: { } operation, Formatter.TraceHasGaps: false } && operation.Begin.Node == row.Sender
         && scene.Index.Calls.Select(call => call.Send)
             .Where(sent => sent.Node == row.Sender && sent.Type == row.Type && sent.At >= traffic.From && sent.At <= traffic.To)
             .All(sent => sent.Activity == operation.Activity);
@@ -60,7 +60,7 @@ internal static class TrafficFinder
     {
         string times = row.Count == 1 ? "once" : $"{AmountRule.Write(row.Count)} times in all";
         string bytes = row.Bytes == 0 ? "" : $" ({AmountRule.Write(row.Bytes)} bytes)";
-        return $"{(row.IsReply ? "answers" : "sends")} {row.Type} {times}{bytes} from {When(traffic.From)} to {When(traffic.To)}";
+        return $"{(row.IsReply ? "answers" : "sends")} {row.Type} {times}{bytes} from {FormatTime(traffic.From)} to {FormatTime(traffic.To)}";
     }
 
     // Picks a message that is typical of the waste: among those of at least average size, the middle one in time. The first messages would

@@ -14,7 +14,7 @@ internal static class TransactionRows
     // the change that had stored it.
     private static IEnumerable<Evidence> FateOfWrite(FailureScene scene, KeyTrail key, TracedOperation transaction, string value)
     {
-        string server = key.AnswererOrLastWriter;
+        string server = key.ReplierOrLastWriter;
         if (key.LastLoss() is { } loss && TracedEvents.AreInSameGroup(loss.Node, server) && loss.Step.Event > transaction.End?.Id)
             yield return key.RowOf(loss) with { Kind = FactKind.Loss };
 

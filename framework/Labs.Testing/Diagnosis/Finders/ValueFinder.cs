@@ -14,12 +14,12 @@ namespace Labs.Testing;
 internal sealed class ValueFinder(FailureScene scene)
 {
     private readonly FieldHistory _fields = scene.Fields;
-    private readonly TurnText _text = new(scene);
+    private readonly TurnRows _text = new(scene);
 
     public IEnumerable<Evidence> Find()
     {
         // A demand is a protocol event to which a server failed to react in time. Its Type is the value that it is about.
-        var citations = scene.Demand is { } demand ? [new Citation(demand, demand.Type)] : scene.Citations;
+        var citations = scene.DemandEvent is { } demand ? [new Citation(demand, demand.Type)] : scene.Citations;
         foreach (var (cited, value) in citations.Where(citation => citation.Value is not null))
         {
             var trail = new ValueTrail(_fields, value!);
@@ -46,17 +46,17 @@ internal sealed class ValueFinder(FailureScene scene)
 
         int lossIndex = losses.Where(CanHaveInfluence).DefaultIfEmpty(losses.Min()).Min();
         var change = FieldChange.InStep(lossIndex, PlacesWronglyLost(trail, lossIndex, cited)[0], _fields);
-        return _text.OfStep(lossIndex, [$"loses {trail.Name}: {change}"], [change.Path]) with { Kind = FactKind.Loss };
+        return _text.RowOfStep(lossIndex, [$"loses {trail.Name}: {change}"], [change.Path]) with { Kind = FactKind.Loss };
     }
 
     // Lists the places from which a step removed the value. For a restart, it omits the places that correct code may lose, too: those
     // filled after the node last communicated, and spare copies. Places are compared by shape, which ignores indexes and keys.
     private List<int> PlacesWronglyLost(ValueTrail trail, int lossIndex, TraceEvent cited)
     {
-        var places = trail.PlacesIn(_fields.Before(lossIndex));
-        if (Restart.At(scene, lossIndex) is not { } restart)
+        var places = trail.PlacesIn(_fields.StateBefore(lossIndex));
+        if (Restart.FindInStep(scene, lossIndex) is not { } restart)
             return places;
-        var revealed = trail.PlacesIn(restart.LastRevealed).Select(_fields.ShapeOf).ToHashSet();
+        var revealed = trail.PlacesIn(restart.LastRevealedState).Select(_fields.ShapeOf).ToHashSet();
         string node = _fields.Steps[lossIndex].Node;
         return places.FindAll(place => revealed.Contains(_fields.ShapeOf(place)) && !IsSpareCopy(trail, node, place, cited));
     }
@@ -70,16 +70,16 @@ internal sealed class ValueFinder(FailureScene scene)
             return false;
         var group = _fields.Nodes.Where(other => TracedEvents.AreInSameGroup(other, node)).ToList();
         var shapesOfOthers = group.Where(other => other != node)
-            .Select(other => trail.PlacesIn(_fields.At(other, cited)).ConvertAll(_fields.ShapeOf))
+            .Select(other => trail.PlacesIn(_fields.StateAt(other, cited)).ConvertAll(_fields.ShapeOf))
             .Where(shapes => shapes.Count > 0)
             .ToList();
         string shape = _fields.ShapeOf(place);
         bool isReplica = shapesOfOthers.Exists(shapes => shapes.Contains(shape))
-            && trail.GainsAndLossesUpTo(_fields.At(node, cited)).Count > 0;
+            && trail.GainsAndLossesUpTo(_fields.StateAt(node, cited)).Count > 0;
         return 2 * shapesOfOthers.Count > group.Count && !isReplica;
     }
 
-    private bool CanHaveInfluence(int stepIndex) => scene.Past.Has(_fields.Steps[stepIndex].Node, _fields.Steps[stepIndex].At);
+    private bool CanHaveInfluence(int stepIndex) => scene.Past.Includes(_fields.Steps[stepIndex].Node, _fields.Steps[stepIndex].At);
 
     // A node that has delivered a value to the suite may forget it, but usually only inside a method of the lab's interface, such as a
     // compaction. If the tests are generated from a declared protocol, it may do so at any time. A restart is never a cleanup.
@@ -88,22 +88,22 @@ internal sealed class ValueFinder(FailureScene scene)
         var step = _fields.Steps[stepIndex];
         var deliveries = scene.Index.Events.Where(call => call.Event == EventKind.Call && call.Node == step.Node && call.At <= step.At);
         bool hasDelivered = deliveries.Any(call => call.Value == cited.Value && call.Type == cited.Type);
-        bool isInContractMethod = scene.Turns.At(stepIndex).Input?.Event == EventKind.Enter || step.Method is not null;
+        bool isInContractMethod = scene.Turns.OfStep(stepIndex).Input?.Event == EventKind.Enter || step.Method is not null;
         return !step.IsStart && hasDelivered && (isInContractMethod || cited.Variant == EventVariant.Declared);
     }
 
     // Describes the cited event, and adds which servers of its group held the value at that time.
     private Evidence? HoldersRow(ValueTrail trail, TraceEvent cited)
     {
-        if (cited.Variant == EventVariant.Declared || OutputText.Of(cited) is not { } output)
+        if (cited.Variant == EventVariant.Declared || ObservedActionRow.Of(cited) is not { } output)
             return null;
         var group = _fields.Nodes.Where(node => TracedEvents.AreInSameGroup(node, cited.Node)).ToList();
-        var holders = group.FindAll(node => trail.IsIn(_fields.At(node, cited)));
+        var holders = group.FindAll(node => trail.IsIn(_fields.StateAt(node, cited)));
         if (holders.Count == 0)
             return null;
         string held = holders.Count == group.Count
             ? $"all {group.Count} servers hold {trail.Name}"
-            : $"{trail.Name} is held by {scene.Words.Names(holders)} ({holders.Count} of {group.Count})";
+            : $"{trail.Name} is held by {scene.Formatter.NameNodes(holders)} ({holders.Count} of {group.Count})";
         return output with { Details = [held] };
     }
 
@@ -116,20 +116,20 @@ internal sealed class ValueFinder(FailureScene scene)
             .Where(message => message.Node == offending.Node && message.Id <= offending.Id)
             .Where(message => message.Event is EventKind.Receive or EventKind.Answer)
             .LastOrDefault(trail.IsIn);
-        return arrival is null ? null : _text.Of(scene.Turns.Of(arrival)) with { Kind = FactKind.Delivery };
+        return arrival is null ? null : _text.RowOf(scene.Turns.OfEvent(arrival)) with { Kind = FactKind.Delivery };
     }
 
     // Shows the step in which the offending node last got the value. That matters most if the value had been removed before (a revival).
     private Evidence? LastGain(ValueTrail trail, TraceEvent offending)
     {
-        var state = _fields.At(offending.Node, offending);
+        var state = _fields.StateAt(offending.Node, offending);
         if (!trail.IsIn(state) || trail.GainsAndLossesUpTo(state) is not [.. var earlier, int gainIndex])
             return null;
-        var after = _fields.After(gainIndex);
-        var change = new FieldChange(trail.PlacesIn(after)[0], _fields.Before(gainIndex), after);
-        var row = _text.OfStep(gainIndex, [change.ToString()], [change.Path]);
+        var after = _fields.StateAfter(gainIndex);
+        var change = new FieldChange(trail.PlacesIn(after)[0], _fields.StateBefore(gainIndex), after);
+        var row = _text.RowOfStep(gainIndex, [change.ToString()], [change.Path]);
         // Correct code also gets a value back from its disk if it crashes before it has saved the removal or let others see it.
-        bool isHarmless = Restart.At(scene, gainIndex) is { } restart && trail.IsIn(restart.LastRevealed);
+        bool isHarmless = Restart.FindInStep(scene, gainIndex) is { } restart && trail.IsIn(restart.LastRevealedState);
         return earlier.Count > 0 && !isHarmless ? row with { Kind = FactKind.Revival } : row with { Relevance = Relevance.Background };
     }
 }

@@ -41,7 +41,7 @@ internal sealed class ValueTrail
         var keys = fields.AllPaths.Where(IsKeyedByValue);
         _paths = [.. changes.Select(change => change.Key).Union(keys).Where(fields.IsOfTestedLab)];
         // The recorder has limits on the size of collections and on the whole recording. The value may be in a part that was left out.
-        if (value.Length == 0 || !fields.IsWhole || !_paths.TrueForAll(fields.IsReadWhole))
+        if (value.Length == 0 || !fields.IsRecordedToEnd || !_paths.TrueForAll(fields.IsAlwaysRecorded))
             _paths.Clear();
     }
 
@@ -63,9 +63,9 @@ internal sealed class ValueTrail
     /// <summary>Lists the indexes of the steps, up to a state, in which the node has gained or lost the value.</summary>
     public List<int> GainsAndLossesUpTo(NodeState state)
     {
-        var stepIndexes = _paths.SelectMany(path => _fields.ChangesOf(state.Node, path)).Distinct().Order();
+        var stepIndexes = _paths.SelectMany(path => _fields.StepsThatChange(state.Node, path)).Distinct().Order();
         var upToState = stepIndexes.Where(stepIndex => stepIndex <= state.StepIndex);
-        return [.. upToState.Where(stepIndex => IsIn(_fields.Before(stepIndex)) != IsIn(_fields.After(stepIndex)))];
+        return [.. upToState.Where(stepIndex => IsIn(_fields.StateBefore(stepIndex)) != IsIn(_fields.StateAfter(stepIndex)))];
     }
 
     // Chooses what a report shows for a path. For _log[2].Command, that is _log[2], so that neighbouring members such as the term appear,

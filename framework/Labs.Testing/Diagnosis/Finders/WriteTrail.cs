@@ -37,7 +37,7 @@ internal sealed class WriteTrail(FailureScene scene, List<EntryChange> changes, 
     // Whether a server holds the value, possibly with more appended. The value must end at a separator: "1 2 3" extends "1 2", but "1 23"
     // doesn't.
     private bool HoldsOrExtends(NodeState state) =>
-        Holds(state) || _paths.Select(path => scene.Contents.Of(state, path) ?? "").Any(content =>
+        Holds(state) || _paths.Select(path => scene.Contents.ContentOf(state, path) ?? "").Any(content =>
             content.Length > value.Length
             && content.StartsWith(value, StringComparison.Ordinal)
             && !char.IsLetterOrDigit(content[value.Length]));

@@ -4,8 +4,8 @@ namespace Labs.Testing;
 
 /// <summary>Computes a dynamic backward slice: the earlier changes of fields on which some events, such as a wrong reply, depend.</summary>
 /// <remarks>
-/// <para>A <see cref="Turn"/>, a node's handling of one input, changes fields in <i>steps</i> (see <see cref="FieldHistory"/>). The search
-/// is breadth first, along two kinds of edges: from a value that a turn read to the step that set it, and from a message that a turn
+/// <para>A <see cref="InputTurn"/>, a node's handling of one input, changes fields in <i>steps</i> (see <see cref="FieldHistory"/>). The
+/// search is breadth first, along two kinds of edges: from a value that a turn read to the step that set it, and from a message that a turn
 /// handled to its sender. Each edge adds 1 to the distance.</para>
 /// <para>For example, a leader commits after reading <c>_match[1]</c>. The step that set this number is at distance 1. That step handled a
 /// follower's reply, whose sending is at distance 2, so the steps that set what the follower read for its reply are at distance 3.</para>
@@ -23,9 +23,9 @@ internal sealed class BackwardSlice(FailureScene scene)
     /// <remarks>The most suspicious steps come first. Ties go to the nearer step, then to a step that sets more than Booleans, times and
     /// tasks, and then to the later step.</remarks>
     /// <param name="actions">At least one event, the most important first. The others start one edge further away.</param>
-    public List<SliceStep> Behind(IReadOnlyList<TraceEvent> actions)
+    public List<SliceStep> FindStepsBehind(IReadOnlyList<TraceEvent> actions)
     {
-        if (!scene.Fields.IsWhole)
+        if (!scene.Fields.IsRecordedToEnd)
             return [];
         var steps = DependenciesBehind(actions).GroupBy(dependency => dependency.StepIndex, MergeIntoStep);
         var ranked = steps.OrderBy(step => step.Suspicion).ThenBy(step => step.Distance);
@@ -36,7 +36,7 @@ internal sealed class BackwardSlice(FailureScene scene)
     {
         List<Point> points = [PointAt(actions[0])];
         // A turn can also depend on a value that it overwrites, as when a node votes again after a restart has lost its first vote.
-        List<Dependency> dependencies = [.. _rule.LossesReplacedBy(points[0].Turn)];
+        List<Dependency> dependencies = [.. _rule.OfRestartLosses(points[0].Turn)];
         HashSet<int> followedSteps = [];
         for (int distance = 1; distance <= DistanceMax; distance++)
         {
@@ -45,7 +45,7 @@ internal sealed class BackwardSlice(FailureScene scene)
 
             // The next frontier: the other actions (once), the sending of each message that these turns handled, and the new setters.
             var otherActions = distance == 1 ? actions.Skip(1) : [];
-            var sends = points.Select(point => point.Turn.Sending(scene.Index)).OfType<TraceEvent>();
+            var sends = points.Select(point => point.Turn.FindSendEvent(scene.Index)).OfType<TraceEvent>();
             var setters = found.Select(dependency => dependency.StepIndex).Except(followedSteps).ToList();
             followedSteps.UnionWith(setters);
             points = [.. otherActions.Concat(sends).Select(PointAt).Concat(setters.Select(PointAt)).Take(PointsPerDistanceMax)];
@@ -54,7 +54,7 @@ internal sealed class BackwardSlice(FailureScene scene)
         return dependencies;
     }
 
-    private bool SetsOnlyFlags(SliceStep step) => step.Paths.All(path => FieldChange.InStep(step.StepIndex, path, scene.Fields).IsFlag);
+    private bool SetsOnlyFlags(SliceStep step) => step.Paths.All(path => FieldChange.InStep(step.StepIndex, path, scene.Fields).IsRoutine);
 
     // Several dependencies may lead to one step. Keep its strongest suspicion, and all the paths that share this suspicion.
     private static SliceStep MergeIntoStep(int stepIndex, IEnumerable<Dependency> dependencies)
@@ -67,18 +67,18 @@ internal sealed class BackwardSlice(FailureScene scene)
 
     private Point PointAt(TraceEvent action)
     {
-        var turn = scene.Turns.Of(action);
+        var turn = scene.Turns.OfEvent(action);
         return new Point(turn, scene.Reads.BeforeEvent(action, turn));
     }
 
     private Point PointAt(int stepIndex)
     {
-        var turn = scene.Turns.At(stepIndex);
+        var turn = scene.Turns.OfStep(stepIndex);
         return new Point(turn, scene.Reads.UpToStep(stepIndex, turn));
     }
 
     /// <summary>A vertex of the search: a position within a turn, and the values that the turn had read up to there.</summary>
-    private sealed record Point(Turn Turn, List<FieldRead> Reads);
+    private sealed record Point(InputTurn Turn, List<FieldRead> Reads);
 }
 
 /// <summary>A step on which a failure depends.</summary>

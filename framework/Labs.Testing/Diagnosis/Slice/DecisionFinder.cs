@@ -5,7 +5,7 @@ namespace Labs.Testing;
 /// <summary>Explains why a node replied, sent or returned what it did, by showing the fields that it read beforehand and the code that had
 /// set them.</summary>
 /// <remarks>For example, if a server keeps rejecting a client, one row of the failure report says <c>for that reply, reads _isLeader =
-/// false</c>, and another row shows the <see cref="Turn"/> (the handling of one message, call or timer) that set this field. Unlike
+/// false</c>, and another row shows the <see cref="InputTurn"/> (the handling of one message, call or timer) that set this field. Unlike
 /// <see cref="SliceFinder"/>, this class goes back only to the direct setters.</remarks>
 internal sealed class DecisionFinder(FailureScene scene)
 {
@@ -18,7 +18,7 @@ internal sealed class DecisionFinder(FailureScene scene)
     /// is typically a rejection.</summary>
     public IEnumerable<Evidence> FindForRefusal()
     {
-        if (scene.Chain is not { Operation: not null } chain || chain.Clues.LastOrDefault(clue => clue.IsPlainAnswer) is not { } refusal)
+        if (scene.Chain is not { Operation: not null } chain || chain.Clues.LastOrDefault(clue => clue.IsReplyOnly) is not { } refusal)
             return [];
         return Explain(refusal.Event, "for that reply", _ => true);
     }
@@ -28,9 +28,9 @@ internal sealed class DecisionFinder(FailureScene scene)
     /// <remarks>It doesn't apply to a worker's task, or if the failure is an exception.</remarks>
     public IEnumerable<Evidence> FindForCaller()
     {
-        if (scene.Followed is not { } work || scene.WorkerTask is not null || scene.Throw is not null)
+        if (scene.FollowedOperation is not { } work || scene.WorkerTask is not null || scene.ThrowEvent is not null)
             return [];
-        var events = new OperationActions(scene.Index).EventsOf(work);
+        var events = new ActionExtractor(scene.Index).EventsOf(work);
         if (events.Find(IsRequestToOtherGroup) is not { } request)
             return [];
         // An Exit without a variant is the return of a solution's method, as opposed to a method of the suite.
@@ -59,9 +59,9 @@ internal sealed class DecisionFinder(FailureScene scene)
     // Shows the fields that the caller decreased or cleared in the same turn in which it sent the request.
     private IEnumerable<Evidence> RollbackRows(TraceEvent request)
     {
-        var turn = scene.Turns.Of(request);
-        var rollbacks = FieldChange.In(turn, _fields).FindAll(change => change.GoesBack && !change.IsFlag);
-        return rollbacks.Count == 0 ? [] : [new TurnText(scene).Of(turn, rollbacks)];
+        var turn = scene.Turns.OfEvent(request);
+        var rollbacks = FieldChange.ListInTurn(turn, _fields).FindAll(change => change.IsRollback && !change.IsRoutine);
+        return rollbacks.Count == 0 ? [] : [new TurnRows(scene).RowOf(turn, rollbacks)];
     }
 
     // Returns a row with the values that the code read before an action, followed by rows for the changes that had set them; or nothing if
@@ -69,17 +69,17 @@ internal sealed class DecisionFinder(FailureScene scene)
     // so of equally suspicious setters, that value's setter is preferred.
     private IEnumerable<Evidence> Explain(TraceEvent action, string purpose, Predicate<FieldRead> isWanted)
     {
-        var turn = scene.Turns.Of(action);
+        var turn = scene.Turns.OfEvent(action);
         var reads = scene.Reads.BeforeEvent(action, turn).FindAll(read => !IsConfiguration(read) && isWanted(read));
         var row = _rows.WithReads(new Evidence("", action), turn, reads);
         if (row.Reads is null)
             return [];
         var decision = row with { Text = $"{purpose}, {row.Reads}", Reads = null, Source = null, Origin = EvidenceOrigin.TestedLab };
-        var setters = new BackwardSlice(scene).Behind([action])
-            .Where(step => step.Distance == 1 && step.Paths.SelectMany(_fields.AncestryOf).Intersect(row.Paths).Any())
+        var setters = new BackwardSlice(scene).FindStepsBehind([action])
+            .Where(step => step.Distance == 1 && step.Paths.SelectMany(_fields.AncestryOf).Intersect(row.FieldPaths).Any())
             .OrderBy(step => (step.Suspicion, reads.FindIndex(read => step.Paths.Contains(read.Path))))
             .Take(SettersMax)
-            .Select((step, rank) => _rows.Of(step) with { Relevance = rank == 0 ? Relevance.Supporting : Relevance.Background });
+            .Select((step, rank) => _rows.RowOf(step) with { Relevance = rank == 0 ? Relevance.Supporting : Relevance.Background });
         return setters.Prepend(decision);
     }
 
@@ -87,6 +87,6 @@ internal sealed class DecisionFinder(FailureScene scene)
     // be that the code forgot to change them. A change in which the whole field first appears counts as construction, too.
     private bool IsConfiguration(FieldRead read) =>
         read.State.TextOf(read.Path) is not ("true" or "false" or "0" or ValueText.Null)
-        && _fields.ChangesOf(read.State.Node, read.Path)
-            .TrueForAll(stepIndex => _fields.Steps[stepIndex].IsStart || !_fields.Before(stepIndex).Has(_fields.FieldOf(read.Path)));
+        && _fields.StepsThatChange(read.State.Node, read.Path)
+            .TrueForAll(stepIndex => _fields.Steps[stepIndex].IsStart || !_fields.StateBefore(stepIndex).Has(_fields.FieldOf(read.Path)));
 }

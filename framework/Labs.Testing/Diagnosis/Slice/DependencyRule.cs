@@ -1,7 +1,7 @@
 namespace Labs.Testing;
 
 /// <summary>Defines the data dependencies that <see cref="BackwardSlice"/> follows: the earlier changes of fields on which a
-/// <see cref="Turn"/> (a node's handling of one input) directly depends.</summary>
+/// <see cref="InputTurn"/> (a node's handling of one input) directly depends.</summary>
 /// <remarks>
 /// <para>Usually a read depends just on the last change of its value. But a harmless change can hide a harmful one. Suppose that a late
 /// message sets a counter back from 9 to 2, the counter grows to 3, and then a turn reads it. The turn also depends on that
@@ -26,12 +26,12 @@ internal sealed class DependencyRule(FailureScene scene)
 
     /// <summary>Lists the restarts that lost a value which this turn sets again, as when a node votes a second time.</summary>
     /// <remarks>A turn that gives the node a new role has no such dependencies, because it is expected to initialize fields.</remarks>
-    public IEnumerable<Dependency> LossesReplacedBy(Turn turn)
+    public IEnumerable<Dependency> OfRestartLosses(InputTurn turn)
     {
         if (_suspicions.HasNewRole(turn))
             return [];
-        var changes = FieldChange.In(turn, _fields).Where(change => !scene.Noise.IsNoise(change.Path)).Take(ReadsMax);
-        var lastChanges = changes.Select(scene.Reads.Replaced).Select(LastChangeOf).OfType<Dependency>();
+        var changes = FieldChange.ListInTurn(turn, _fields).Where(change => !scene.Noise.IsNoise(change.Path)).Take(ReadsMax);
+        var lastChanges = changes.Select(scene.Reads.OverwrittenValueOf).Select(LastChangeOf).OfType<Dependency>();
         return lastChanges.Where(dependency => dependency.Suspicion == Suspicion.LostInRestart);
     }
 
@@ -50,13 +50,14 @@ internal sealed class DependencyRule(FailureScene scene)
     {
         if (SizeOf(read.State, read.Path) is not { } size)
             return null;
-        var fromLarger = read.Changes.TakeLast(ChangesPerReadMax).Where(stepIndex => SizeOf(_fields.Before(stepIndex), read.Path) > size);
+        var fromLarger =
+            read.Changes.TakeLast(ChangesPerReadMax).Where(stepIndex => SizeOf(_fields.StateBefore(stepIndex), read.Path) > size);
         if (fromLarger.ToList() is not [.., int rollback])
             return null;
         var suspicion = _suspicions.Judge(rollback, read.Path);
         if (suspicion is Suspicion.OldMessage or Suspicion.None)
             return null;
-        bool isSetAfresh = read.Changes.Where(stepIndex => stepIndex > rollback).Select(scene.Turns.At).Any(_suspicions.HasNewRole);
+        bool isSetAfresh = read.Changes.Where(stepIndex => stepIndex > rollback).Select(scene.Turns.OfStep).Any(_suspicions.HasNewRole);
         return isSetAfresh ? null : new Dependency(rollback, read.Path, suspicion);
     }
 

@@ -5,7 +5,7 @@ namespace Labs.Testing;
 /// <summary>Looks up which field values a node's code had read at some point, and which earlier changes had produced them, so that a
 /// failure can be traced back through its data.</summary>
 /// <remarks>
-/// <para>Only values that a <see cref="Turn"/> (a node's handling of one input) inherits from earlier turns count as its reads. If a
+/// <para>Only values that a <see cref="InputTurn"/> (a node's handling of one input) inherits from earlier turns count as its reads. If a
 /// handler reads <c>_term</c>, sets <c>_votedFor</c>, reads <c>_votedFor</c> and replies, its only read is <c>_term</c>. Also omitted are
 /// the fields of a lab that this lab builds on, and collections that were recorded only in part. Each list starts with the read that most
 /// likely decided what the code did.</para>
@@ -18,29 +18,29 @@ internal sealed class ReadIndex(RunIndex index, FieldHistory fields)
     private readonly ILookup<(string Node, TimeSpan At), FieldReads> _batches = fields.Log.Reads.ToLookup(batch => (batch.Node, batch.At));
 
     /// <summary>Lists what a turn had read before one of its events.</summary>
-    public List<FieldRead> BeforeEvent(TraceEvent action, Turn turn)
+    public List<FieldRead> BeforeEvent(TraceEvent action, InputTurn turn)
     {
         // Outputs, throws and returns are recorded at the moment when they happen. A state change, such as a new role, is instead attached
         // to the turn's input or placed before its other events. So for such events, take the reads up to the turn's last change of a
         // field.
-        bool hasPlaceInTurn = action.Is(EventRoles.Output) || action.Event is EventKind.Throw or EventKind.Exit;
+        bool hasPlaceInTurn = action.HasRole(EventRoles.Output) || action.Event is EventKind.Throw or EventKind.Exit;
         if (hasPlaceInTurn)
             return ReadsOf(turn, batch => batch.AfterEvent < action.Id);
         return turn.StepIndexes is [.., int last] ? UpToStep(last, turn) : ReadsOf(turn, _ => true);
     }
 
     /// <summary>Lists what a turn had read by the end of one of its steps.</summary>
-    public List<FieldRead> UpToStep(int stepIndex, Turn turn) => ReadsOf(turn, batch => batch.AfterStep < stepIndex);
+    public List<FieldRead> UpToStep(int stepIndex, InputTurn turn) => ReadsOf(turn, batch => batch.AfterStep < stepIndex);
 
     /// <summary>Returns the value that a change overwrote, as if the change's turn had read it.</summary>
-    public FieldRead Replaced(FieldChange change) => ReadWithoutParts(change.Path, change.Before);
+    public FieldRead OverwrittenValueOf(FieldChange change) => ReadWithoutParts(change.Path, change.Before);
 
-    private List<FieldRead> ReadsOf(Turn turn, Predicate<FieldReads> isEarlyEnough)
+    private List<FieldRead> ReadsOf(InputTurn turn, Predicate<FieldReads> isEarlyEnough)
     {
         // A node can have several turns at one instant, so skip the batches from before this turn's input.
         var batches = _batches[(turn.Node, turn.At)].Where(batch => batch.AfterEvent >= (turn.Input?.Id ?? 0) && isEarlyEnough(batch));
         var recorded = MostDecisiveFirst([.. batches])
-            .Where(read => fields.IsOfTestedLab(read.Path) && fields.IsReadWhole(read.Path))
+            .Where(read => fields.IsOfTestedLab(read.Path) && fields.IsAlwaysRecorded(read.Path))
             .Distinct()
             .ToList();
 
@@ -75,7 +75,7 @@ internal sealed class ReadIndex(RunIndex index, FieldHistory fields)
     {
         var key = (state.Node, path);
         if (!_changesCache.ContainsKey(key))
-            _changesCache[key] = fields.ChangesOf(state.Node, path).FindAll(stepIndex => ChangesMoreThanTimes(stepIndex, path));
+            _changesCache[key] = fields.StepsThatChange(state.Node, path).FindAll(stepIndex => ChangesMoreThanTimes(stepIndex, path));
         return _changesCache[key].TakeWhile(stepIndex => stepIndex <= state.StepIndex);
     }
 

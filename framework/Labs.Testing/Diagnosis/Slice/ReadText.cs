@@ -14,7 +14,7 @@ internal sealed class ReadText(FieldHistory fields)
     /// <summary>Formats as many of the reads as fit, and returns the text and the <see cref="FieldHistory">paths</see> that it
     /// shows.</summary>
     /// <param name="reads">The reads, the most important first.</param>
-    public (string Text, List<int> Paths) Of(IReadOnlyList<FieldRead> reads)
+    public (string Text, List<int> Paths) Format(IReadOnlyList<FieldRead> reads)
     {
         // Describe lists a collection's items if they fit, and otherwise equals TextOf, which gives only their number. Don't repeat an item
         // that is already visible in its collection.
@@ -27,8 +27,8 @@ internal sealed class ReadText(FieldHistory fields)
         return ($"reads {string.Join("; ", texts)}", shown.ConvertAll(read => read.Path));
     }
 
-    // An element of a set (IsMember) has no value of its own, and is written as "3 in _voters".
-    private string TextOf(FieldRead read) => read.State.IsMember(read.Path)
+    // An element of a set (IsSetElement) has no value of its own, and is written as "3 in _voters".
+    private string TextOf(FieldRead read) => read.State.IsSetElement(read.Path)
         ? $"{read.State.DescribeItem(read.Path)} in {fields.NameOf(fields.Paths[read.Path].Parent)}"
         : $"{fields.NameOf(read.Path)} = {read.State.Describe(read.Path)}";
 

@@ -5,9 +5,9 @@ namespace Labs.Testing;
 /// <summary>Traces a failure back through the student's data for the report: the code that failed, the values that it read, and the earlier
 /// code that set those values.</summary>
 /// <remarks>
-/// <para>A <see cref="Turn"/> is a node's handling of one input, and a <i>step</i> is a recorded set of changes to fields within a turn. If
-/// a leader commits too early, one row shows that turn, with <c>reads _match[1] = 5</c>, and another row shows the step that set this
-/// number. Correct code resets votes, compacts logs and gets late messages all the time, so such a change is shown only if the failure
+/// <para>A <see cref="InputTurn"/> is a node's handling of one input, and a <i>step</i> is a recorded set of changes to fields within a
+/// turn. If a leader commits too early, one row shows that turn, with <c>reads _match[1] = 5</c>, and another row shows the step that set
+/// this number. Correct code resets votes, compacts logs and gets late messages all the time, so such a change is shown only if the failure
 /// depends on a value that it set.</para>
 /// <para><see cref="SliceStart"/> chooses the events (<i>actions</i>) to start from, <see cref="BackwardSlice"/> follows their reads and
 /// messages, and <see cref="SuspicionRule"/> rates the changes found. This class chooses which of them become rows.</para>
@@ -22,7 +22,7 @@ internal sealed class SliceFinder(FailureScene scene)
     // Beyond this many reads and messages, nearly every step of the run is connected with the failure, including some irrelevant restart.
     private const int DistanceMax = 2;
 
-    private readonly TurnText _text = new(scene);
+    private readonly TurnRows _text = new(scene);
     private readonly SliceRows _rows = new(scene);
 
     public IEnumerable<Evidence> Find()
@@ -30,7 +30,7 @@ internal sealed class SliceFinder(FailureScene scene)
         var start = SliceStart.Of(scene);
         if (start.Actions.Count == 0)
             return [];
-        var steps = new BackwardSlice(scene).Behind(start.Actions);
+        var steps = new BackwardSlice(scene).FindStepsBehind(start.Actions);
         return start.Goal switch
         {
             SliceGoal.Action => ForWrongAction(start.Actions, ChooseShown(steps)),
@@ -56,7 +56,7 @@ internal sealed class SliceFinder(FailureScene scene)
         var turnRow = TurnRow(failing, shown) with { Kind = FactKind.FailingTurn };
         // A turn without an input, such as a polling loop's, only acts on what an earlier turn decided. The setter is then the likelier
         // cause.
-        bool onlyPolls = scene.Turns.Of(failing).Input is null;
+        bool onlyPolls = scene.Turns.OfEvent(failing).Input is null;
         return [.. ActionRows(actions, turnRow), .. SenderRow(failing), .. StepRows(shown, onlyPolls ? FactKind.LastSetter : null)];
     }
 
@@ -69,7 +69,7 @@ internal sealed class SliceFinder(FailureScene scene)
         var turnRow = TurnRow(answer, shown) with { Kind = FactKind.FailingTurn };
         var stepRows = StepRows(shown, IsPlainQuery(answer) ? FactKind.AnswerSetter : null);
         // Another finder shows the answer itself, so its turn is worth a row only if it adds reads or changes.
-        return turnRow.Lines.Count > 0 ? [turnRow, .. stepRows] : [.. stepRows];
+        return turnRow.DetailLines.Count > 0 ? [turnRow, .. stepRows] : [.. stepRows];
     }
 
     // A timeout or a lost key is usually about something that didn't happen, which leaves no read to follow. So the only thing to show is a
@@ -80,16 +80,16 @@ internal sealed class SliceFinder(FailureScene scene)
             return [];
         // Every restart loses something, such as a role, that later messages depend on. So in a timeout, such a loss is weak evidence.
         bool isRoutine = scene.IsStall && loss.Suspicion == Suspicion.LostInRestart;
-        return [_rows.Of(loss) with { Relevance = isRoutine ? Relevance.Background : Relevance.Supporting }];
+        return [_rows.RowOf(loss) with { Relevance = isRoutine ? Relevance.Background : Relevance.Supporting }];
     }
 
     // Describes the failing turn. The values that the shown steps set are listed first, so that the reader can connect the rows.
     private Evidence TurnRow(TraceEvent failing, List<SliceStep> shown)
     {
-        var turn = scene.Turns.Of(failing);
+        var turn = scene.Turns.OfEvent(failing);
         var setByShown = shown.SelectMany(step => step.Paths).ToHashSet();
         var reads = scene.Reads.BeforeEvent(failing, turn).OrderByDescending(read => setByShown.Contains(read.Path));
-        var row = _rows.WithReads(_text.Of(turn), turn, reads);
+        var row = _rows.WithReads(_text.RowOf(turn), turn, reads);
         var changes = row.Changes.Where(change => !scene.Noise.IsNoise(change.Path));
         return row with
         {
@@ -102,27 +102,27 @@ internal sealed class SliceFinder(FailureScene scene)
     // Shows what the suite saw of each action, such as "becomes leader", and the turn in which each action happened.
     private List<Evidence> ActionRows(IReadOnlyList<TraceEvent> actions, Evidence firstTurnRow)
     {
-        var outputs = actions.Select(OutputText.Of).OfType<Evidence>();
-        var otherTurns = actions.Skip(1).Where(action => !IsRequestOfScenario(action)).Select(scene.Turns.Of).Select(_text.Of);
+        var outputs = actions.Select(ObservedActionRow.Of).OfType<Evidence>();
+        var otherTurns = actions.Skip(1).Where(action => !IsRequestOfScenario(action)).Select(scene.Turns.OfEvent).Select(_text.RowOf);
         return IsRequestOfScenario(actions[0]) ? [.. outputs, .. otherTurns] : [.. outputs, firstTurnRow, .. otherTurns];
     }
 
     // Whether the action is a request that the scenario made in a declared protocol. No code of the student led to it, so there is no turn
     // to explain.
     private bool IsRequestOfScenario(TraceEvent action) =>
-        action is { Variant: EventVariant.Declared, Source: null } && scene.Turns.Of(action) is { Input: null, StepIndexes: [] };
+        action is { Variant: EventVariant.Declared, Source: null } && scene.Turns.OfEvent(action) is { Input: null, StepIndexes: [] };
 
     // If the check rejected the arrival of a message whose handler neither read nor changed anything, only the message's content can be
     // wrong. So show the sender's turn. Having no reads proves this only if the run recorded reads at all.
     private IEnumerable<Evidence> SenderRow(TraceEvent failing)
     {
-        var turn = scene.Turns.Of(failing);
+        var turn = scene.Turns.OfEvent(failing);
         bool isKnownToReadNothing = scene.Fields.Log.Reads.Count > 0 && scene.Reads.BeforeEvent(failing, turn).Count == 0;
-        bool onlyShowsMessage = failing == turn.Input && isKnownToReadNothing && !scene.Turns.HasChanges(turn);
-        if (!onlyShowsMessage || turn.Sending(scene.Index) is not { } sending)
+        bool onlyShowsMessage = failing == turn.Input && isKnownToReadNothing && !scene.Turns.HasNotableChanges(turn);
+        if (!onlyShowsMessage || turn.FindSendEvent(scene.Index) is not { } sending)
             return [];
-        var sender = scene.Turns.Of(sending);
-        var row = _rows.WithReads(_text.Of(sender), sender, scene.Reads.BeforeEvent(sending, sender));
+        var sender = scene.Turns.OfEvent(sending);
+        var row = _rows.WithReads(_text.RowOf(sender), sender, scene.Reads.BeforeEvent(sending, sender));
         return [row with { Kind = FactKind.LastSetter }];
     }
 
@@ -135,7 +135,7 @@ internal sealed class SliceFinder(FailureScene scene)
         var mainStep = shown.Find(step => step.Suspicion != Suspicion.None) ?? directSetter;
         foreach (var step in shown)
         {
-            var row = step == mainStep ? _rows.WithReads(step) : _rows.Of(step);
+            var row = step == mainStep ? _rows.WithReads(step) : _rows.RowOf(step);
             if (step == directSetter && setterKind is { } kind)
                 yield return row with { Kind = kind };
             else
@@ -150,6 +150,7 @@ internal sealed class SliceFinder(FailureScene scene)
     {
         var operation = scene.Operation!;
         bool isOfStore = operation.Begin.Operation?.Kind is not null;
-        return !scene.Turns.HasChanges(scene.Turns.Of(answer)) && !isOfStore && new OperationActions(scene.Index).Of(operation).Count <= 1;
+        return !scene.Turns.HasNotableChanges(scene.Turns.OfEvent(answer)) && !isOfStore
+            && new ActionExtractor(scene.Index).OfOperation(operation).Count <= 1;
     }
 }

@@ -13,7 +13,7 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
         if (scene.IsStall)
             return From(SliceGoal.Losses, LastEventsOfStall(scene));
         if (scene.Run.Failure?.Kind == FailureKind.Exception)
-            return From(SliceGoal.Action, [scene.Throw]);
+            return From(SliceGoal.Action, [scene.ThrowEvent]);
         // An operation has a wrong result. But if a probe saw a wrong state earlier (an Explanation), that is a better start.
         if (scene.Operation is { } operation && scene.FirstSymptom.Event != EventKind.Explanation)
             return From(HasEntriesForKey(scene) ? SliceGoal.Losses : SliceGoal.Answer, [scene.FocusEvent, FirstRequest(scene, operation)]);
@@ -22,8 +22,8 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
             return From(SliceGoal.Guess, [task.End]);
         if (scene.OffendingEvent is { } offending)
             return From(GoalFor(offending, scene), [ActionBehind(offending, scene), .. scene.Citations.Select(cited => cited.Event)]);
-        if (scene.Run.Failure?.Kind == FailureKind.Budget && scene.Followed is null)
-            return From(SliceGoal.Action, [TrafficFinder.Example(scene.Run, scene.Index)]);
+        if (scene.Run.Failure?.Kind == FailureKind.Budget && scene.FollowedOperation is null)
+            return From(SliceGoal.Action, [TrafficFinder.FindTypicalMessage(scene.Run, scene.Index)]);
 
         // The check named no event, so the best guess is the last call that a node made to the suite.
         return From(SliceGoal.Guess, [scene.Run.Failure?.Kind == FailureKind.Safety ? scene.Index.Last(EventKind.Call) : null]);
@@ -48,12 +48,13 @@ internal sealed record SliceStart(IReadOnlyList<TraceEvent> Actions, SliceGoal G
     }
 
     // A stall (a timeout) has no wrong event. Start from the clues of its chain of waits, in reverse because the last clue is nearest to
-    // the cause, and without the middle of long lists of calls (CountedIn). Add each node's last output: the calls of a stall repeat, so
+    // the cause, and without the middle of long lists of calls (SummaryRow). Add each node's last output: the calls of a stall repeat, so
     // the last one has read the final values.
     private static IEnumerable<TraceEvent?> LastEventsOfStall(FailureScene scene)
     {
-        var clues = (scene.Chain?.Clues ?? []).Where(clue => clue.CountedIn is null).Reverse().Select(clue => clue.Event);
-        var messages = scene.Nodes.Select(node => scene.Index.Events.LastOrDefault(one => one.Node == node && one.Is(EventRoles.Output)));
+        var clues = (scene.Chain?.Clues ?? []).Where(clue => clue.SummaryRow is null).Reverse().Select(clue => clue.Event);
+        var messages =
+            scene.Nodes.Select(node => scene.Index.Events.LastOrDefault(one => one.Node == node && one.HasRole(EventRoles.Output)));
         return [.. clues, .. messages];
     }
 

@@ -9,7 +9,7 @@ namespace Labs.Testing;
 /// class rules out such cases. False alarms are costly, because a value that an old message has undone can be marked as the cause of the
 /// failure (<see cref="FactKind.Undoing"/>).</para>
 /// <para>A change is identified by its <i>step</i> and the <i>path</i> of the value (see <see cref="FieldHistory"/>). The step belongs to a
-/// <see cref="Turn"/>, which is a node's handling of one input.</para>
+/// <see cref="InputTurn"/>, which is a node's handling of one input.</para>
 /// </remarks>
 internal sealed class SuspicionRule(FailureScene scene)
 {
@@ -22,18 +22,18 @@ internal sealed class SuspicionRule(FailureScene scene)
             return IsLostInRestart(change) ? Suspicion.LostInRestart : Suspicion.None;
 
         // Booleans, times and tasks go back and forth all the time.
-        if (change.IsFlag)
+        if (change.IsRoutine)
             return Suspicion.None;
 
-        var turn = scene.Turns.At(stepIndex);
-        bool isUndone = change.GoesBack && !IsCleanup(stepIndex, turn) && !MayBeShifted(change);
+        var turn = scene.Turns.OfStep(stepIndex);
+        bool isUndone = change.IsRollback && !IsCleanup(stepIndex, turn) && !MayBeShifted(change);
         if (IsLateOrDuplicate(turn.Input))
             return isUndone ? Suspicion.UndoneByOldMessage : Suspicion.OldMessage;
         return isUndone ? Suspicion.Undone : Suspicion.None;
     }
 
     /// <summary>Whether the node changed its role at the instant of a turn, and so has reason to reinitialize fields.</summary>
-    public bool HasNewRole(Turn turn) => ConditionBefore(turn)?.Role != ConditionAfter(turn)?.Role;
+    public bool HasNewRole(InputTurn turn) => ConditionBefore(turn)?.Role != ConditionAfter(turn)?.Role;
 
     // An existing value that a restart changes counts as lost, with two exceptions. A state machine recovers its values from the log. And a
     // value that was last set by an earlier start, such as a random id, is meant to be new each time.
@@ -54,15 +54,17 @@ internal sealed class SuspicionRule(FailureScene scene)
     }
 
     // A new term, view or role resets fields on purpose. So does a method of the lab's interface, such as a compaction or a command.
-    private bool IsCleanup(int stepIndex, Turn turn)
+    private bool IsCleanup(int stepIndex, InputTurn turn)
     {
         bool hasNewEpoch = ConditionBefore(turn)?.Epoch != ConditionAfter(turn)?.Epoch;
         return hasNewEpoch || HasNewRole(turn) || _fields.Steps[stepIndex].Method is not null;
     }
 
-    private NodeCondition? ConditionBefore(Turn turn) => scene.Index.ConditionsOf(turn.Node).LastOrDefault(one => one.Since.At < turn.At);
+    private NodeCondition? ConditionBefore(InputTurn turn) =>
+        scene.Index.ConditionsOf(turn.Node).LastOrDefault(one => one.Since.At < turn.At);
 
-    private NodeCondition? ConditionAfter(Turn turn) => scene.Index.ConditionsOf(turn.Node).LastOrDefault(one => one.Since.At <= turn.At);
+    private NodeCondition? ConditionAfter(InputTurn turn) =>
+        scene.Index.ConditionsOf(turn.Node).LastOrDefault(one => one.Since.At <= turn.At);
 
     private bool IsLateOrDuplicate(TraceEvent? input)
     {

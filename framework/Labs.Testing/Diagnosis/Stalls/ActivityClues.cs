@@ -12,7 +12,7 @@ namespace Labs.Testing;
 /// <para>A <c>prefix</c> is text to put before a row's first verb, such as "as leader, ".</para>
 /// </remarks>
 /// <param name="lagging">The servers that lack the state that the scenario is waiting for, if any.</param>
-internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagging)
+internal sealed class ActivityClues(StalledRun run, PhraseFormatter words, string[] lagging)
 {
     // Activities can wait for each other in a cycle. Following each only once ends the recursion.
     private readonly HashSet<(string Node, int Activity)> _followed = [];
@@ -34,30 +34,30 @@ internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagg
         var span = new ActivitySpan(run, begin, until);
         var calls = span.Calls();
         if (span.LongWaits().LastOrDefault() is { } longest)
-            return Waits.Of(prefix, longest, begin, calls);
+            return Waits.Explain(prefix, longest, begin, calls);
         // The activity is still calling if its last call is open or ended recently. "Recently" refers to the end of the run, so with an
         // earlier limit any call counts.
         bool isCalling = calls is [.., var last] && (until is not null || last.End is null || run.InSecondHalf(last.End));
-        return isCalling ? Calls.Ongoing(prefix, calls) : DescribeIdle(prefix, begin, span.Events, calls);
+        return isCalling ? Calls.DescribeOngoing(prefix, calls) : DescribeIdle(prefix, begin, span.Events, calls);
     }
 
     /// <summary>Describes why an activity has gone idle, without mentioning its calls, for when those are already described.</summary>
-    public IEnumerable<Evidence> IdleWithoutCalls(TraceEvent begin) => DescribeIdle("", begin, [.. run.ActivityOf(begin)], calls: []);
+    public IEnumerable<Evidence> DescribeIdleOnly(TraceEvent begin) => DescribeIdle("", begin, [.. run.ActivityEventsOf(begin)], calls: []);
 
     // Describes an activity that is neither in a long wait nor still calling. After its past calls, the rows say that it threw an
     // exception, that it is polling, or that it is stuck without having produced its result.
     private IEnumerable<Evidence> DescribeIdle(string prefix, TraceEvent begin, TraceEvent[] events, TracedCall[] calls)
     {
         bool hasCalled = calls.Length > 0;
-        var pastCallRows = hasCalled ? Calls.Past(prefix, calls) : [];
+        var pastCallRows = hasCalled ? Calls.DescribeFinished(prefix, calls) : [];
         string prefixIfFirstRow = hasCalled ? "" : prefix;
-        if (ExceptionFinder.StallingIn(events) is { } thrown)
+        if (ExceptionFinder.FindStallingException(events) is { } thrown)
             return [.. pastCallRows, .. thrown];
         // Long waits were ruled out, so a wait that is still open is taken for the latest round of a polling loop.
         if (Array.FindLast(events, WaitClues.IsOpenWait) is { } poll)
         {
-            var polls = new Evidence($"{prefixIfFirstRow}sends nothing, and waits for {words.What(poll)} again and again", poll);
-            return [.. pastCallRows, polls, .. hasCalled ? [] : Waits.HandedOverWork(begin, poll)];
+            var polls = new Evidence($"{prefixIfFirstRow}sends nothing, and waits for {words.NameWaitTarget(poll)} again and again", poll);
+            return [.. pastCallRows, polls, .. hasCalled ? [] : Waits.ExplainHandedOverWork(begin, poll)];
         }
 
         // A call from the scenario (Pending) or a request handler (Receive) must produce a result. Other activities may simply end.
@@ -65,6 +65,6 @@ internal sealed class ActivityClues(StalledRun run, Wording words, string[] lagg
         if (!owesResult)
             return pastCallRows;
         var stuck = new Evidence($"{prefixIfFirstRow}depends on a task that no code completes", begin);
-        return [.. pastCallRows, stuck, .. Waits.HandedOverWork(begin, wait: begin)];
+        return [.. pastCallRows, stuck, .. Waits.ExplainHandedOverWork(begin, wait: begin)];
     }
 }

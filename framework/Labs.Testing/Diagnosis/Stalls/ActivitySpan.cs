@@ -9,7 +9,7 @@ namespace Labs.Testing;
 internal sealed record ActivitySpan(StalledRun Run, TraceEvent Begin, TraceEvent? Until = null)
 {
     public TraceEvent[] Events { get; } =
-        [.. Run.ActivityOf(Begin).Where(happened => happened.Id >= Begin.Id && (Until is null || happened.Id <= Until.Id))];
+        [.. Run.ActivityEventsOf(Begin).Where(happened => happened.Id >= Begin.Id && (Until is null || happened.Id <= Until.Id))];
 
     /// <summary>Returns the calls that overlap the stall, or all calls if none does.</summary>
     public TracedCall[] Calls()

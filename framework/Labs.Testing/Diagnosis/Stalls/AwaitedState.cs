@@ -10,7 +10,7 @@ internal sealed class AwaitedState
 {
     private const int LinesMax = 5;
 
-    private readonly Wording _words;
+    private readonly PhraseFormatter _words;
     private readonly Dictionary<(string Node, string Name), LastValue> _lastValues;
     private readonly string[] _servers;
     private readonly string[] _names;
@@ -18,18 +18,19 @@ internal sealed class AwaitedState
     /// <param name="finalValues">The complete values at the end of the run. The copies in trace events may be abbreviated.</param>
     /// <param name="names">The names of the values to compare.</param>
     /// <param name="member">Any server of the group to compare, or null for the first group that has one of the values.</param>
-    public AwaitedState(StalledRun run, IEnumerable<FinalValue> finalValues, Wording words, IReadOnlyList<string> names, string? member)
+    public AwaitedState(StalledRun run, IEnumerable<FinalValue> finalValues, PhraseFormatter words, IReadOnlyList<string> names,
+        string? member)
     {
         _words = words;
         _lastValues = LastValuesIn(run, finalValues, names);
         member ??= _lastValues.Keys.Select(key => key.Node).FirstOrDefault();
-        _servers = member is null ? [] : [.. run.GroupOf(member).Where(run.IsRunning)];
+        _servers = member is null ? [] : [.. run.NodesInGroupOf(member).Where(run.IsRunning)];
         _names = [.. names.Where(name => _servers.Any(server => _lastValues.ContainsKey((server, name))))];
     }
 
     /// <summary>Guesses which of the given servers are behind: those that don't share the state that appeared most recently. If all have
     /// the same state, returns them all.</summary>
-    public string[] Behind(IReadOnlyList<string> servers)
+    public string[] GuessLagging(IReadOnlyList<string> servers)
     {
         var oldestFirst = servers.GroupBy(ComparisonKeyOf).OrderBy(sameState => sameState.Min(LastChangeOf)).ToList();
         return oldestFirst.Count < 2 ? [.. servers] : [.. oldestFirst.SkipLast(1).SelectMany(sameState => sameState)];
@@ -37,17 +38,17 @@ internal sealed class AwaitedState
 
     /// <summary>Returns a line for each distinct state, up to a limit, naming the servers in it. Returns none if the servers
     /// agree.</summary>
-    public IReadOnlyList<string> Differences()
+    public IReadOnlyList<string> DescribeDifferences()
     {
         var states = _servers.GroupBy(ComparisonKeyOf).Take(LinesMax).ToList();
         if (states.Count < 2)
             return [];
-        return states.ConvertAll(sameState => $"{_words.Names(sameState)}: {ValuesOf(sameState.First())}");
+        return states.ConvertAll(sameState => $"{_words.NameNodes(sameState)}: {ValuesOf(sameState.First())}");
 
         string ValuesOf(string server) => string.Join(", ", _names.Select(name => TextOf(server, name)));
 
         string TextOf(string server, string name) =>
-            $"{name} {ShownValueText.Among(ValueOf(server, name), states.ConvertAll(sameState => ValueOf(sameState.First(), name)))}";
+            $"{name} {StateValueText.FormatAmong(ValueOf(server, name), states.ConvertAll(sameState => ValueOf(sameState.First(), name)))}";
     }
 
     private static Dictionary<(string Node, string Name), LastValue> LastValuesIn(
@@ -77,7 +78,7 @@ internal sealed class AwaitedState
     private StateValue? ValueOf(string server, string name) => _lastValues.GetValueOrDefault((server, name))?.Value;
 
     private string ComparisonKeyOf(string server) =>
-        string.Join('\n', _names.Select(name => ShownValueText.ComparisonKeyOf(ValueOf(server, name))));
+        string.Join('\n', _names.Select(name => StateValueText.ComparisonKeyOf(ValueOf(server, name))));
 
     private sealed record LastValue(StateValue Value, int EventId);
 }

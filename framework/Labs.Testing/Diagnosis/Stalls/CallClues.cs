@@ -1,5 +1,5 @@
 using Labs.Simulation;
-using static Labs.Testing.Wording;
+using static Labs.Testing.PhraseFormatter;
 
 namespace Labs.Testing;
 
@@ -11,17 +11,17 @@ namespace Labs.Testing;
 /// a row's first verb, such as "as leader, ".</para>
 /// </remarks>
 /// <param name="lagging">The servers that lack the state that the scenario is waiting for, if any.</param>
-internal sealed class CallClues(StalledRun run, Wording words, TargetClues targets, string[] lagging)
+internal sealed class CallClues(StalledRun run, PhraseFormatter words, TargetClues targets, string[] lagging)
 {
     private readonly CallTree _tree = new(run.Index, words);
-    private readonly CallChoice _choice = new(run, words, lagging);
+    private readonly CallSelector _choice = new(run, words, lagging);
 
     /// <summary>Describes the request types that the node keeps sending, and then what their receivers do.</summary>
-    public IEnumerable<Evidence> Ongoing(string prefix, TracedCall[] calls)
+    public IEnumerable<Evidence> DescribeOngoing(string prefix, TracedCall[] calls)
     {
-        var types = CallChoice.OngoingTypes(calls);
+        var types = CallSelector.OngoingCallsByType(calls);
         var senderRows = types.Select(ofType => SeriesRow(prefix, ofType));
-        Evidence[][] targetRowsByType = [.. types.Select(ofType => targets.Of(ofType).ToArray())];
+        Evidence[][] targetRowsByType = [.. types.Select(ofType => targets.Explain(ofType).ToArray())];
         // If a handler is delaying its reply, that is what the caller is waiting for, so leave out the replies to the other types.
         return senderRows.Concat(targetRowsByType.FirstOrDefault(LeadsIntoHandler) ?? targetRowsByType.SelectMany(rows => rows));
 
@@ -32,14 +32,14 @@ internal sealed class CallClues(StalledRun run, Wording words, TargetClues targe
 
     /// <summary>Describes finished calls in at most two rows, of which a long report may drop the second. Nothing is waiting for these
     /// calls, but they show how the code got to where it is.</summary>
-    public IEnumerable<Evidence> Past(string prefix, TracedCall[] calls) => Ongoing(prefix, calls).Take(2)
+    public IEnumerable<Evidence> DescribeFinished(string prefix, TracedCall[] calls) => DescribeOngoing(prefix, calls).Take(2)
         .Select((clue, i) => clue with { Relevance = i > 0 ? Relevance.Background : Relevance.Supporting });
 
     /// <summary>Describes all the calls behind one awaited task, such as a <c>Task.WhenAll</c>, and then what became of the slow calls
     /// among them. The last slow call decides whether the report may blame the calls.</summary>
-    public IEnumerable<Evidence> Awaited(TracedCall[] calls, TracedCall[] slow) => calls.GroupBy(call => call.Send.Type)
-        .Select(ofType => _tree.Row(ofType) with { Kind = _choice.KindOf(slow[^1]) })
-        .Concat(targets.Of(slow));
+    public IEnumerable<Evidence> DescribeAwaited(TracedCall[] calls, TracedCall[] slow) => calls.GroupBy(call => call.Send.Type)
+        .Select(ofType => _tree.Row(ofType) with { Kind = _choice.FactKindOf(slow[^1]) })
+        .Concat(targets.Explain(slow));
 
     // Makes one row for the last unbroken series of calls of one type. If the requests differ, the row also quotes the request that best
     // explains the stall.
@@ -47,15 +47,16 @@ internal sealed class CallClues(StalledRun run, Wording words, TargetClues targe
     {
         var wholeSeries = run.LastSeries(ofType);
         // Calls that have only just been sent are left out, unless there are no others.
-        var last = wholeSeries.LastOrDefault(_choice.HasHadTime, wholeSeries[^1]);
+        var last = wholeSeries.LastOrDefault(_choice.IsEndedOrOverdue, wholeSeries[^1]);
         var series = Array.FindAll(wholeSeries, call => call.Send.At <= last.Send.At);
-        var bestExample = _choice.ToMostTellingTarget(series)[^1];
+        var bestExample = _choice.CallsToBestTarget(series)[^1];
         var row = _tree.Row(series);
-        row = row with { Text = prefix + row.Text, Kind = _choice.KindOf(bestExample) };
+        row = row with { Text = prefix + row.Text, Kind = _choice.FactKindOf(bestExample) };
         if (series.Any(call => call.Send.Value != last.Send.Value))
-            row = row.And($"at {When(bestExample.Send)}, it sends {Message(bestExample.Send)} to {words.Name(bestExample.Target)}");
+            row = row.WithDetail(
+                $"at {FormatTime(bestExample.Send)}, it sends {FormatMessage(bestExample.Send)} to {words.NameNode(bestExample.Target)}");
         // If the loop avoids a server that it should try, that may be the bug, so let the report blame this row.
         string? skipped = new SkippedServers(run, words).Clause(ofType);
-        return skipped is null ? row : row.And($"but {skipped}") with { Kind = FactKind.Wait };
+        return skipped is null ? row : row.WithDetail($"but {skipped}") with { Kind = FactKind.Wait };
     }
 }

@@ -18,7 +18,7 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
     public TraceEvent LastTrigger { get; private init; } = Trigger;
 
     /// <summary>Lists the changes in all groups of a run, oldest first.</summary>
-    public static List<LeaderChange> In(StalledRun run) =>
+    public static List<LeaderChange> FindAll(StalledRun run) =>
     [
         .. run.Events.Where(happened => run.Index.HasPeers(happened.Node))
             .GroupBy(happened => TracedEvents.GroupOf(happened.Node))
@@ -111,9 +111,9 @@ internal sealed record LeaderChange(TraceEvent Trigger, string Leader, bool HasE
     private static bool IsChallenge(StalledRun run, TraceEvent candidacy, string leader)
     {
         bool isLeaderInReach = run.Index.ConditionAt(leader, candidacy.Id) is { IsPaused: false } condition
-            && !condition.CutOff.Contains(candidacy.Node);
+            && !condition.CutOffFrom.Contains(candidacy.Node);
         // A server that is given its role by a node outside its group, as a backup is, has not begun an election.
-        bool isAppointed = InputOf(run, candidacy)?.Peer is { } sender && !run.GroupOf(leader).Contains(sender);
+        bool isAppointed = InputOf(run, candidacy)?.Peer is { } sender && !run.NodesInGroupOf(leader).Contains(sender);
         return isLeaderInReach && !isAppointed;
     }
 }

@@ -1,5 +1,5 @@
 using Labs.Simulation;
-using static Labs.Testing.Wording;
+using static Labs.Testing.PhraseFormatter;
 
 namespace Labs.Testing;
 
@@ -8,14 +8,14 @@ namespace Labs.Testing;
 /// <remarks>One activity (logical thread) often hands work to another, as when a handler queues a command for a background loop. There is
 /// no remote call to follow then. So this class searches the node's events for three common bugs, in this order: a channel lost an item,
 /// other code is blocked, or a loop handles only one item per delay.</remarks>
-internal sealed class NodeClues(StalledRun run, Wording words)
+internal sealed class NodeClues(StalledRun run, PhraseFormatter words)
 {
     // A loop counts as throttled only after this many evenly spaced calls.
     private const int ThrottledCallsMin = 10;
 
     /// <summary>Returns a report row on how work was lost or held up inside a node, or null if there is no sign of that.</summary>
     /// <param name="wait">The wait for that work. It is the symptom, so it is never reported as the obstacle.</param>
-    public Evidence[]? Obstacle(string node, TraceEvent wait)
+    public Evidence[]? FindObstacle(string node, TraceEvent wait)
     {
         var events = run.Events.Where(happened => happened.Node == node && run.InLiveIncarnation(happened)).ToList();
         var otherActivities = events.FindAll(happened => happened.Activity != wait.Activity);
@@ -48,7 +48,7 @@ internal sealed class NodeClues(StalledRun run, Wording words)
         var blocked = otherActivities.Find(other =>
             other is { Variant: EventVariant.ForRoom or EventVariant.ForLock, Wait.Lasted: null }
             && other.Source != wait.Source && run.LengthOf(other) >= run.LongWaitThreshold && !IsHeldByWaiter(other));
-        return blocked is null ? null : new Evidence($"in other code, {words.Waits(blocked)}", blocked);
+        return blocked is null ? null : new Evidence($"in other code, {words.DescribeWait(blocked)}", blocked);
 
         // If the waiting activity itself holds the lock, code that queues for the lock is a result of the wait and not its cause.
         // Wait.Event is the ID of the event that took the lock.
@@ -66,8 +66,8 @@ internal sealed class NodeClues(StalledRun run, Wording words)
             var gaps = calls.Zip(calls.Skip(1), (one, next) => next.At - one.At).Distinct().ToList();
             if (calls.Count < ThrottledCallsMin || gaps is not [{ Ticks: > 0 } gap] || calls[^1].At != pause.At)
                 continue;
-            string text = $"in a loop, makes one call every {Span(gap)}, ending with "
-                + $"{Message(calls[^1])}, and waits for {words.What(pause)} after each";
+            string text = $"in a loop, makes one call every {FormatDuration(gap)}, ending with "
+                + $"{FormatMessage(calls[^1])}, and waits for {words.NameWaitTarget(pause)} after each";
             return new Evidence(text, pause);
         }
 

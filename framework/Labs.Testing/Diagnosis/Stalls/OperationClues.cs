@@ -10,27 +10,27 @@ namespace Labs.Testing;
 /// <para>The order of the rows matters, because <see cref="Ranking"/> takes the last wait to be nearest to the bug. A
 /// <see cref="FactKind.Circumstance"/> is never blamed.</para>
 /// </remarks>
-internal sealed class OperationClues(StalledRun run, Wording words)
+internal sealed class OperationClues(StalledRun run, PhraseFormatter words)
 {
     private const int BackgroundCallRowsMax = 2;
 
-    private readonly OperationActions _actions = new(run.Index);
-    private readonly CallChoice _choice = new(run, words, lagging: []);
+    private readonly ActionExtractor _actions = new(run.Index);
+    private readonly CallSelector _choice = new(run, words, lagging: []);
     private readonly ActivityClues _activities = new(run, words, lagging: []);
 
     /// <summary>Returns the rows for a late operation.</summary>
     /// <param name="pending">The event at which the scenario called the node to perform the operation.</param>
-    public IEnumerable<Evidence> Of(TracedOperation operation, TraceEvent pending)
+    public IEnumerable<Evidence> Explain(TracedOperation operation, TraceEvent pending)
     {
-        var actions = _actions.Of(operation);
+        var actions = _actions.OfOperation(operation);
         if (EndsWithFreshCall(actions))
             actions.RemoveAt(actions.Count - 1);
         TracedCall[] calls = [.. actions.Select(action => action.Call).OfType<TracedCall>()];
         Evidence[] chain = calls.Length == 0 ? [.. _activities.Follow("", pending)] : [.. DescribeCallsAndCause(actions, calls, pending)];
 
-        string text = $"begins {words.Operation(operation)}, which doesn't return in time";
-        if (run.Expected is not null && run.Begin - operation.Begin.At > run.LongWaitThreshold)
-            text += $"; the time limit counts from {Wording.When(run.Begin)}";
+        string text = $"begins {words.NameOperation(operation)}, which doesn't return in time";
+        if (run.ScenarioWait is not null && run.Begin - operation.Begin.At > run.LongWaitThreshold)
+            text += $"; the time limit counts from {PhraseFormatter.FormatTime(run.Begin)}";
         // The calls are often made in a shared helper method, whose line doesn't tell which loop is stuck. The delay between two calls
         // does, so give its line to the first row, unless another row already shows that line.
         var pause = OpenDelaysAfter(calls, pending).LastOrDefault(wait => chain.All(clue => clue.Source != wait.Source));
@@ -44,7 +44,7 @@ internal sealed class OperationClues(StalledRun run, Wording words)
         && last.Event.At > previous.Event.At;
 
     // Lists the unfinished delays that began after the last call and in the second half of the stall.
-    private IEnumerable<TraceEvent> OpenDelaysAfter(TracedCall[] calls, TraceEvent pending) => run.ActivityOf(pending)
+    private IEnumerable<TraceEvent> OpenDelaysAfter(TracedCall[] calls, TraceEvent pending) => run.ActivityEventsOf(pending)
         .Where(wait => wait is { Variant: EventVariant.ForDelay, Wait.Lasted: null } && run.InSecondHalf(wait))
         .Where(wait => calls.Length == 0 || wait.Id > calls[^1].Send.Id);
 
@@ -54,22 +54,23 @@ internal sealed class OperationClues(StalledRun run, Wording words)
         // The targets and request types that the operation is still trying. It has presumably got past the others.
         var ongoing = calls.Where(call => run.InSecondHalf(call.End ?? run.Failure))
             .Select(call => (call.Target, call.Send.Type)).ToHashSet();
-        var toBlocker = _choice.ToBlocker(calls.Where(call => run.OverlapsStall(call) && ongoing.Contains((call.Target, call.Send.Type))));
+        var toBlocker =
+            _choice.CallsToBlocker(calls.Where(call => run.OverlapsStall(call) && ongoing.Contains((call.Target, call.Send.Type))));
         bool isHeldUp = toBlocker is not null && _choice.IsHeldUp(toBlocker[^1]);
         // A handler that delays its reply gets its own rows below, so the list of calls must not describe it as well.
-        var tree = new CallTree(run.Index, words) { IsFollowed = call => isHeldUp && call.Target == toBlocker![0].Target };
+        var tree = new CallTree(run.Index, words) { IsShownElsewhere = call => isHeldUp && call.Target == toBlocker![0].Target };
         // Chronological order puts the calls that the operation has got past first, away from the cause.
         List<Evidence> sent = [.. new SkippedServers(run, words).Rows(calls), .. Diagnosis.InOrderOfTime(tree.Rows(actions))];
 
         var waits = DescribeWaits(calls, pending);
         if (waits.Count == 0 && ongoing.Count == 0)
-            waits = [.. _activities.IdleWithoutCalls(pending)];
+            waits = [.. _activities.DescribeIdleOnly(pending)];
         if (toBlocker is null)
             return [.. sent, .. waits];
 
         // If a handler delays its reply, that is the cause, so it goes last. If the replies do arrive, a long wait in the caller is the
         // likelier cause.
-        List<Evidence> blockerRows = [.. _activities.Targets.OfBlocker(toBlocker)];
+        List<Evidence> blockerRows = [.. _activities.Targets.ExplainBlocker(toBlocker)];
         if (isHeldUp)
             return [.. sent, .. waits, .. blockerRows];
         return [.. sent, .. DescribeBackgroundCalls(toBlocker[0].Target, pending, tree), .. blockerRows, .. waits];
@@ -81,11 +82,11 @@ internal sealed class OperationClues(StalledRun run, Wording words)
         var waits = new ActivitySpan(run, pending).LongWaits().Where(wait => HoldsUp(wait, calls)).ToList();
         var delay = waits.FindLast(wait => wait.Variant == EventVariant.ForDelay);
         var other = waits.FindLast(wait => wait.Variant != EventVariant.ForDelay);
-        List<Evidence> delayed = delay is null ? [] : [.. _activities.Waits.WithoutCalls(delay, pending)];
+        List<Evidence> delayed = delay is null ? [] : [.. _activities.Waits.ExplainWithoutCalls(delay, pending)];
         if (other is null)
             return delayed;
         // The trace doesn't show whether the other wait depends on the delay, so don't blame the delay.
-        return [.. delayed.Select(StalledRun.AsCircumstance), .. _activities.Waits.WithoutCalls(other, pending)];
+        return [.. delayed.Select(StalledRun.AsCircumstance), .. _activities.Waits.ExplainWithoutCalls(other, pending)];
     }
 
     // An operation may run timers and tasks alongside its calls, so a long wait is to blame only if the calls stop during it. A delay must
@@ -122,7 +123,7 @@ internal sealed class OperationClues(StalledRun run, Wording words)
         var repeatedCalls = serverCalls.GroupBy(call => call.Send.Type)
             .OrderByDescending(calls => (calls.Last().IsWithinGroup, calls.First().Send.Id))
             .Select(calls => calls.Where(call => call.Send.Id > pending.Id && run.OverlapsStall(call)).ToList())
-            .Where(calls => calls.Count >= CallChoice.RoundsMin && run.InSecondHalf(calls[^1].Send));
+            .Where(calls => calls.Count >= CallSelector.LoopCallsMin && run.InSecondHalf(calls[^1].Send));
         return repeatedCalls.Take(BackgroundCallRowsMax).Select((calls, rank) =>
         {
             var row = tree.Row(calls);

@@ -12,7 +12,7 @@ namespace Labs.Testing;
 /// A <c>prefix</c> is text to put before a row's first verb, such as "as leader, ".</para>
 /// </remarks>
 /// <param name="lagging">The servers that lack the state that the scenario is waiting for, if any.</param>
-internal sealed class SenderClues(StalledRun run, Wording words, string[] lagging)
+internal sealed class SenderClues(StalledRun run, PhraseFormatter words, string[] lagging)
 {
     private readonly ActivityClues _activities = new(run, words, lagging);
     private readonly CallTree _tree = new(run.Index, words);
@@ -21,7 +21,7 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
 
     /// <summary>Describes how a node calls the given peers. If there are peers that it no longer calls, or never did, only those are
     /// described, because that says more than the calls that go on.</summary>
-    public IEnumerable<Evidence> CallsTo(string prefix, string sender, string[] peers)
+    public IEnumerable<Evidence> DescribeCallsTo(string prefix, string sender, string[] peers)
     {
         var calls = run.Calls.Where(call => call.Caller == sender && peers.Contains(call.Target) && run.InLiveIncarnation(call.Send))
             .ToList();
@@ -29,18 +29,18 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
         if (neglected.Length > 0)
             return DescribeNeglectedPeers(prefix, sender, neglected, calls.FindLast(call => neglected.Contains(call.Target)));
         TracedCall[] inStall = [.. calls.Where(run.OverlapsStall)];
-        return inStall.Length == 0 ? [] : LongWaitAround(prefix, inStall) ?? _activities.Calls.Ongoing(prefix, inStall);
+        return inStall.Length == 0 ? [] : DescribeLongWait(prefix, inStall) ?? _activities.Calls.DescribeOngoing(prefix, inStall);
     }
 
     /// <summary>Describes all of a node's calls during the stall, or returns null if it made none.</summary>
     /// <remarks>If the node only asks a server of another group and gets an ordinary reply, that server may just be repeating what it was
     /// told. So the rows continue with the node that keeps the server informed.</remarks>
-    public Evidence[]? AllCallsOf(string sender)
+    public Evidence[]? DescribeAllCalls(string sender)
     {
         TracedCall[] calls = [.. run.Calls.Where(call => call.Caller == sender && run.OverlapsStall(call))];
         if (calls.Length == 0)
             return null;
-        Evidence[] chain = [.. _activities.Calls.Ongoing("", calls)];
+        Evidence[] chain = [.. _activities.Calls.DescribeOngoing("", calls)];
         if (chain is not [var question, { Event.Event: EventKind.Reply } answer] || calls.Any(call => call.IsWithinGroup))
             return chain;
         var informantRows = CallsOfInformant(answer.Event.Node, sender);
@@ -53,7 +53,7 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
     /// <remarks>A delay qualifies if it starts at the instant a call ends, like the pause in a retry loop. Any other wait qualifies if it
     /// starts at the instant a call is sent, like a <c>Task.WhenAll</c> over a broadcast. The wait must be in the call's
     /// activity.</remarks>
-    public IEnumerable<Evidence>? LongWaitAround(string prefix, TracedCall[] calls)
+    public IEnumerable<Evidence>? DescribeLongWait(string prefix, TracedCall[] calls)
     {
         var starts = calls.Select(call => (call.Send.Activity, call.Send.At)).ToHashSet();
         var ends = calls.Where(call => call.End is not null).Select(call => (call.Send.Activity, call.End!.At)).ToHashSet();
@@ -61,20 +61,22 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
             .Where(wait => wait.Event == EventKind.Waits && wait.Node == calls[0].Caller && wait.Variant != EventVariant.ForReply)
             .Where(wait => IsLong(wait) && (wait.Variant == EventVariant.ForDelay ? ends : starts).Contains((wait.Activity, wait.At)))
             .MaxBy(run.LengthOf);
-        return longest is null ? null : _activities.Waits.Of(prefix, longest, begin: longest, run.CallsOf(run.ActivityOf(longest)));
+        return longest is null
+            ? null
+            : _activities.Waits.Explain(prefix, longest, begin: longest, run.CallsOf(run.ActivityEventsOf(longest)));
     }
 
     /// <summary>Explains why no further call followed, by an exception or by a long wait that never ends, as in "after that call, waits
     /// from now on for a lock". Returns no rows if there is neither.</summary>
-    public Evidence[] AfterLastCall(TracedCall last)
+    public Evidence[] ExplainSilenceAfter(TracedCall last)
     {
         if (last.End is not { } end || !run.InLiveIncarnation(end))
             return [];
         var effects = run.EffectsAtNode(end).Where(effect => effect.Activity == last.Send.Activity).ToList();
-        if (ExceptionFinder.StallingIn(effects) is { } thrown)
+        if (ExceptionFinder.FindStallingException(effects) is { } thrown)
             return thrown;
         var wait = effects.Find(effect => effect is { Event: EventKind.Waits, Wait.Lasted: null } && IsLong(effect));
-        return wait is null ? [] : [new($"after that call, {words.Waits(wait)}", wait)];
+        return wait is null ? [] : [new($"after that call, {words.DescribeWait(wait)}", wait)];
     }
 
     // Describes peers that the sender has stopped calling. 'last' is its last call to any of them, or null if it never called them.
@@ -82,16 +84,17 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
     {
         if (last is null)
         {
-            string never = $"{prefix}never sends a request to {words.Names(neglected)}{words.AsFarAsKept}";
-            return [new(never, run.AtEnd(sender)!.Since) { Source = null }];
+            string never = $"{prefix}never sends a request to {words.NameNodes(neglected)}{words.GapCaveat}";
+            return [new(never, run.FinalConditionOf(sender)!.Since) { Source = null }];
         }
 
-        var targetRows = Targets.Of([last]);
+        var targetRows = Targets.Explain([last]);
         // If the reply reached the sender, the target is not to blame for the silence that followed.
-        if (last.Answer is not null)
+        if (last.ReplyArrival is not null)
             targetRows = targetRows.Select(clue => clue with { Relevance = Relevance.Background, Kind = FactKind.Circumstance });
         return
-            [_tree.Row([last]).And($"after that, it sends no request to {words.Names(neglected)}"), .. targetRows, .. AfterLastCall(last)];
+            [_tree.Row([last]).WithDetail($"after that, it sends no request to {words.NameNodes(neglected)}"), .. targetRows,
+                .. ExplainSilenceAfter(last)];
     }
 
     // A server's reply depends on what it hears from nodes that have a role, such as a primary and its backup. Describes the calls of one
@@ -105,9 +108,9 @@ internal sealed class SenderClues(StalledRun run, Wording words, string[] laggin
             .ToList();
         var chosen = lastCallOfEach.Find(call => !run.InSecondHalf(call.Send))
             ?? lastCallOfEach.Find(call => RoleOfCaller(call) == StateRole.Leads);
-        return chosen is null ? [] : [.. CallsTo("", chosen.Caller, [server])];
+        return chosen is null ? [] : [.. DescribeCallsTo("", chosen.Caller, [server])];
 
-        StateRole? RoleOfCaller(TracedCall call) => run.AtEnd(call.Caller)?.Role;
+        StateRole? RoleOfCaller(TracedCall call) => run.FinalConditionOf(call.Caller)?.Role;
     }
 
     private bool IsLong(TraceEvent wait) => run.LengthOf(wait) >= run.LongWaitThreshold;

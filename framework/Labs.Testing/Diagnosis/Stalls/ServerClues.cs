@@ -12,14 +12,14 @@ namespace Labs.Testing;
 /// <para>The results are report rows that lead towards the cause. A row marked as a circumstance is shown but not blamed. A node counts as
 /// still calling if it sent a request in the second half of the stall.</para>
 /// </remarks>
-internal sealed class ServerClues(StalledRun run, Wording words, string[] lagging)
+internal sealed class ServerClues(StalledRun run, PhraseFormatter words, string[] lagging)
 {
     private readonly SenderClues _senders = new(run, words, lagging);
     private readonly CallTree _tree = new(run.Index, words);
 
     /// <summary>Returns the rows that explain a timed-out wait of the scenario.</summary>
     /// <param name="expected">The event at which the wait began. It may name the servers that were lagging at the timeout.</param>
-    public static IEnumerable<Evidence> Of(StalledRun run, Wording words, TraceEvent expected, AwaitedState state)
+    public static IEnumerable<Evidence> Explain(StalledRun run, PhraseFormatter words, TraceEvent expected, AwaitedState state)
     {
         string[] lagging = LaggingAmong(run, [.. (expected.Wait?.Nodes ?? []).Where(run.IsRunning)], state);
         return lagging.Length == 0 ? [] : new ServerClues(run, words, lagging).Follow(expected);
@@ -31,11 +31,11 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
     {
         if (named.Length == 0)
             return [.. run.Index.Nodes.Where(run.IsRunning)];
-        bool isWholeGroup = named.Length == run.GroupOf(named[0]).Count();
-        return isWholeGroup && run.LeaderOf(named[0]) is null ? state.Behind(named) : named;
+        bool isWholeGroup = named.Length == run.NodesInGroupOf(named[0]).Count();
+        return isWholeGroup && run.LeaderOf(named[0]) is null ? state.GuessLagging(named) : named;
     }
 
-    private IEnumerable<Evidence> Follow(TraceEvent expected) => new LeaderClues(run, words).RepeatedChanges(lagging[0])
+    private IEnumerable<Evidence> Follow(TraceEvent expected) => new LeaderClues(run, words).DescribeRepeatedChanges(lagging[0])
         ?? ObstacleInModel(expected)
         ?? CallsOfLeader()
         ?? CallsOfLagging()
@@ -45,7 +45,7 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
     // A lab may run on a model, the test suite's fake of a lower layer such as Raft. Its servers then send each other no messages, so the
     // obstacle must be in their own code. Example: "TryWrite returns false: a channel is full or closed".
     private Evidence[]? ObstacleInModel(TraceEvent expected) => lagging.Where(server => !run.Index.HasPeers(server))
-        .Select(server => new NodeClues(run, words).Obstacle(server, expected))
+        .Select(server => new NodeClues(run, words).FindObstacle(server, expected))
         .FirstOrDefault(clues => clues is not null);
 
     // Describes how the newest leader calls the lagging servers that it can reach. If the leader itself lags, it needs the rest of its
@@ -53,11 +53,11 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
     private IEnumerable<Evidence>? CallsOfLeader()
     {
         var leaders = lagging.Where(run.Index.HasPeers).Select(server => run.LeaderOf(server)).OfType<string>();
-        foreach (string leader in leaders.OrderByDescending(run.LeadsSince))
+        foreach (string leader in leaders.OrderByDescending(run.ElectionEventIdOf))
         {
-            var peers = (lagging.Contains(leader) ? run.GroupOf(leader) : lagging).Except([leader]);
+            var peers = (lagging.Contains(leader) ? run.NodesInGroupOf(leader) : lagging).Except([leader]);
             if (peers.Where(peer => run.AreConnected(leader, peer)).ToArray() is [_, ..] reached)
-                return _senders.CallsTo($"as {run.AtEnd(leader)!.RoleName}, ", leader, reached);
+                return _senders.DescribeCallsTo($"as {run.FinalConditionOf(leader)!.RoleName}, ", leader, reached);
         }
 
         return null;
@@ -77,11 +77,11 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
             return null;
         // If the activity (logical thread) behind the last call is in a long wait, report that. Otherwise take all the server's calls
         // together, because it may start a new activity for each round.
-        return _senders.LongWaitAround("", [.. callsOfFurthest.Where(call => call.Send.Activity == last.Send.Activity)])
-            ?? (run.InSecondHalf(last.Send) ? _senders.AllCallsOf(last.Caller) : null);
+        return _senders.DescribeLongWait("", [.. callsOfFurthest.Where(call => call.Send.Activity == last.Send.Activity)])
+            ?? (run.InSecondHalf(last.Send) ? _senders.DescribeAllCalls(last.Caller) : null);
 
         int CountDistinctOutcomes(IEnumerable<TracedCall> calls) =>
-            calls.Where(call => call.Answer is not null && run.InSecondHalf(call.Send)).DistinctBy(_tree.OutcomeKeyOf).Count();
+            calls.Where(call => call.ReplyArrival is not null && run.InSecondHalf(call.Send)).DistinctBy(_tree.OutcomeKeyOf).Count();
     }
 
     // Describes the calls of the node whose request was the last to reach a lagging server, unless that node has fallen silent. The lagging
@@ -92,8 +92,8 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
         if (incoming is null || !run.Calls.Any(call => call.Caller == incoming.Caller && run.InSecondHalf(call.Send)))
             return null;
         var outgoing = run.Calls.LastOrDefault(call => lagging.Contains(call.Caller));
-        Evidence[] laggingRows = outgoing is null ? [] : [_tree.Row([outgoing]).And("after that, it sends no request")];
-        var senderRows = _senders.CallsTo("", incoming.Caller, [incoming.Target]);
+        Evidence[] laggingRows = outgoing is null ? [] : [_tree.Row([outgoing]).WithDetail("after that, it sends no request")];
+        var senderRows = _senders.DescribeCallsTo("", incoming.Caller, [incoming.Target]);
         // The scenario has cut this link itself, so the sender is not to blame.
         if (!run.AreConnected(incoming.Caller, incoming.Target))
             senderRows = senderRows.Select(StalledRun.AsCircumstance);
@@ -110,9 +110,9 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
         var aboutLagging = callsOfGroups.FindAll(call => lagging.Contains(call.Caller) || ArrivesAtLagging(call));
         // Nodes that don't call each other, such as workers, don't wait for the rest of their group.
         if (!lagging.Any(run.Index.HasPeers) && callsOfGroups.Exists(call => !lagging.Contains(call.Caller)))
-            return DescribeLastRequests(aboutLagging, $" by {words.Names(lagging)}", expected);
+            return DescribeLastRequests(aboutLagging, $" by {words.NameNodes(lagging)}", expected);
         if (callsOfGroups.Exists(call => run.InSecondHalf(call.Send)))
-            return DescribeLastRequests(aboutLagging, $" by {words.Names(lagging)}, or arrives there", expected);
+            return DescribeLastRequests(aboutLagging, $" by {words.NameNodes(lagging)}, or arrives there", expected);
         return DescribeLastRequests(callsOfGroups, byWhom: "", expected);
     }
 
@@ -124,18 +124,18 @@ internal sealed class ServerClues(StalledRun run, Wording words, string[] laggin
             return DescribeNoRequest(byWhom, expected);
         var broadcast =
             calls.FindAll(call => (call.Caller, call.Send.At, call.Send.Type) == (last.Caller, last.Send.At, last.Send.Type));
-        var row = _tree.Row(broadcast).And($"after that, no request is sent{byWhom}");
-        var lastCalls = _senders.Targets.Of([.. broadcast]).Prepend(row).Select(StalledRun.AsCircumstance);
-        return [.. lastCalls, .. broadcast.Select(_senders.AfterLastCall).FirstOrDefault(rows => rows.Length > 0) ?? []];
+        var row = _tree.Row(broadcast).WithDetail($"after that, no request is sent{byWhom}");
+        var lastCalls = _senders.Targets.Explain([.. broadcast]).Prepend(row).Select(StalledRun.AsCircumstance);
+        return [.. lastCalls, .. broadcast.Select(_senders.ExplainSilenceAfter).FirstOrDefault(rows => rows.Length > 0) ?? []];
     }
 
     private Evidence[] DescribeNoRequest(string byWhom, TraceEvent expected)
     {
         var events = run.Events.Where(happened => lagging.Contains(happened.Node) && run.InLiveIncarnation(happened));
-        var thrown = ExceptionFinder.StallingIn(events) ?? [];
+        var thrown = ExceptionFinder.FindStallingException(events) ?? [];
         // Sending nothing is normal for a lone server, and for servers that run on a model. Only a model yields a leader without any call.
-        bool needsNoCalls = run.Index.Nodes.Count == 1 || lagging.SelectMany(run.GroupOf).Any(run.Leads);
-        return needsNoCalls ? thrown : [new($"no request is ever sent{byWhom}{words.AsFarAsKept}", expected), .. thrown];
+        bool needsNoCalls = run.Index.Nodes.Count == 1 || lagging.SelectMany(run.NodesInGroupOf).Any(run.ClaimsToLead);
+        return needsNoCalls ? thrown : [new($"no request is ever sent{byWhom}{words.GapCaveat}", expected), .. thrown];
     }
 
     private bool ArrivesAtLagging(TracedCall call) => lagging.Contains(call.Target) && call.Receive is not null;

@@ -4,7 +4,7 @@ namespace Labs.Testing;
 /// that made no progress.</summary>
 /// <remarks>A server is <i>skipped</i> if the caller can reach it, but has sent it no request of the loop's type since the middle of the
 /// loop's calls. Correct code skips servers too, so a skipped server is reported only where it could explain the stall.</remarks>
-internal sealed class SkippedServers(StalledRun run, Wording words)
+internal sealed class SkippedServers(StalledRun run, PhraseFormatter words)
 {
     // Even a server that picks its peers at random is unlikely to miss the same peer this many times in a row.
     private const int SkippingCallsMin = 40;
@@ -15,7 +15,7 @@ internal sealed class SkippedServers(StalledRun run, Wording words)
         from ofType in calls.Where(run.OverlapsStall).GroupBy(call => call.Send.Type, (_, alike) => alike.ToArray())
         let skipped = Clause(ofType)
         where skipped is not null
-        let asked = words.Names(ofType[(ofType.Length / 2)..].Select(call => call.Target))
+        let asked = words.NameNodes(ofType[(ofType.Length / 2)..].Select(call => call.Target))
         select new Evidence($"sends {ofType[0].Send.Type} to {asked}, but {skipped}", ofType[0].Send) { At = run.End };
 
     /// <summary>Returns a clause such as "no longer to servers 0 and 1, which it can reach", or null if no skipped server
@@ -26,13 +26,14 @@ internal sealed class SkippedServers(StalledRun run, Wording words)
         var first = ofType[0];
         string caller = first.Caller;
         bool isInGroupWithLeader = first.IsWithinGroup && run.LeaderOf(caller) is not null;
-        if (ofType.Length < CallChoice.RoundsMin || isInGroupWithLeader)
+        if (ofType.Length < CallSelector.LoopCallsMin || isInGroupWithLeader)
             return null;
 
         // Consider all of the node's calls of this type, because code outside this loop may have asked the other servers.
         var sent = run.Calls.Where(call => call.Caller == caller && call.Send.Type == first.Send.Type && call.Send.Id >= first.Send.Id);
         var asked = sent.Where(call => call.Send.Id >= ofType[ofType.Length / 2].Send.Id).Select(call => call.Target).ToHashSet();
-        string[] skipped = [.. run.GroupOf(ofType[^1].Target).Except([caller, .. asked]).Where(other => run.AreConnected(caller, other))];
+        string[] skipped =
+            [.. run.NodesInGroupOf(ofType[^1].Target).Except([caller, .. asked]).Where(other => run.AreConnected(caller, other))];
         if (run.LeaderOf(ofType[^1].Target, caller) is { } leader && skipped.Contains(leader))
             return $"{NeverOrNoLonger([leader])} to {AsLeader(leader)}";
 
@@ -40,12 +41,12 @@ internal sealed class SkippedServers(StalledRun run, Wording words)
         bool isNeglect = first.IsWithinGroup
             ? ofType.Length / 2 >= SkippingCallsMin
             : !asked.Any(target => run.AreConnected(caller, target));
-        return skipped.Length > 0 && isNeglect ? $"{NeverOrNoLonger(skipped)} to {words.Names(skipped)}, which it can reach" : null;
+        return skipped.Length > 0 && isNeglect ? $"{NeverOrNoLonger(skipped)} to {words.NameNodes(skipped)}, which it can reach" : null;
 
         string NeverOrNoLonger(string[] servers) => sent.Any(call => servers.Contains(call.Target)) ? "no longer" : "never";
     }
 
     // A leader on the minority side of a partition may have been replaced without knowing it.
     private string AsLeader(string server) =>
-        $"{words.Name(server)}, which {(run.IsInMinority(server) ? "believes that it leads" : "leads")}";
+        $"{words.NameNode(server)}, which {(run.IsInMinority(server) ? "believes that it leads" : "leads")}";
 }

@@ -12,7 +12,7 @@ internal static class SleepFinder
 
     public static IEnumerable<Evidence> Find(FailureScene scene)
     {
-        if (!scene.IsStall || scene.Chain is not { Run: { Expected: not null } run } chain)
+        if (!scene.IsStall || scene.Chain is not { Run: { ScenarioWait: not null } run } chain)
             return [];
         // The scene lists its nodes with the most relevant first. If it has none, fall back on the nodes of the run.
         var nodes = (scene.Nodes.Count > 0 ? scene.Nodes : scene.Index.Nodes).Take(NodesMax);
@@ -24,6 +24,6 @@ internal static class SleepFinder
             return [];
         // On the node of a late operation, the chain has already picked the delays that hold the operation up.
         bool isCoveredByChain = chain.Clues.Any(clue => clue.Event == oldest) || oldest.Node == chain.Operation?.Begin.Node;
-        return isCoveredByChain ? [] : [new Evidence(scene.Words.Waits(oldest), oldest)];
+        return isCoveredByChain ? [] : [new Evidence(scene.Formatter.DescribeWait(oldest), oldest)];
     }
 }

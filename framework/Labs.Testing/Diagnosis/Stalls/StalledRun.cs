@@ -22,11 +22,11 @@ internal sealed class StalledRun(RunIndex index)
     public IReadOnlyList<TracedCall> Calls => Index.Calls;
 
     /// <summary>The event at which the scenario began the wait that timed out, or null if that is unknown.</summary>
-    public TraceEvent? Expected { get; } = index.Last(EventKind.Expects);
+    public TraceEvent? ScenarioWait { get; } = index.Last(EventKind.Expects);
 
     /// <summary>If a liveness property failed, the event that obliged a server to react. Null for other failures, or if the trace has
     /// dropped the event.</summary>
-    public TraceEvent? Demand => Expected?.Wait is { Event: > 0 and int demand } ? Index.Find(demand) : null;
+    public TraceEvent? DemandEvent => ScenarioWait?.Wait is { Event: > 0 and int demand } ? Index.Find(demand) : null;
 
     public TraceEvent Failure { get; } = index.Last(EventKind.Failure) ?? index.Events[^1];
 
@@ -65,7 +65,7 @@ internal sealed class StalledRun(RunIndex index)
         var omitted = Calls.Where(call => routes.Contains((call.Caller, call.Target, call.Send.Type)) && !givenIds.Contains(call.Send.Id));
         // This and the next two values are event IDs, with 0 for "none".
         int gap = omitted.LastOrDefault(call => !OverlapsStall(call) && call.Send.Id < last.Send.Id)?.Send.Id ?? 0;
-        int election = last.IsWithinGroup && Leads(last.Caller) ? LeadsSince(last.Caller) : 0;
+        int election = last.IsWithinGroup && ClaimsToLead(last.Caller) ? ElectionEventIdOf(last.Caller) : 0;
         int begin = election < last.Send.Id ? Math.Max(gap, election) : gap;
         return Array.FindAll(calls, call => call.Send.Id > begin);
     }
@@ -78,8 +78,8 @@ internal sealed class StalledRun(RunIndex index)
     /// <summary>Lists in order what the code of an event's activity did, in the same incarnation (lifetime) of its node. An <i>activity</i>
     /// is a logical thread, such as a request handler or a background loop.</summary>
     /// <remarks>The arrival of a reply and a timeout are left out, because they happen to the code rather than being done by it.</remarks>
-    public IEnumerable<TraceEvent> ActivityOf(TraceEvent happened) =>
-        Index.ActivityOf(happened.Activity, happened.Node).Where(other =>
+    public IEnumerable<TraceEvent> ActivityEventsOf(TraceEvent happened) =>
+        Index.ActivityEventsOf(happened.Activity, happened.Node).Where(other =>
             other is { Incarnation: > 0, Event: not (EventKind.Answer or EventKind.Timeout) } && other.Incarnation == happened.Incarnation);
 
     /// <summary>Lists the events on the same node that an event led to, directly or indirectly, in any activity.</summary>
@@ -89,18 +89,19 @@ internal sealed class StalledRun(RunIndex index)
         [.. events.Where(happened => happened.Event == EventKind.Send).Select(Index.CallOf).OfType<TracedCall>()];
 
     /// <summary>Whether a node is up and not paused at the end.</summary>
-    public bool IsRunning(string node) => AtEnd(node) is not ({ IsDown: true } or { IsPaused: true });
+    public bool IsRunning(string node) => FinalConditionOf(node) is not ({ IsDown: true } or { IsPaused: true });
 
     /// <summary>Whether an event's node is running at the end, and has not restarted since the event.</summary>
     public bool InLiveIncarnation(TraceEvent happened) =>
-        IsRunning(happened.Node) && happened.Id >= (AtEnd(happened.Node)?.Start?.Id ?? 0);
+        IsRunning(happened.Node) && happened.Id >= (FinalConditionOf(happened.Node)?.Start?.Id ?? 0);
 
     /// <summary>Whether two nodes are running at the end, and messages get through in both directions.</summary>
-    public bool AreConnected(string one, string other) => IsRunning(one) && IsRunning(other) && AtEnd(one)?.CutOff.Contains(other) != true;
+    public bool AreConnected(string one, string other) =>
+        IsRunning(one) && IsRunning(other) && FinalConditionOf(one)?.CutOffFrom.Contains(other) != true;
 
     /// <summary>Whether the link between two nodes is cut at the end, yet a request sent after the cut has arrived. This reveals a one-way
     /// cut, which <see cref="AreConnected"/> can't tell from a complete one.</summary>
-    public bool HasCrossedCut(string one, string other)
+    public bool HasOneWayCut(string one, string other)
     {
         var cut = Events.LastOrDefault(happened => happened.Node == one && happened.CutOff is not null);
         if (cut?.CutOff?.Contains(other) != true)
@@ -111,26 +112,28 @@ internal sealed class StalledRun(RunIndex index)
 
     /// <summary>Lists the nodes of a node's group, including the node itself. For example, "raft/0" and "raft/2" are in one
     /// group.</summary>
-    public IEnumerable<string> GroupOf(string node) =>
-        Index.Nodes.Where(other => TracedEvents.AreInSameGroup(other, node)).Order(Wording.ByNumber);
+    public IEnumerable<string> NodesInGroupOf(string node) =>
+        Index.Nodes.Where(other => TracedEvents.AreInSameGroup(other, node)).Order(PhraseFormatter.AddressOrder);
 
     /// <summary>Whether a running server believes at the end that it leads a group of several servers. It may be a deposed
     /// leader.</summary>
-    public bool Leads(string node) =>
-        AtEnd(node)?.Role == StateRole.Leads && IsRunning(node) && !Index.IsInClientGroup(node) && GroupOf(node).Count() > 1;
+    public bool ClaimsToLead(string node) =>
+        FinalConditionOf(node)?.Role == StateRole.Leads && IsRunning(node) && !Index.IsInClientGroup(node)
+            && NodesInGroupOf(node).Count() > 1;
 
     /// <summary>Whether a node can't reach a majority of its group at the end.</summary>
-    public bool IsInMinority(string node) => GroupOf(node).Count(other => AreConnected(node, other)) * 2 <= GroupOf(node).Count();
+    public bool IsInMinority(string node) =>
+        NodesInGroupOf(node).Count(other => AreConnected(node, other)) * 2 <= NodesInGroupOf(node).Count();
 
     /// <summary>Returns the most recently elected of the reachable leaders of a node's group, or null if there is none.</summary>
     /// <param name="from">The node that must be able to reach the leader; by default <paramref name="node"/>.</param>
-    public string? LeaderOf(string node, string? from = null) => GroupOf(node)
-        .Where(other => Leads(other) && AreConnected(from ?? node, other)).MaxBy(LeadsSince);
+    public string? LeaderOf(string node, string? from = null) => NodesInGroupOf(node)
+        .Where(other => ClaimsToLead(other) && AreConnected(from ?? node, other)).MaxBy(ElectionEventIdOf);
 
     /// <summary>Returns the ID of the event at which a node last became leader. The node must still have that role at the end.</summary>
-    public int LeadsSince(string leader) =>
+    public int ElectionEventIdOf(string leader) =>
         Index.ConditionsOf(leader).Reverse().TakeWhile(condition => condition.Role == StateRole.Leads).Last().Since.Id;
 
     /// <summary>Returns a node's condition at the end of the run, or null if the trace has no event of that node.</summary>
-    public NodeCondition? AtEnd(string node) => Index.ConditionsOf(node) is [.., var last] ? last : null;
+    public NodeCondition? FinalConditionOf(string node) => Index.ConditionsOf(node) is [.., var last] ? last : null;
 }

@@ -17,7 +17,7 @@ namespace Labs.Testing;
 /// </remarks>
 internal sealed class WaitChain
 {
-    private readonly Wording _words;
+    private readonly PhraseFormatter _words;
 
     // The scenario's call into a node that never returned and that the failure is about, or null if there is none.
     private readonly TraceEvent? _lateCall;
@@ -25,8 +25,8 @@ internal sealed class WaitChain
     private WaitChain(StalledRun run, IReadOnlyList<FinalValue> finalValues)
     {
         Run = run;
-        _words = new Wording(run.Index);
-        var awaited = run.Expected?.Wait;
+        _words = new PhraseFormatter(run.Index);
+        var awaited = run.ScenarioWait?.Wait;
         _lateCall = FindLateCall(awaited);
         var operation = _lateCall is null ? null : OperationOf(_lateCall);
 
@@ -66,26 +66,26 @@ internal sealed class WaitChain
     private IEnumerable<Evidence> Follow()
     {
         // A liveness property obliged one server to react to an event, and the server didn't.
-        if (Run is { Demand: { } demand, Expected.Wait.Nodes: [var obliged] })
+        if (Run is { DemandEvent: { } demand, ScenarioWait.Wait.Nodes: [var obliged] })
             return FromDemand(demand, obliged);
 
         // An operation doesn't return.
         if (Operation is not null)
-            return [.. new OperationClues(Run, _words).Of(Operation, _lateCall!), .. OutOfReach(_lateCall!.Node)];
+            return [.. new OperationClues(Run, _words).Explain(Operation, _lateCall!), .. OutOfReach(_lateCall!.Node)];
 
         // A check failed while the scenario was not waiting for anything. There is no wait to follow, but an election may be the reason.
-        if (Run.Expected is not { } expected)
-            return new LeaderClues(Run, _words).LastChange();
+        if (Run.ScenarioWait is not { } expected)
+            return new LeaderClues(Run, _words).DescribeLastChange();
 
         // The suite names no lagging servers. The scenario's calls do return, but too slowly, or not with the result that it needs.
         if (expected.Wait is null && (_lateCall?.Node ?? LastActiveCaller()) is { } caller)
-            return [.. new SenderClues(Run, _words, lagging: []).AllCallsOf(caller) ?? FromServers(expected), .. OutOfReach(caller)];
+            return [.. new SenderClues(Run, _words, lagging: []).DescribeAllCalls(caller) ?? FromServers(expected), .. OutOfReach(caller)];
 
         // Some servers lack the state that the scenario is waiting for.
         return FromServers(expected);
     }
 
-    private IEnumerable<Evidence> FromServers(TraceEvent expected) => ServerClues.Of(Run, _words, expected, State);
+    private IEnumerable<Evidence> FromServers(TraceEvent expected) => ServerClues.Explain(Run, _words, expected, State);
 
     // If the suite says which state the servers lack, then that state is what is late, and no call is. If it names lagging nodes, only a
     // call into one of those nodes counts.
@@ -102,7 +102,7 @@ internal sealed class WaitChain
     private TraceEvent? PickAwaitedCall() => Run.Events
         .Where(call => call is { Event: EventKind.Pending, Variant: EventVariant.Awaited } && Run.IsRunning(call.Node))
         .OrderByDescending(call => Run.End - call.At >= Run.LongWaitThreshold)
-        .ThenByDescending(call => call.At >= Run.Expected?.At)
+        .ThenByDescending(call => call.At >= Run.ScenarioWait?.At)
         .ThenByDescending(call => Run.Calls.Any(other => other.Target != call.Node && Run.AreConnected(call.Node, other.Target)))
         .FirstOrDefault();
 
@@ -121,14 +121,14 @@ internal sealed class WaitChain
     {
         var called = Run.Calls.Where(call => call.Caller == caller).Select(call => call.Target).ToList();
         var targets = called.Count > 0 ? called : Run.Calls.Select(call => call.Target);
-        var servers = targets.DistinctBy(TracedEvents.GroupOf).SelectMany(Run.GroupOf).Where(server => !Reaches(caller, server));
-        var reasons = servers.GroupBy(server => Run.AtEnd(server) switch
+        var servers = targets.DistinctBy(TracedEvents.GroupOf).SelectMany(Run.NodesInGroupOf).Where(server => !Reaches(caller, server));
+        var reasons = servers.GroupBy(server => Run.FinalConditionOf(server) switch
         {
             { IsDown: true } => "down",
             { IsPaused: true } => "paused",
             _ => "cut off",
         });
-        string text = string.Join(", or ", reasons.Select(alike => $"{_words.Names(alike)} ({alike.Key})"));
+        string text = string.Join(", or ", reasons.Select(alike => $"{_words.NameNodes(alike)} ({alike.Key})"));
         if (text.Length == 0 || !Run.IsRunning(caller))
             return [];
         var row = new Evidence($"can't reach {text}", Run.Failure) { Node = caller, Kind = FactKind.Circumstance };
@@ -137,14 +137,14 @@ internal sealed class WaitChain
 
     // A one-way cut that lets requests through doesn't count as unreachable. The rows for the calls already say that replies are lost.
     private bool Reaches(string caller, string server) =>
-        Run.AreConnected(caller, server) || (Run.IsRunning(server) && Run.HasCrossedCut(caller, server));
+        Run.AreConnected(caller, server) || (Run.IsRunning(server) && Run.HasOneWayCut(caller, server));
 
     // Starts the chain at 'origin', the event to which the server 'obliged' should have reacted. DeliveryFinder traces where the event's
     // value went, so this only reports who has stopped or is waiting.
     private IEnumerable<Evidence> FromDemand(TraceEvent origin, string obliged)
     {
         var row = new Evidence(origin.Text, origin);
-        if (Run.AtEnd(origin.Node) is { IsDown: true } stopped)
+        if (Run.FinalConditionOf(origin.Node) is { IsDown: true } stopped)
             return [new("stops for good, but what it did before still counts", stopped.Since) { Source = null }, row];
         if (origin.Node != obliged)
         {
@@ -166,8 +166,10 @@ internal sealed class WaitChain
         // In gossip, most pairs of servers never call each other. Say so in the origin's own row: a separate row would make the run's
         // diagram open at the server's start instead of at the origin.
         if (last is null)
-            return [origin with { Text = $"{origin.Text}, and never sends a request to {_words.Name(obliged)}{_words.AsFarAsKept}" }];
+            return [origin with { Text = $"{origin.Text}, and never sends a request to {_words.NameNode(obliged)}{_words.GapCaveat}" }];
         // If the last call got its reply, it was about something else, and explains nothing.
-        return last.Answer is null ? [origin, .. new SenderClues(Run, _words, lagging: []).CallsTo("", sender, [obliged])] : [origin];
+        return last.ReplyArrival is null
+            ? [origin, .. new SenderClues(Run, _words, lagging: []).DescribeCallsTo("", sender, [obliged])]
+            : [origin];
     }
 }

@@ -1,5 +1,5 @@
 using Labs.Simulation;
-using static Labs.Testing.Wording;
+using static Labs.Testing.PhraseFormatter;
 
 namespace Labs.Testing;
 
@@ -11,7 +11,7 @@ namespace Labs.Testing;
 /// <para>Throughout, <c>begin</c> is the event from which the waiting activity (logical thread) is being followed, and <c>calls</c> are
 /// that activity's remote calls that may explain the wait. A wait is <i>open</i> if it had not ended when the run failed.</para>
 /// </remarks>
-internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues activities)
+internal sealed class WaitClues(StalledRun run, PhraseFormatter words, ActivityClues activities)
 {
     private readonly NodeClues _nodes = new(run, words);
 
@@ -19,9 +19,9 @@ internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues act
 
     /// <summary>Describes a wait and the reason for it.</summary>
     /// <param name="prefix">Text to put before the first row's verb, such as "as leader, ".</param>
-    public IEnumerable<Evidence> Of(string prefix, TraceEvent wait, TraceEvent begin, TracedCall[] calls)
+    public IEnumerable<Evidence> Explain(string prefix, TraceEvent wait, TraceEvent begin, TracedCall[] calls)
     {
-        var row = new Evidence(prefix + words.Waits(wait), wait);
+        var row = new Evidence(prefix + words.DescribeWait(wait), wait);
         return wait.Variant switch
         {
             EventVariant.ForLock => [row, .. DescribeLockHolder(wait)],
@@ -31,15 +31,15 @@ internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues act
     }
 
     /// <summary>Describes a wait without mentioning the activity's calls, for when those are already described.</summary>
-    public IEnumerable<Evidence> WithoutCalls(TraceEvent wait, TraceEvent begin) => Of("", wait, begin, calls: []);
+    public IEnumerable<Evidence> ExplainWithoutCalls(TraceEvent wait, TraceEvent begin) => Explain("", wait, begin, calls: []);
 
     /// <summary>Explains a wait for work that the activity has handed to other code on its node, such as a background loop.</summary>
     /// <param name="wait">The wait for the result, or <paramref name="begin"/> if the trace has no such wait.</param>
-    public IEnumerable<Evidence> HandedOverWork(TraceEvent begin, TraceEvent wait)
+    public IEnumerable<Evidence> ExplainHandedOverWork(TraceEvent begin, TraceEvent wait)
     {
         var effects = run.EffectsAtNode(begin).ToList();
         var calls = run.CallsOf(effects.Where(effect => effect.Activity != begin.Activity && effect.At <= run.EndOf(wait)));
-        return ExceptionFinder.StallingIn(effects) ?? ObstacleOrContractCall(begin, wait) ?? OngoingIfAny(calls) ?? [];
+        return ExceptionFinder.FindStallingException(effects) ?? ObstacleOrContractCall(begin, wait) ?? OngoingIfAny(calls) ?? [];
     }
 
     // Explains a wait for a lock in one of three ways: the holder never releases it, many holders take turns, or one holder is itself held
@@ -49,13 +49,15 @@ internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues act
         // detail.Event is the ID of the event that took the lock, and detail.Held is how much of this wait that holder accounts for.
         if (wait.Wait is not { } detail || run.Index.Find(detail.Event) is not { } taken)
             return [];
-        string handler = run.ActivityOf(taken).First() is { Event: EventKind.Receive } receive ? $"in its handler of {receive.Type}, " : "";
+        string handler = run.ActivityEventsOf(taken).First() is { Event: EventKind.Receive } receive
+            ? $"in its handler of {receive.Type}, "
+            : "";
         string takes = $"{handler}takes the lock";
         var holder = new ActivitySpan(run, taken);
         var holderEvents = holder.Events.Where(later => later.Id > taken.Id && !holder.QueuesAtBegin(later) && later != wait).ToList();
         // If the lock is still taken but its holder is not waiting for anything, the holder has leaked the lock.
         if (IsOpen(wait) && !holderEvents.Exists(IsOpenWait))
-            return [new($"{takes}, and never releases it", taken), .. ExceptionFinder.StallingIn(holderEvents) ?? []];
+            return [new($"{takes}, and never releases it", taken), .. ExceptionFinder.FindStallingException(holderEvents) ?? []];
         bool isHeldMostlyByOthers = detail.Held * 2 < run.LengthOf(wait);
         if (isHeldMostlyByOthers)
             return [new("other callers hold the lock, one after the other", taken)];
@@ -69,7 +71,7 @@ internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues act
     private Evidence[]? DelayAfterCalls(string prefix, TraceEvent delay, TracedCall[] calls)
     {
         var earlier = Array.FindAll(calls, call => call.Send.Id < delay.Id);
-        return earlier.Length == 0 ? null : [.. activities.Calls.Past(prefix, earlier), new(words.Waits(delay), delay)];
+        return earlier.Length == 0 ? null : [.. activities.Calls.DescribeFinished(prefix, earlier), new(words.DescribeWait(delay), delay)];
     }
 
     // Explains a wait for any other task, such as a Task.WhenAll. Slow calls behind the task are the best explanation. Without those, tries
@@ -80,15 +82,15 @@ internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues act
         // Assume that the task stands for the calls that were sent just before the wait began, at the same instant.
         var awaited = Array.FindAll(calls, call => call.Send.At == wait.At && call.Send.Id < wait.Id);
         // A call is slow if its reply never arrived, or if it took at least half as long as the wait.
-        var slow = Array.FindAll(awaited, call => call.Answer is null || call.Duration * 2 >= run.LengthOf(wait));
+        var slow = Array.FindAll(awaited, call => call.ReplyArrival is null || call.Duration * 2 >= run.LengthOf(wait));
         if (slow.Length > 0)
-            return [row, .. activities.Calls.Awaited(awaited, slow)];
+            return [row, .. activities.Calls.DescribeAwaited(awaited, slow)];
 
         var duringWait = Array.FindAll(calls, call => call.Send.Id > wait.Id && call.Send.At < run.EndOf(wait));
-        var reason = ExceptionFinder.StallingIn(run.ActivityOf(wait).Where(later => later.Id > wait.Id))
+        var reason = ExceptionFinder.FindStallingException(run.ActivityEventsOf(wait).Where(later => later.Id > wait.Id))
             ?? ObstacleOrContractCall(begin, wait)
             ?? OngoingIfAny(duringWait)
-            ?? (awaited.Length > 0 ? activities.Calls.Awaited(awaited, slow: awaited) : HandedOverWork(begin, wait));
+            ?? (awaited.Length > 0 ? activities.Calls.DescribeAwaited(awaited, slow: awaited) : ExplainHandedOverWork(begin, wait));
         return [IsOpen(wait) ? row with { Text = row.Text + WhyStillOpen(wait) } : row, .. reason];
     }
 
@@ -96,17 +98,19 @@ internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues act
     // same code has started is due.
     private static string WhyStillOpen(TraceEvent wait) => wait.Variant switch
     {
-        _ when wait.Wait?.Timeout is { } time => $"; a delay that it has started is due only at {When(wait.At + time)}",
+        _ when wait.Wait?.Timeout is { } time => $"; a delay that it has started is due only at {FormatTime(wait.At + time)}",
         EventVariant.ForAll => ", but not all of its tasks end in time",
         EventVariant.ForAny => ", but none of its tasks ends in time",
         EventVariant.ForChannel or EventVariant.ForRoom => "",
         _ => ", which no code completes in time",
     };
 
-    private IEnumerable<Evidence>? OngoingIfAny(TracedCall[] calls) => calls.Length == 0 ? null : activities.Calls.Ongoing("", calls);
+    private IEnumerable<Evidence>? OngoingIfAny(TracedCall[] calls) => calls.Length == 0
+        ? null
+        : activities.Calls.DescribeOngoing("", calls);
 
     private Evidence[]? ObstacleOrContractCall(TraceEvent begin, TraceEvent wait) =>
-        _nodes.Obstacle(wait.Node, wait) ?? ContractCall(begin, wait);
+        _nodes.FindObstacle(wait.Node, wait) ?? ContractCall(begin, wait);
 
     // If the work got as far as a local call into the test suite, such as the delivery of a command, only waking the waiter is missing:
     // "calls Apply(...), but that doesn't end the wait".
@@ -118,7 +122,7 @@ internal sealed class WaitClues(StalledRun run, Wording words, ActivityClues act
         // If the call came before a wait for an ordinary task began, the waiter may have missed its wake-up.
         bool isEarly = wait is { Event: EventKind.Waits, Variant: EventVariant.None } && call.Id < wait.Id;
         string remark = isEarly ? "before the wait begins" : "but that doesn't end the wait";
-        return [new($"calls {Message(call)}, {remark}", call)];
+        return [new($"calls {FormatMessage(call)}, {remark}", call)];
     }
 
     private static bool IsOpen(TraceEvent wait) => wait.Wait?.Lasted is null;

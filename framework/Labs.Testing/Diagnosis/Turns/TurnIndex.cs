@@ -2,8 +2,8 @@ using Labs.Simulation;
 
 namespace Labs.Testing;
 
-/// <summary>Reconstructs the <see cref="Turn"/> to which an event or a change of fields belongs, so that a failure report can say "on this
-/// input, the node changed these fields".</summary>
+/// <summary>Reconstructs the <see cref="InputTurn"/> to which an event or a change of fields belongs, so that a failure report can say "on
+/// this input, the node changed these fields".</summary>
 /// <remarks>A run doesn't record turns. It records a trace of events and, separately, <i>steps</i>: the field changes that a node made
 /// without pausing. This class finds the <i>input</i> behind each, and joins those with the same node, virtual time and input. An input is
 /// a request, a reply, a timeout, the node's start, or a call of one of its methods. Code that a timer runs has none.</remarks>
@@ -21,15 +21,17 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
         .ToLookup(stepIndex => (fields.Steps[stepIndex].Node, fields.Steps[stepIndex].At));
 
     /// <summary>Returns the turn in which a node's event happened.</summary>
-    /// <remarks>Only this method allows for queued requests, so <see cref="At"/> may attribute the same work to another input.</remarks>
-    public Turn Of(TraceEvent happened)
+    /// <remarks>
+    /// Only this method allows for queued requests, so <see cref="OfStep"/> may attribute the same work to another input.
+    /// </remarks>
+    public InputTurn OfEvent(TraceEvent happened)
     {
         var input = InputOf(happened);
         return TurnOfQueuedRequest(input, happened) ?? Create(happened.Node, happened.At, input, happened);
     }
 
     /// <summary>Returns the turn of a step.</summary>
-    public Turn At(int stepIndex)
+    public InputTurn OfStep(int stepIndex)
     {
         var step = fields.Steps[stepIndex];
         return Create(step.Node, step.At, InputOf(step), index.Find(step.Event) ?? index.Events[0]);
@@ -37,22 +39,22 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
 
     /// <summary>Lists the last turns in which a node changed a field before the given event, the latest first. Returns none if the
     /// recording of fields stopped before the end of the run.</summary>
-    public IEnumerable<Turn> Before(string node, TraceEvent happened)
+    public IEnumerable<InputTurn> LastTurnsBefore(string node, TraceEvent happened)
     {
-        if (!fields.IsWhole)
+        if (!fields.IsRecordedToEnd)
             return [];
         var stepIndexes = fields.StepIndexesOf(node).Where(stepIndex => fields.Steps[stepIndex].Event < happened.Id);
-        return stepIndexes.Reverse().Take(LookBackMax).DistinctBy(stepIndex => fields.Steps[stepIndex].Event).Select(At);
+        return stepIndexes.Reverse().Take(LookBackMax).DistinctBy(stepIndex => fields.Steps[stepIndex].Event).Select(OfStep);
     }
 
     /// <summary>Whether a turn changed anything other than Booleans, times and tasks, which change all the time.</summary>
-    public bool HasChanges(Turn turn) => FieldChange.In(turn, fields).Exists(change => !change.IsFlag);
+    public bool HasNotableChanges(InputTurn turn) => FieldChange.ListInTurn(turn, fields).Exists(change => !change.IsRoutine);
 
     // Corrects the input for a server whose handlers only put requests into a queue. The first request wakes a loop, which then handles all
     // that have arrived. So if A and B arrive and the loop then logs a line, the trace names A as the line's cause. The turn instead gets
     // B, the last request of A's type, as its input, along with all steps since A. Returns null if the event is the handler's own, or if no
     // second request has arrived.
-    private Turn? TurnOfQueuedRequest(TraceEvent? first, TraceEvent happened)
+    private InputTurn? TurnOfQueuedRequest(TraceEvent? first, TraceEvent happened)
     {
         // The IDs are compared because the trace may list a change of state before the arrival that caused it.
         if (first?.Event != EventKind.Receive || first.Activity == happened.Activity || happened.Id < first.Id)
@@ -63,14 +65,14 @@ internal sealed class TurnIndex(RunIndex index, FieldHistory fields)
             return null;
         var stepIndexes = _stepIndexes[(first.Node, first.At)]
             .Where(stepIndex => fields.Steps[stepIndex].Event >= first.Id && fields.Steps[stepIndex].Event <= happened.Id);
-        return new Turn(first.Node, first.At, Input: last, Event: last, [.. stepIndexes]);
+        return new InputTurn(first.Node, first.At, Input: last, Event: last, [.. stepIndexes]);
     }
 
     // 'shown' is the event that represents the turn if it has no input.
-    private Turn Create(string node, TimeSpan at, TraceEvent? input, TraceEvent shown)
+    private InputTurn Create(string node, TimeSpan at, TraceEvent? input, TraceEvent shown)
     {
         var stepIndexes = _stepIndexes[(node, at)].Where(stepIndex => InputOf(fields.Steps[stepIndex])?.Id == input?.Id);
-        return new Turn(node, at, input, input ?? shown, [.. stepIndexes]);
+        return new InputTurn(node, at, input, input ?? shown, [.. stepIndexes]);
     }
 
     // A step has the input of its event, provided that the step's own code produced that event (IsOfEvent). The node's start counts as an

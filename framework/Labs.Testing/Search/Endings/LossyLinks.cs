@@ -8,7 +8,7 @@ internal sealed class LossyLinks(World world, SimulatedNode node, int percent) :
 {
     private readonly Dice _dice = new(world.RandomFor("lossy links"));
 
-    public bool Admits(Transit message)
+    public bool Admits(InFlightMessage message)
     {
         if ((message.From != node && message.To != node) || !_dice.Chance(percent))
             return true;
@@ -16,7 +16,7 @@ internal sealed class LossyLinks(World world, SimulatedNode node, int percent) :
         return false;
     }
 
-    public void Sent(Transit message)
+    public void Sent(InFlightMessage message)
     {
     }
 

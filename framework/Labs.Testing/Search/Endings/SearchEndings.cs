@@ -26,7 +26,7 @@ public sealed class SearchEndings
     // The ways in which a node can be unavailable ("stay away"), each with its text in a plan.
     private static readonly (string Text, Harm Harm)[] Absences = [("cut off", Harm.Cut), ("down", Harm.Crash), ("paused", Harm.Pause)];
 
-    private readonly SearchParts _search;
+    private readonly SearchContext _search;
     private readonly Dice _dice;
 
     // The endings that come before the usual end; a trial gets at most one. Draw picks an ending's parameters, and calls its step.
@@ -39,7 +39,7 @@ public sealed class SearchEndings
     private Func<Task>? _checkBeforeUsualEnd;
     private Func<Task>? _checkAfterUsualEnd;
 
-    internal SearchEndings(SearchParts search) => (_search, _dice) = (search, new Dice(search.World.RandomFor("ending")));
+    internal SearchEndings(SearchContext search) => (_search, _dice) = (search, new Dice(search.World.RandomFor("ending")));
 
     /// <summary>Whether this trial has the ending <see cref="HealthyAgain"/>. The usual end should then restart no server, because a
     /// restart would clear the damage that this ending looks for.</summary>
@@ -183,9 +183,9 @@ public sealed class SearchEndings
             {
                 await _checkBeforeUsualEnd();
             }
-            catch (FailureException failure) when (!kernel.Judge.Counts(failure))
+            catch (FailureException failure) when (!kernel.Judge.CountsAsFailure(failure))
             {
-                kernel.Judge.NoteAdvice(failure.Violation);
+                kernel.Judge.KeepIfAdvice(failure.Violation);
                 RepairAll();
             }
 
@@ -197,9 +197,9 @@ public sealed class SearchEndings
         {
             await (_checkAfterUsualEnd?.Invoke() ?? Task.CompletedTask);
         }
-        catch (FailureException failure) when (!kernel.Judge.Counts(failure))
+        catch (FailureException failure) when (!kernel.Judge.CountsAsFailure(failure))
         {
-            kernel.Judge.NoteAdvice(failure.Violation);
+            kernel.Judge.KeepIfAdvice(failure.Violation);
         }
 
         void RepairAll()
@@ -217,7 +217,7 @@ public sealed class SearchEndings
         // Wait even if the time is zero, so that the nodes that the repair has restarted run their constructors first.
         await _search.Cluster.PassAsync(RecoveryTime());
         _search.World.Tell($"{string.Join(", ", away.Select(node => node.Address))} must stay away, and the others must work");
-        _search.Run.Unrecorded(() => away.ToList().ForEach(node => fault(node, SearchFaults.Forever)));
+        _search.Run.RunUnrecorded(() => away.ToList().ForEach(node => fault(node, SearchFaults.Forever)));
         await check(away);
     }
 

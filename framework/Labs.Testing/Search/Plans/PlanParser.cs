@@ -10,7 +10,7 @@ namespace Labs.Testing;
 /// <para>An invalid step is not the submission's fault, so it makes the run inconclusive. Its number is noted in the run's result.</para>
 /// </remarks>
 /// <param name="forms">The kinds of step that the search has defined.</param>
-internal sealed class PlanParser(World world, IReadOnlyList<StepForm> forms)
+internal sealed class PlanParser(World world, IReadOnlyList<StepDefinition> forms)
 {
     private readonly StepReader _reader = new(forms, world.Nodes);
 
@@ -40,7 +40,7 @@ internal sealed class PlanParser(World world, IReadOnlyList<StepForm> forms)
 
             // A lab can add effects without declaring them, and this run may just not have reached one. So an unknown effect is an error
             // only if it looks like a typo of a known one.
-            if (Spelling.Nearest(name.What, pointKinds.Order(StringComparer.Ordinal)) is { } effect)
+            if (Spelling.FindNearest(name.What, pointKinds.Order(StringComparer.Ordinal)) is { } effect)
                 throw Wrong(step.Step, $"there is no effect named '{name.What}'; did you mean '{effect}'?");
         }
     }
@@ -68,7 +68,7 @@ internal sealed class PlanParser(World world, IReadOnlyList<StepForm> forms)
         if (point == step.Point && values.SequenceEqual(step.Call.Values))
             return step;
         var call = step.Call with { Values = values };
-        return new ParsedStep(step.Step with { Text = point is { } known ? $"{known.AsTime}: {call}" : $"{call}" }, point, call);
+        return new ParsedStep(step.Step with { Text = point is { } known ? $"{known.AsStepPrefix}: {call}" : $"{call}" }, point, call);
 
         PointName KnownOrAnyType(PointName name) =>
             name.From is null || world.Network.HandledRequests.Contains(name.What) ? name : name with { What = PointName.AnyType };

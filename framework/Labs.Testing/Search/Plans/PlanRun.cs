@@ -7,13 +7,13 @@ namespace Labs.Testing;
 /// <summary>Runs and records the steps of one trial of a search, so that the trial can be saved, shrunk and replayed as a list of steps,
 /// its <i>plan</i>.</summary>
 /// <remarks>
-/// <para>The steps are either <i>drawn</i> (chosen at random while the trial runs), and come through <see cref="Call"/>, or come from a
-/// saved plan through <see cref="DoReplayed"/>. Drawing may look at the world, but every change must be a step. That is why the recorded
+/// <para>The steps are either <i>drawn</i> (chosen at random while the trial runs), and come through <see cref="RunStep"/>, or come from a
+/// saved plan through <see cref="RunReplayed"/>. Drawing may look at the world, but every change must be a step. That is why the recorded
 /// steps alone give the same run again.</para>
 /// <para>A step happens in one of three ways. A <i>main step</i>, such as <c>wait 1 s</c>, follows the previous one. A <i>step at a
 /// point</i>, such as <c>lose it</c>, interrupts a main step just before a message arrives, or just after a node's effect, such as a save
-/// (<see cref="Reach"/>). A <i>part</i> is a step that another step calls. It is not recorded, because replaying the outer step calls it
-/// again.</para>
+/// (<see cref="RunStepsAt"/>). A <i>part</i> is a step that another step calls. It is not recorded, because replaying the outer step calls
+/// it again.</para>
 /// </remarks>
 /// <param name="drawAt">Lets the search inject random steps at a point. It is not called in a replay.</param>
 /// <param name="checkCoverage">Notes which interesting situations the trial reaches. It gets each point before any step happens there, and
@@ -27,9 +27,9 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     private readonly TurnContext _testerContext = new((Incarnation)world.Tester);
 
     private readonly Dictionary<PointName, int> _pointCountsOfStep = [];
-    private readonly HashSet<StepForm> _occurredForms = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<StepDefinition> _occurredForms = new(ReferenceEqualityComparer.Instance);
 
-    // Not null only during ListInto. Call then adds a step's text to this list instead of running the step.
+    // Not null only during CollectStepTexts. Call then adds a step's text to this list instead of running the step.
     private List<string>? _listedSteps;
 
     // The nesting depth of the running steps: 1 in a recorded step, and more in its parts. At a point, it begins at 0 again, so that the
@@ -52,17 +52,17 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     public bool IsInStep => _depth > 0;
 
     /// <summary>Whether the plan is over, and the trial is in its last phase.</summary>
-    public bool HasEnded { get; private set; }
+    public bool HasPlanEnded { get; private set; }
 
     /// <summary>Whether the trace also shows the parts that the current main step calls directly. Each main step resets it to
     /// false.</summary>
-    public bool TellsParts { get; set; }
+    public bool TracesSubsteps { get; set; }
 
     /// <summary>Runs the steps that a saved plan has at a point; null if the plan is drawn.</summary>
     public Action<SearchPoint>? ReplayAt { get; set; }
 
     /// <summary>The kinds of step that the search has defined, in the order of their definition.</summary>
-    public List<StepForm> Forms { get; } = [];
+    public List<StepDefinition> Forms { get; } = [];
 
     /// <summary>The hooks through which a large trial (a stress test) repeats main steps, or makes their strings long.</summary>
     public RepeatableSteps Repeatable { get; } = new();
@@ -86,22 +86,22 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     /// <summary>Ends the plan, even if an exception has left a step unfinished.</summary>
     public void End()
     {
-        HasEnded = true;
+        HasPlanEnded = true;
         _depth = 0;
     }
 
     /// <summary>Runs steps after the end of the plan, without listing them as steps in the plan or the trace.</summary>
     /// <remarks>It treats them as the parts of an imaginary outer step.</remarks>
-    public void Unrecorded(Action steps)
+    public void RunUnrecorded(Action steps)
     {
-        TellsParts = false;
+        TracesSubsteps = false;
         _depth++;
         steps();
         _depth--;
     }
 
     /// <summary>Runs a step that the search's code has called, and records it unless it is a part of another step.</summary>
-    public void Call(StepCall call)
+    public void RunStep(StepCall call)
     {
         if (_listedSteps is not null)
             _listedSteps.Add(TextWithPoint(call));
@@ -116,13 +116,13 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     /// <summary>Counts an occurrence of a point in the current main step, and returns its name with the ordinal, as in 'the 2nd save of
     /// raft/1'.</summary>
     /// <param name="name">The point's name, with the ordinal 0.</param>
-    public PointName Count(PointName name) =>
+    public PointName CountPoint(PointName name) =>
         name with { Ordinal = ++CollectionsMarshal.GetValueRefOrAddDefault(_pointCountsOfStep, name, out _) };
 
     /// <summary>Interrupts the current step to run the drawn or replayed steps at a point, and returns whether there were any.</summary>
     /// <remarks>They run as the scenario's code, even if a node's code has reached the point. They may reach further points, so this method
     /// must be reentrant.</remarks>
-    public bool Reach(SearchPoint point)
+    public bool RunStepsAt(SearchPoint point)
     {
         var (outerPoint, outerDepth, recordedBefore) = (Point, _depth, _recordedCount);
         (Point, _depth) = (point, 0);
@@ -138,7 +138,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         catch (Exception error)
         {
             // A node's code may be on the stack, and must not see the exception.
-            world.SuiteCode.EndRunBy(error);
+            world.SuiteCode.EndRunWithError(error);
         }
 
         _kernel.EventLoop.Leave(interruptedCode);
@@ -147,14 +147,14 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     }
 
     /// <summary>Collects the texts of the steps that an action calls, without running them.</summary>
-    public void ListInto(List<string> texts, Action callSteps)
+    public void CollectStepTexts(List<string> texts, Action callSteps)
     {
         _listedSteps = texts;
         callSteps();
         _listedSteps = null;
     }
 
-    public void DoReplayed(ParsedStep step)
+    public void RunReplayed(ParsedStep step)
     {
         _recordedCount++;
         RecordAndDo(step.Call, step.Step.Number, step.Step.Text);
@@ -175,7 +175,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
     private void DoPart(StepCall call)
     {
         bool isCalledByMainStep = _depth == 1 && Point is null;
-        if (TellsParts && isCalledByMainStep && _kernel.IsTraced)
+        if (TracesSubsteps && isCalledByMainStep && _kernel.IsTraced)
             world.Tell(call.ToString());
         Perform(call);
     }
@@ -186,7 +186,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         if (_kernel.Options.ChecksSteps && !call.IsReadable)
             world.UpdateSearch(notes => notes with { HasUnreadableStep = true });
         _recordedCount++;
-        bool needsText = _kernel.Deviations is not null || _kernel.IsTraced;
+        bool needsText = _kernel.DeviationFilter is not null || _kernel.IsTraced;
         RecordAndDo(call, _recordedCount, needsText ? TextWithPoint(call) : null);
     }
 
@@ -212,7 +212,7 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
 
     private void BeginMainStep(int number)
     {
-        (StepNumber, TellsParts) = (number, false);
+        (StepNumber, TracesSubsteps) = (number, false);
         MainStepCount++;
         _pointCountsOfStep.Clear();
     }
@@ -224,20 +224,20 @@ internal sealed class PlanRun(World world, Action<SearchPoint> drawAt, Action<Se
         _depth--;
     }
 
-    private string TextWithPoint(StepCall call) => Point is null ? call.ToString() : $"{Point.Name.AsTime}: {call}";
+    private string TextWithPoint(StepCall call) => Point is null ? call.ToString() : $"{Point.Name.AsStepPrefix}: {call}";
 
     // Adds a step to the run's deviations, from which the plan is saved and shrunk. If the run keeps no deviations, the step only appears
     // in the trace.
     private void Record(int number, string text, StepRole role)
     {
         string traceText = _kernel.IsTraced ? $"step {number}: {text}" : "";
-        if (_kernel.Deviations is not { } deviations)
+        if (_kernel.DeviationFilter is not { } deviations)
         {
             world.Tell(traceText);
             return;
         }
 
-        deviations.Note(new Deviation(new PlanStep(number, text).Key, traceText, world.Now) { Role = role });
+        deviations.Record(new Deviation(new PlanStep(number, text).Key, traceText, world.Now) { Role = role });
         // Make the trace name a main step as the cause of the events that follow from it.
         if (Point is null)
             _kernel.Trace.Causes.BeginSegment(deviations.LatestEvent);

@@ -28,7 +28,7 @@ internal readonly partial record struct PointName(string What, SimulatedNode Nod
     public const string Examples = "'the 2nd save of NODE', 'the 1st TYPE from NODE to NODE' or 'the 1st reply to TYPE from NODE to NODE'";
 
     /// <summary>The name as the prefix of a step in a plan: 'at ...' for a message, and 'after ...' for an effect.</summary>
-    public string AsTime => $"{(From is null ? "after" : "at")} {this}";
+    public string AsStepPrefix => $"{(From is null ? "after" : "at")} {this}";
 
     /// <summary>Parses a name. Returns null if the text doesn't have the form of a name.</summary>
     /// <exception cref="FormatException">The text has the right form, but names a node that doesn't exist.</exception>

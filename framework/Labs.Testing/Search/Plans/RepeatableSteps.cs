@@ -15,7 +15,7 @@ internal sealed class RepeatableSteps
     // of the plan, so it is truncated to this length.
     private const int GeneratedTextLengthMax = 1000;
 
-    private readonly HashSet<StepForm> _excludedForms = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<StepDefinition> _excludedForms = new(ReferenceEqualityComparer.Instance);
     private Func<StepCall, StepCall>? _changeNext;
     private bool _hasChangedTexts;
 
@@ -28,9 +28,9 @@ internal sealed class RepeatableSteps
 
     /// <summary>Keeps these kinds of step from being repeated or changed. For example, the step that repeats others must not repeat
     /// itself.</summary>
-    public void Exclude(IEnumerable<StepForm> forms) => _excludedForms.UnionWith(forms);
+    public void Exclude(IEnumerable<StepDefinition> forms) => _excludedForms.UnionWith(forms);
 
-    public bool Includes(StepForm form) => !_excludedForms.Contains(form);
+    public bool Includes(StepDefinition form) => !_excludedForms.Contains(form);
 
     /// <summary>Schedules a change for the next repeatable step that has texts. It replaces any change that is still pending.</summary>
     public void ChangeNext(Func<StepCall, StepCall> change) => _changeNext = change;

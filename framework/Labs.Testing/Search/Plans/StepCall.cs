@@ -5,7 +5,7 @@ namespace Labs.Testing;
 /// <i>word</i> in the form, which prints and parses it. The step's <i>texts</i> are the free-form strings within its values, here "x" and
 /// "k". Stress tests lengthen or vary them through <see cref="WithTexts"/>.</remarks>
 /// <param name="Values">One argument for each of the form's words, in the same order.</param>
-internal readonly record struct StepCall(StepForm Form, object?[] Values)
+internal readonly record struct StepCall(StepDefinition Form, object?[] Values)
 {
     /// <summary>The index that <see cref="WithTexts"/> gives to the value that a write stores, as opposed to its key.</summary>
     /// <remarks>The stored value comes first because words that are marked as keys are visited last. <see cref="KvSearch"/> doesn't mark
@@ -13,9 +13,9 @@ internal readonly record struct StepCall(StepForm Form, object?[] Values)
     public const int FirstText = 0;
 
     /// <summary>The number of arguments that can contain texts. A list of strings counts once.</summary>
-    public int Texts => Form.Words.Count(word => word.HasTexts);
+    public int TextCount => Form.Words.Count(word => word.HasTexts);
 
-    public bool HasTexts => Texts > 0;
+    public bool HasTexts => TextCount > 0;
 
     /// <summary>Whether each argument can be parsed after it has been printed. If not, a saved plan with this step can't be
     /// replayed.</summary>

@@ -30,21 +30,21 @@ public sealed class StepKinds
     public Action Define(string sentence, Action perform)
     {
         var form = Add(sentence, [], _ => perform());
-        return () => _run.Call(new(form, []));
+        return () => _run.RunStep(new(form, []));
     }
 
     /// <summary>Defines a step with one value.</summary>
     public Action<T1> Define<T1>(string sentence, StepWord<T1> first, Action<T1> perform)
     {
         var form = Add(sentence, [first], values => perform((T1)values[0]!));
-        return one => _run.Call(new(form, [one]));
+        return one => _run.RunStep(new(form, [one]));
     }
 
     /// <summary>Defines a step with two values.</summary>
     public Action<T1, T2> Define<T1, T2>(string sentence, StepWord<T1> first, StepWord<T2> second, Action<T1, T2> perform)
     {
         var form = Add(sentence, [first, second], values => perform((T1)values[0]!, (T2)values[1]!));
-        return (one, two) => _run.Call(new(form, [one, two]));
+        return (one, two) => _run.RunStep(new(form, [one, two]));
     }
 
     /// <summary>Defines a step with three values.</summary>
@@ -52,7 +52,7 @@ public sealed class StepKinds
         string sentence, StepWord<T1> first, StepWord<T2> second, StepWord<T3> third, Action<T1, T2, T3> perform)
     {
         var form = Add(sentence, [first, second, third], values => perform((T1)values[0]!, (T2)values[1]!, (T3)values[2]!));
-        return (one, two, three) => _run.Call(new(form, [one, two, three]));
+        return (one, two, three) => _run.RunStep(new(form, [one, two, three]));
     }
 
     /// <summary>Defines a step with four values.</summary>
@@ -61,19 +61,19 @@ public sealed class StepKinds
     {
         var form = Add(
             sentence, [first, second, third, fourth], values => perform((T1)values[0]!, (T2)values[1]!, (T3)values[2]!, (T4)values[3]!));
-        return (one, two, three, four) => _run.Call(new(form, [one, two, three, four]));
+        return (one, two, three, four) => _run.RunStep(new(form, [one, two, three, four]));
     }
 
     /// <summary>Defines a step whose number and types of values are known only at run time.</summary>
-    internal Action<object?[]> Define(string sentence, IStepWord[] words, Action<object?[]> perform)
+    internal Action<object?[]> Define(string sentence, IStepParameter[] words, Action<object?[]> perform)
     {
         var form = Add(sentence, words, perform);
-        return values => _run.Call(new(form, values));
+        return values => _run.RunStep(new(form, values));
     }
 
-    private StepForm Add(string sentence, IStepWord[] words, Action<object?[]> perform)
+    private StepDefinition Add(string sentence, IStepParameter[] words, Action<object?[]> perform)
     {
-        var form = new StepForm(sentence, words, perform) { Role = _role };
+        var form = new StepDefinition(sentence, words, perform) { Role = _role };
         _run.Forms.Add(form);
         return form;
     }

@@ -11,7 +11,7 @@ namespace Labs.Testing;
 /// 9".</param>
 /// <typeparam name="T">The type of the value.</typeparam>
 public sealed record StepWord<T>(string Name, Func<T, string> Write, Func<string, (bool IsRight, T Value)> Read, Func<string> Expected)
-    : IStepWord
+    : IStepParameter
 {
     /// <summary>Some valid texts.</summary>
     /// <remarks>If no trial has generated a kind of step, <c>labs soak</c> tests it with the first example. If there are several examples,
@@ -42,39 +42,39 @@ public sealed record StepWord<T>(string Name, Func<T, string> Write, Func<string
 
     /// <summary>Generates a random value. If it is null, a random example is used instead, with newly generated strings in place of its
     /// own.</summary>
-    internal Func<WordDice, T>? Draw { get; init; }
+    internal Func<ArgumentGenerator, T>? Draw { get; init; }
 
-    // The rest implements IStepWord, the untyped view that lets a step keep words of different types in one array.
-    bool IStepWord.IsCaller => IsCaller;
+    // The rest implements IStepParameter, the untyped view that lets a step keep words of different types in one array.
+    bool IStepParameter.IsCaller => IsCaller;
 
-    bool IStepWord.HasTexts => ChangeTexts is not null;
+    bool IStepParameter.HasTexts => ChangeTexts is not null;
 
-    IReadOnlyList<object?>? IStepWord.Values => Values;
+    IReadOnlyList<object?>? IStepParameter.Values => Values;
 
-    ResultSource? IStepWord.Source => Source;
+    ResultSource? IStepParameter.Source => Source;
 
-    Type IStepWord.Type => typeof(T);
+    Type IStepParameter.Type => typeof(T);
 
-    bool IStepWord.TryDraw(WordDice dice, out object? value)
+    bool IStepParameter.TryDraw(ArgumentGenerator dice, out object? value)
     {
         value = null;
         if (Draw is not null)
             value = Draw(dice);
         else if (Examples.Select(Read).Where(example => example.IsRight).ToList() is [_, ..] examples)
-            value = ((IStepWord)this).ChangeTexts(dice.Dice.Pick(examples).Value, _ => dice.Text(IsKey));
+            value = ((IStepParameter)this).ChangeTexts(dice.Dice.Pick(examples).Value, _ => dice.Text(IsKey));
         else
             return false;
         return true;
     }
 
-    object? IStepWord.ChangeTexts(object? value, Func<string, string> change) =>
+    object? IStepParameter.ChangeTexts(object? value, Func<string, string> change) =>
         ChangeTexts is null ? value : ChangeTexts((T)value!, change);
 
-    string IStepWord.Expected => Expected();
+    string IStepParameter.Expected => Expected();
 
-    string IStepWord.Write(object? value) => Write((T)value!);
+    string IStepParameter.Write(object? value) => Write((T)value!);
 
-    bool IStepWord.TryRead(string text, out object? value)
+    bool IStepParameter.TryRead(string text, out object? value)
     {
         (bool isRight, value) = Read(text);
         return isRight;

@@ -23,11 +23,11 @@ internal sealed class LargeSteps
     // Random faults are injected during a RunClocks step only if the step is at most this long.
     private static readonly TimeSpan RunWithFaultsMax = 2.Seconds();
 
-    private readonly SearchParts _search;
+    private readonly SearchContext _search;
     private readonly SearchScale _scale;
     private readonly WorkCap _cap;
 
-    public LargeSteps(SearchParts search, SearchScale scale, WorkCap cap)
+    public LargeSteps(SearchContext search, SearchScale scale, WorkCap cap)
     {
         (_search, _scale, _cap) = (search, scale, cap);
         var (steps, firstForm) = (search.Steps, search.Run.Forms.Count);
@@ -140,7 +140,7 @@ internal sealed class LargeSteps
     {
         if (_search.Time.AreClocksStopped)
         {
-            _search.Time.Skip(sleepers, time);
+            _search.Time.AdvanceClocks(sleepers, time);
             return;
         }
 

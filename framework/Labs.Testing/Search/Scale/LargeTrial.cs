@@ -14,7 +14,7 @@ namespace Labs.Testing;
 /// <paramref name="steps"/>.</para>
 /// </remarks>
 /// <param name="repetitionsMax">The lab's limit on how often steps are repeated.</param>
-internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice, Dimensions dimension, int repetitionsMax)
+internal sealed class LargeTrial(SearchContext search, LargeSteps steps, Dice dice, Dimensions dimension, int repetitionsMax)
 {
     private const int LossPercentAtMessage = 8;
     private const int AllSleepPercent = 55;
@@ -65,9 +65,9 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
 
     /// <summary>Runs one of the lab's steps by calling <paramref name="perform"/>, and may insert a large step before or after
     /// it.</summary>
-    public void Around(StepCall call, Action perform)
+    public void WrapStep(StepCall call, Action perform)
     {
-        bool isChosen = DrawIsChosen(call.Texts switch { 0 => WeightWithoutText, 1 => UsualWeight, _ => WeightOfWrite });
+        bool isChosen = DrawIsChosen(call.TextCount switch { 0 => WeightWithoutText, 1 => UsualWeight, _ => WeightOfWrite });
         if (isChosen && dimension == Dimensions.Lengths && call.HasTexts)
         {
             _largeStepsLeft--;
@@ -88,9 +88,9 @@ internal sealed class LargeTrial(SearchParts search, LargeSteps steps, Dice dice
 
     /// <summary>Called at each point where a fault can be injected. If a message is about to arrive, a run of losses may begin with
     /// it.</summary>
-    public void At(SearchPoint point)
+    public void OnPoint(SearchPoint point)
     {
-        bool mayBegin = dimension == Dimensions.Losses && _largeStepsLeft > 0 && point.Message is { IsTaken: false };
+        bool mayBegin = dimension == Dimensions.Losses && _largeStepsLeft > 0 && point.Message is { IsLostOrHeld: false };
         if (!mayBegin || !dice.Chance(LossPercentAtMessage))
             return;
         (_largeStepsLeft, _mustAwaitLosses) = (0, true);

@@ -6,7 +6,7 @@ namespace Labs.Testing;
 /// <remarks>A step for each loss would make the trial's plan thousands of lines long. So one step (<see cref="Begin"/>) loses a message and
 /// sets a counter, and <see cref="TryLose"/> then drops the following messages with the same sender and receiver. A second step
 /// (<see cref="AwaitEnd"/>) lets time pass, so that those messages get sent. Only one run of losses is active at a time.</remarks>
-internal sealed class LossesInRow(SearchParts search, WorkCap cap)
+internal sealed class LossesInRow(SearchContext search, WorkCap cap)
 {
     // How long to wait for the next message. It exceeds the default timeout of a call, after which a caller resends at the latest.
     private static readonly TimeSpan ResendWait = 12.Seconds();
@@ -16,19 +16,19 @@ internal sealed class LossesInRow(SearchParts search, WorkCap cap)
     private int _lossesLeft;
 
     // The one entry for all these losses in the search's log of faults; null if the trial keeps no such log.
-    private TimelineEntry? _timelineEntry;
+    private FaultLogEntry? _timelineEntry;
 
     /// <summary>Loses the message that is about to arrive, and schedules the loss of <paramref name="further"/> more on its link.</summary>
     /// <remarks>It does nothing if there is no such message, if another step has already lost or held it, or if the fault model forbids the
     /// loss.</remarks>
     public void Begin(int further)
     {
-        if (search.Run.Point?.Message is not { IsTaken: false } message || !search.Faults.Allows(Harm.Lose, message.Caller))
+        if (search.Run.Point?.Message is not { IsLostOrHeld: false } message || !search.Faults.Allows(Harm.Lose, message.Caller))
             return;
         cap.MakeLarge(Dimensions.Losses);
         search.Messages.Lose();
         (_firstLost, _lossesLeft) = (message, further);
-        _timelineEntry = search.Faults.Timeline?.FindLast(entry => entry.Harm == Harm.Lose);
+        _timelineEntry = search.Faults.FaultLog?.FindLast(entry => entry.Harm == Harm.Lose);
     }
 
     /// <summary>Loses an arriving message if it belongs to the run of losses, and returns whether it did.</summary>

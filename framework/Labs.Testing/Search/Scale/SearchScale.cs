@@ -30,7 +30,7 @@ public sealed class SearchScale
     // multiple.
     private const int WaitsAtEnd = 8;
 
-    private readonly SearchParts _search;
+    private readonly SearchContext _search;
     private readonly WorkCap _cap;
     private readonly Dice _dice;
     private LargeSteps? _steps;
@@ -39,10 +39,10 @@ public sealed class SearchScale
     private LargeTrial? _trial;
     private TransferFaults? _transferFaults;
 
-    internal SearchScale(SearchParts search)
+    internal SearchScale(SearchContext search)
     {
         _search = search;
-        _cap = new WorkCap(search.World, search.Time, new AnswerWatch(search));
+        _cap = new WorkCap(search.World, search.Time, new LivelockWatch(search));
         _dice = new Dice(search.World.RandomFor("scale"));
         // A full-size run replays a saved plan exactly as written. Even a plain wait can then be very long, so the limits of a large trial
         // apply from the start.
@@ -165,8 +165,8 @@ public sealed class SearchScale
     /// <summary>Called at each point where a fault can be injected. It may begin a run of losses there, or disturb a transfer.</summary>
     internal void DrawAt(SearchPoint point)
     {
-        _trial?.At(point);
-        _transferFaults?.At(point);
+        _trial?.OnPoint(point);
+        _transferFaults?.OnPoint(point);
     }
 
     // A trial that was chosen for long strings repeats nothing. With hundreds of long strings, a correct solution that copies its state a
@@ -184,7 +184,7 @@ public sealed class SearchScale
         if (_trial is null)
             perform();
         else
-            _trial.Around(call, perform);
+            _trial.WrapStep(call, perform);
     }
 
     /// <summary>Unwinds the lab's code that generates the plan. Merely skipping its steps wouldn't do, because that code may be waiting for

@@ -11,7 +11,7 @@ namespace Labs.Testing;
 /// and so on.</para>
 /// <para>The repetitions end early if operations stop returning, if the trial has done too much work, or at the lab's limit.</para>
 /// </remarks>
-internal sealed class StepRepeater(SearchParts search, SearchScale scale, WorkCap cap)
+internal sealed class StepRepeater(SearchContext search, SearchScale scale, WorkCap cap)
 {
     // If a repeated operation hasn't returned after this time, the repetitions stop. It must not depend on the settings that a trial
     // chooses at random while it generates its plan, because a replay doesn't have them.

@@ -10,7 +10,7 @@ namespace Labs.Testing;
 /// <para>It runs only while a plan is generated. Every fault must therefore go through a step of the search, so that the plan records it
 /// for a replay.</para>
 /// </remarks>
-internal sealed class TransferFaults(SearchParts search, Dice dice)
+internal sealed class TransferFaults(SearchContext search, Dice dice)
 {
     // Heartbeats and single short operations are smaller than this.
     private const int ChunkBytesMin = 200;
@@ -30,10 +30,10 @@ internal sealed class TransferFaults(SearchParts search, Dice dice)
 
     /// <summary>May inject a fault at a point, which is either just before a message arrives or, if it has no message, just after a node's
     /// effect.</summary>
-    public void At(SearchPoint point)
+    public void OnPoint(SearchPoint point)
     {
         // A message is "taken" if another step has already lost or held it.
-        if (point.Message is { IsTaken: false } message && BelongsToTransfer(message.Transit))
+        if (point.Message is { IsLostOrHeld: false } message && BelongsToTransfer(message.Transit))
         {
             MaybeHarm(message);
             if (!message.IsReply)
@@ -47,7 +47,8 @@ internal sealed class TransferFaults(SearchParts search, Dice dice)
     }
 
     // True for a large request or reply, and also for the small reply that acknowledges a large request.
-    private static bool BelongsToTransfer(Transit message) => Math.Max(message.Bytes, message.Request.Payload.Length) >= ChunkBytesMin;
+    private static bool BelongsToTransfer(InFlightMessage message) =>
+        Math.Max(message.Bytes, message.Request.Payload.Length) >= ChunkBytesMin;
 
     private void MaybeHarm(SearchMessage message)
     {

@@ -33,7 +33,7 @@ internal sealed class EntryWeaver(ModuleDefinition module)
         [.. module.GetTypes().SelectMany(ContractsOf).SelectMany(contract => contract.Methods).Select(SignatureOf)];
 
     /// <summary>Whether a type is declared in the contract assembly of any lab.</summary>
-    public static bool IsOfContract(TypeReference type) => type.Scope.Name.EndsWith(".Api", StringComparison.Ordinal);
+    public static bool IsContractType(TypeReference type) => type.Scope.Name.EndsWith(".Api", StringComparison.Ordinal);
 
     public void Weave()
     {
@@ -52,7 +52,7 @@ internal sealed class EntryWeaver(ModuleDefinition module)
     // The contract types that a type directly implements or extends. Records are skipped, because they are only data.
     private static IEnumerable<TypeDefinition> ContractsOf(TypeDefinition type) =>
         type.Interfaces.Select(implemented => implemented.InterfaceType).Append(type.BaseType).OfType<TypeReference>()
-            .Where(IsOfContract).Select(contract => contract.Resolve()).Where(contract => contract is not null && !IsRecord(contract));
+            .Where(IsContractType).Select(contract => contract.Resolve()).Where(contract => contract is not null && !IsRecord(contract));
 
     // Strips the interface from the name of an explicit implementation: "Labs.IStore.Put" becomes "Put".
     private static string NameOf(MethodReference method) => method.Name.Split('.')[^1];
@@ -70,7 +70,7 @@ internal sealed class EntryWeaver(ModuleDefinition module)
             return false;
         if (type is GenericInstanceType generic && !generic.GenericArguments.All(IsPlainData))
             return false;
-        if (IsOfContract(type))
+        if (IsContractType(type))
             return type.Resolve() is { } definition && (definition.IsEnum || IsRecord(definition));
         string name = type.GetElementType().Name.Split('`')[0];
         if (type.Namespace.StartsWith("System.Collections.", StringComparison.Ordinal))
@@ -90,7 +90,7 @@ internal sealed class EntryWeaver(ModuleDefinition module)
             return false;
         if (callee.DeclaringType.Scope == module && !callee.DeclaringType.IsArray)
             return IsEntry(callee.Resolve());
-        return call.OpCode.Code == Code.Callvirt && IsOfContract(callee.DeclaringType)
+        return call.OpCode.Code == Code.Callvirt && IsContractType(callee.DeclaringType)
             && !callee.Name.StartsWith("get_", StringComparison.Ordinal);
     }
 

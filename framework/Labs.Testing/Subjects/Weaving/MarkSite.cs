@@ -8,11 +8,11 @@ namespace Labs.Testing;
 /// <remarks>The instrumentation consists of <i>marks</i>: calls to <see cref="SourceMarks"/> that tell the simulator which source line is
 /// running.</remarks>
 /// <param name="Point">The source position of the statement that contains the instruction.</param>
-/// <param name="Owner">The method that contains the site, as in <c>Labs.Raft.Persist/0</c>, where 0 is the number of parameters. In an
-/// async method or an iterator, this is the method that the student wrote, not the state machine's <c>MoveNext</c>.</param>
-internal sealed record MarkSite(MethodBody Body, Instruction Instruction, SequencePoint Point, string Owner)
+/// <param name="ContainingMethod">The method that contains the site, as in <c>Labs.Raft.Persist/0</c>, where 0 is the number of parameters.
+/// In an async method or an iterator, this is the method that the student wrote, not the state machine's <c>MoveNext</c>.</param>
+internal sealed record MarkSite(MethodBody Body, Instruction Instruction, SequencePoint Point, string ContainingMethod)
 {
-    /// <summary>The called method, in the same format as <see cref="Owner"/>; empty if the site reads a field.</summary>
+    /// <summary>The called method, in the same format as <see cref="ContainingMethod"/>; empty if the site reads a field.</summary>
     public string Callee => Instruction.Operand is MethodReference method ? NameOf(method) : "";
 
     /// <summary>Lists a method's sites in order. The method must be unmodified, because lines are matched by IL offset.</summary>
@@ -49,15 +49,16 @@ internal sealed record MarkSite(MethodBody Body, Instruction Instruction, Sequen
     /// <summary>Returns the IL for <c>SourceMarks.mark(..., file, line, method)</c>. Any earlier arguments must already be on the
     /// stack.</summary>
     /// <param name="method">The last argument; null for a mark whose parameters end with the line.</param>
-    public Instruction[] CallWithLine(string mark, string? method = null) =>
+    public Instruction[] MarkCallWithLine(string mark, string? method = null) =>
     [
         Instruction.Create(OpCodes.Ldstr, Point.Document.Url),
         Instruction.Create(OpCodes.Ldc_I4, Point.StartLine),
         .. method is null ? Array.Empty<Instruction>() : [Instruction.Create(OpCodes.Ldstr, method)],
-        Call(mark),
+        MarkCall(mark),
     ];
 
-    public Instruction Call(string mark) => Instruction.Create(OpCodes.Call, Body.Method.Module.ImportMethod(typeof(SourceMarks), mark));
+    public Instruction MarkCall(string mark) =>
+        Instruction.Create(OpCodes.Call, Body.Method.Module.ImportMethod(typeof(SourceMarks), mark));
 
     private static string NameOf(MethodReference method) =>
         $"{method.DeclaringType.GetElementType().FullName}.{method.Name}/{method.Parameters.Count}";

@@ -9,7 +9,7 @@ internal static class PlainArguments
 {
     /// <summary>Returns IL to insert just before the call. It leaves the arguments on the stack, and pushes one more value: an
     /// <c>object[]</c> with their copies, or null if any argument is not plain.</summary>
-    public static List<Instruction> Load(MethodBody body, MethodReference callee)
+    public static List<Instruction> BuildCaptureCode(MethodBody body, MethodReference callee)
     {
         if (!callee.Parameters.All(IsPlain))
             return [Instruction.Create(OpCodes.Ldnull)];

@@ -25,7 +25,7 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
             return SiteEffect.MakesReply;
         if (Acts(site))
             return SiteEffect.Acts;
-        if (AsksContract(site))
+        if (CallsContractMethod(site))
             return SiteEffect.AsksContract;
         return CompletesTask(site) ? SiteEffect.CompletesTask : SiteEffect.None;
     }
@@ -36,7 +36,9 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
         if (site.Instruction.Operand is not MethodReference method || !ReturnWeaver.IsTask(method.ReturnType))
             return false;
         bool isOwn = method.DeclaringType.Scope == module;
-        return isOwn ? OutermostClassOf(method.DeclaringType) != OutermostClassOf(site.Body.Method.DeclaringType) : AsksContract(site);
+        return isOwn
+            ? OutermostClassOf(method.DeclaringType) != OutermostClassOf(site.Body.Method.DeclaringType)
+            : CallsContractMethod(site);
     }
 
     // The compiler moves async methods and lambdas into nested types, which Cecil names like "Raft/<Start>d__7". They count as the outer
@@ -70,13 +72,13 @@ internal sealed class SiteClassifier(ModuleDefinition module, MarkSite[] sites)
     // A contract's void method returns nothing, so a call of it is assumed to have an effect.
     private bool IsCallback(MarkSite site, MethodReference method) =>
         site.Instruction.OpCode.Code == Code.Callvirt && method.ReturnType.MetadataType == MetadataType.Void
-        && method.DeclaringType.Scope != module && EntryWeaver.IsOfContract(method.DeclaringType);
+        && method.DeclaringType.Scope != module && EntryWeaver.IsContractType(method.DeclaringType);
 
     /// <summary>Whether the site calls a method, other than a getter, through one of a contract's interfaces.</summary>
     /// <remarks>The tests may implement that method. They may then act on the caller's behalf, and their result may appear in the
     /// trace.</remarks>
-    public bool AsksContract(MarkSite site) => site.Instruction is { OpCode.Code: Code.Callvirt, Operand: MethodReference method }
-        && method.DeclaringType.Scope != module && EntryWeaver.IsOfContract(method.DeclaringType)
+    public bool CallsContractMethod(MarkSite site) => site.Instruction is { OpCode.Code: Code.Callvirt, Operand: MethodReference method }
+        && method.DeclaringType.Scope != module && EntryWeaver.IsContractType(method.DeclaringType)
         && !method.Name.StartsWith("get_", StringComparison.Ordinal) && method.DeclaringType.Resolve() is { IsInterface: true };
 
     private static bool CompletesTask(MarkSite site) => site.Instruction.Operand

@@ -18,7 +18,8 @@ internal sealed class SourceMarkWeaver
     private readonly SiteClassifier _classifier;
     private readonly Dictionary<MarkSite, (Instruction[] Before, Instruction[] After)> _waitMarks;
 
-    // The methods that contain a site with an effect, named as in MarkSite.Owner. A method that only calls one of them is not listed.
+    // The methods that contain a site with an effect, named as in MarkSite.ContainingMethod. A method that only calls one of them is not
+    // listed.
     private readonly HashSet<string> _methodsWithEffects;
 
     // Inserting a mark overwrites the site's Instruction object. So all analysis that spans several sites is done here, before the first
@@ -26,7 +27,7 @@ internal sealed class SourceMarkWeaver
     private SourceMarkWeaver(ModuleDefinition module, MarkSite[] sites)
     {
         _classifier = new SiteClassifier(module, sites);
-        _methodsWithEffects = [.. sites.Where(site => _classifier.EffectOf(site) != SiteEffect.None).Select(site => site.Owner)];
+        _methodsWithEffects = [.. sites.Where(site => _classifier.EffectOf(site) != SiteEffect.None).Select(site => site.ContainingMethod)];
         _waitMarks = WaitMarks.FindAll(sites);
     }
 
@@ -49,7 +50,7 @@ internal sealed class SourceMarkWeaver
 
     // A rough filter that avoids rewriting methods that need no marks. Mark may still add nothing to a site that passes it.
     private bool MayNeedMarks(MarkSite site) =>
-        _methodsWithEffects.Contains(site.Owner) || _methodsWithEffects.Contains(site.Callee)
+        _methodsWithEffects.Contains(site.ContainingMethod) || _methodsWithEffects.Contains(site.Callee)
         || _waitMarks.ContainsKey(site) || _classifier.GetsTaskFromOtherClass(site);
 
     private void Mark(MarkSite site)
@@ -65,16 +66,18 @@ internal sealed class SourceMarkWeaver
         {
             // A reply is sent only after its handler has returned, so the line is attached to the object. In C#: SourceMarks.Makes(reply,
             // file, line, owner), after the site.
-            SiteEffect.MakesReply => ([], [Dup(), .. site.CallWithLine(nameof(SourceMarks.Makes), site.Owner)]),
-            SiteEffect.Acts => (site.CallWithLine(nameof(SourceMarks.Acts), site.Owner), []),
+            SiteEffect.MakesReply => ([], [Dup(), .. site.MarkCallWithLine(nameof(SourceMarks.Makes), site.ContainingMethod)]),
+            SiteEffect.Acts => (site.MarkCallWithLine(nameof(SourceMarks.Acts), site.ContainingMethod), []),
             // The callee may be test code, which has no marks. Acts attributes any effect of that code to this line.
             SiteEffect.AsksContract =>
-                ([.. site.CallWithLine(nameof(SourceMarks.Acts), site.Owner), .. beginCall], [.. endCall, .. AskedMark(site)]),
+                ([.. site.MarkCallWithLine(nameof(SourceMarks.Acts), site.ContainingMethod), .. beginCall],
+                    [.. endCall, .. AskedMark(site)]),
             SiteEffect.CompletesTask =>
-                (site.CallWithLine(nameof(SourceMarks.Completes), site.Owner), [site.Call(nameof(SourceMarks.Completed))]),
+                (site.MarkCallWithLine(nameof(SourceMarks.Completes), site.ContainingMethod),
+                    [site.MarkCall(nameof(SourceMarks.Completed))]),
             // The callee is a helper with an effect, such as Persist. Calls lets the event name this line as the helper's caller.
             _ when _methodsWithEffects.Contains(site.Callee) =>
-                ([.. site.CallWithLine(nameof(SourceMarks.Calls), site.Callee), .. beginCall], endCall),
+                ([.. site.MarkCallWithLine(nameof(SourceMarks.Calls), site.Callee), .. beginCall], endCall),
             _ => (beginCall, endCall),
         };
     }
@@ -84,9 +87,11 @@ internal sealed class SourceMarkWeaver
     private (Instruction[] Before, Instruction[] After) ClassCallMarks(MarkSite site)
     {
         var method = (MethodReference)site.Instruction.Operand;
-        var arguments = _classifier.AsksContract(site) ? PlainArguments.Load(site.Body, method) : [Instruction.Create(OpCodes.Ldnull)];
-        var begin = site.CallWithLine(nameof(SourceMarks.BeginsCall), method.Name);
-        return ([.. arguments, .. begin], [site.Call(nameof(SourceMarks.EndsCall))]);
+        var arguments = _classifier.CallsContractMethod(site)
+            ? PlainArguments.BuildCaptureCode(site.Body, method)
+            : [Instruction.Create(OpCodes.Ldnull)];
+        var begin = site.MarkCallWithLine(nameof(SourceMarks.BeginsCall), method.Name);
+        return ([.. arguments, .. begin], [site.MarkCall(nameof(SourceMarks.EndsCall))]);
     }
 
     // Follows a call through one of a lab's interfaces, so that the task's result can be traced when it arrives. In C#:
@@ -95,7 +100,7 @@ internal sealed class SourceMarkWeaver
     {
         var method = (MethodReference)site.Instruction.Operand;
         var task = ReturnWeaver.IsTask(method.ReturnType) ? Dup() : Instruction.Create(OpCodes.Ldnull);
-        return [task, .. site.CallWithLine(nameof(SourceMarks.Asked), method.Name)];
+        return [task, .. site.MarkCallWithLine(nameof(SourceMarks.Asked), method.Name)];
     }
 
     private static Instruction Dup() => Instruction.Create(OpCodes.Dup);

@@ -38,25 +38,25 @@ internal static class WaitMarks
         return (type.Namespace, type.Name.Split('`')[0], method.Name) switch
         {
             (Tasks, nameof(Task), nameof(Task.GetAwaiter)) when hasNoPrefix =>
-                ([Dup(), .. site.CallWithLine(nameof(SourceMarks.Awaits))], []),
+                ([Dup(), .. site.MarkCallWithLine(nameof(SourceMarks.Awaits))], []),
             (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when CallsChannel(previous, "ChannelReader`1") =>
-                (site.CallWithLine(nameof(SourceMarks.AwaitsChannel)), []),
+                (site.MarkCallWithLine(nameof(SourceMarks.AwaitsChannel)), []),
             (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when CallsChannel(previous, "ChannelWriter`1") =>
-                (site.CallWithLine(nameof(SourceMarks.AwaitsRoom)), []),
+                (site.MarkCallWithLine(nameof(SourceMarks.AwaitsRoom)), []),
             (Tasks, nameof(ValueTask), nameof(Task.GetAwaiter)) when UsesPeriodicTimer(previous) =>
-                (site.CallWithLine(nameof(SourceMarks.AwaitsTick)), []),
-            (Tasks, nameof(Task), nameof(Task.Delay)) => ([], [Dup(), site.Call(nameof(SourceMarks.Delays))]),
+                (site.MarkCallWithLine(nameof(SourceMarks.AwaitsTick)), []),
+            (Tasks, nameof(Task), nameof(Task.Delay)) => ([], [Dup(), site.MarkCall(nameof(SourceMarks.Delays))]),
             (Channels, "ChannelReader", "ReadAsync") when hasNoPrefix => (Reads(site, method), []),
             (Channels, "ChannelWriter", "TryWrite") when !IsSignal(method) =>
-                ([], [Dup(), .. site.CallWithLine(nameof(SourceMarks.Wrote))]),
+                ([], [Dup(), .. site.MarkCallWithLine(nameof(SourceMarks.Wrote))]),
             ("System.Runtime.CompilerServices", "TaskAwaiter" or "ValueTaskAwaiter", "GetResult") =>
-                (site.CallWithLine(nameof(SourceMarks.Resumes)), []),
+                (site.MarkCallWithLine(nameof(SourceMarks.Resumes)), []),
             (Tasks, nameof(Task), nameof(Task.WhenAll) or nameof(Task.WhenAny)) =>
                 ([], Combines(site, method.Name == nameof(Task.WhenAll))),
-            (Tasks, nameof(TaskCompletionSource), "get_Task") => ([], [Dup(), .. site.CallWithLine(nameof(SourceMarks.Promises))]),
+            (Tasks, nameof(TaskCompletionSource), "get_Task") => ([], [Dup(), .. site.MarkCallWithLine(nameof(SourceMarks.Promises))]),
             // The copy of the lock stays below the returned task. Enters takes both, and returns the task.
             (_, _, nameof(AsyncLock.EnterAsync)) when hasNoPrefix && type.FullName == typeof(AsyncLock).FullName =>
-                ([Dup()], site.CallWithLine(nameof(SourceMarks.Enters))),
+                ([Dup()], site.MarkCallWithLine(nameof(SourceMarks.Enters))),
             _ => ([], []),
         };
     }
@@ -78,7 +78,7 @@ internal static class WaitMarks
     private static Instruction[] Reads(MarkSite site, MethodReference read)
     {
         var token = site.Body.AddVariable(read.Parameters[0].ParameterType);
-        var mark = site.CallWithLine(nameof(SourceMarks.Reads));
+        var mark = site.MarkCallWithLine(nameof(SourceMarks.Reads));
         return [Instruction.Create(OpCodes.Stloc, token), Dup(), .. mark, Instruction.Create(OpCodes.Ldloc, token)];
     }
 
@@ -86,6 +86,6 @@ internal static class WaitMarks
     [
         Dup(),
         Instruction.Create(OpCodes.Ldc_I4, isAll ? 1 : 0),
-        site.Call(nameof(SourceMarks.Combines)),
+        site.MarkCall(nameof(SourceMarks.Combines)),
     ];
 }

@@ -23,7 +23,8 @@ public sealed class CsvFileTests
     [TestCase("\tx", "'\tx")]
     [TestCase("a=b", "a=b")]
     [TestCase("", "")]
-    public void A_cell_that_would_be_a_formula_is_escaped(string cell, string plain) => Assert.That(CsvFile.Plain(cell), Is.EqualTo(plain));
+    public void A_cell_that_would_be_a_formula_is_escaped(string cell, string plain) =>
+        Assert.That(CsvFile.EscapeFormula(cell), Is.EqualTo(plain));
 
     private static IEnumerable<IReadOnlyList<string>> Rows(CsvTable table) => Enumerable.Range(0, table.Count).Select(table.Row);
 }

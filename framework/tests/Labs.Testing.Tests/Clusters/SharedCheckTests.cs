@@ -153,7 +153,7 @@ public sealed class SharedCheckTests
         public Client Took(long sent, long delivered, long answered = 1)
         {
             var last = History.Operations[^1];
-            History.Clerks!.Check(Node, new(-sent, -delivered, -answered), last, last.Result);
+            History.ClerkChecker!.Check(Node, new(-sent, -delivered, -answered), last, last.Result);
             return this;
         }
     }

@@ -50,7 +50,7 @@ public sealed class DebugTests
     private readonly List<string> _seen = [];
     private SuiteRun _run = null!;
 
-    private ShownTrials Shown => new(_run.Root);
+    private ShownTrialStore Shown => new(_run.Root);
 
     [SetUp]
     public void FailOnce()
@@ -93,7 +93,7 @@ public sealed class DebugTests
         var trace = TrialRunner.Run(scenario, Submissions.Load(Subject), 0x2a, new() { KeepTrace = true, Schedule = Schedule.Everything })
             .Run.Trace;
         var logged = trace.Last(happened => happened.Event == EventKind.Log);
-        Shown.StartWith(Shown.Last()!, logged.Id);
+        Shown.MarkAsLatest(Shown.Last()!, logged.Id);
         _seen.Clear();
 
         Debug();
@@ -106,7 +106,7 @@ public sealed class DebugTests
     {
         var last = Shown.Last()!;
         var shrunk = last with { Attempt = new Attempt(0x7, 3, new Schedule([])), ShrunkFrom = last.TraceHash, TraceHash = 1 };
-        Shown.StartWith(Shown.Keep(shrunk));
+        Shown.MarkAsLatest(Shown.Save(shrunk));
 
         _run.Run(Subject, "LABS_SEED=0x2a", "LABS_TRIALS=1");
         Debug();

@@ -88,7 +88,7 @@ public sealed class RunOutputTests
         {
             string[] words = ["lab", .. random.GetItems(choices, random.Next(1, 9))];
 
-            var rows = LoggerRows.Of(new ReportLine("  ", string.Join(' ', words), LineStyle.Command));
+            var rows = LoggerRows.WrapLine(new ReportLine("  ", string.Join(' ', words), LineStyle.Command));
 
             string pasted = string.Join('\n', rows).Replace($" {ShellWord.Continuation}\n", " ", StringComparison.Ordinal);
             Assert.That(ShellWord.WordsOf(pasted).Select(word => word.TrimStart(' ')), Is.EqualTo(words));
@@ -101,7 +101,7 @@ public sealed class RunOutputTests
     {
         const string Link = "../../labs/a-lab-with-a-long-name/FAILURES.md:120 #a-long-heading";
 
-        var rows = LoggerRows.Of(ReportLine.Labelled("read", Link, LineStyle.Link));
+        var rows = LoggerRows.WrapLine(ReportLine.Labelled("read", Link, LineStyle.Link));
 
         Assert.That(rows, Is.EqualTo(["  read", $"    {Link}"]));
     }

@@ -70,7 +70,7 @@ public sealed class MembershipTests
     [Category("Long")]
     public void A_correct_solution_passes_and_its_saved_plans_give_the_same_runs()
     {
-        var check = new PlanCheck(Members("").Find(AllFaults)!, Any);
+        var check = new PlanRoundTripCheck(Members("").Find(AllFaults)!, Any);
 
         Assert.That(FirstFailure(Members(""), AllFaults, trials: 20), Is.Null);
         Assert.That(check.Run([.. Enumerable.Range(0, 20).Select(seed => (ulong)seed)]), Is.Null);

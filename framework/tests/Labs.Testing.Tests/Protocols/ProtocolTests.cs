@@ -110,14 +110,15 @@ public sealed class ProtocolTests
             late.Failure!.Violation.Text,
             Is.EqualTo(
                 "server 1 has had 5 s without new faults or requests, but it lacks 7 (at 0.000 s, server 0 gets the request send(1, 7))"));
-        Assert.That(Stall.In(late)!.Clues[0].Event, Has.Property("Node").EqualTo("server/0").And.Property("Event").EqualTo(EventKind.Call));
+        Assert.That(Stall.Explain(late)!.Clues[0].Event,
+            Has.Property("Node").EqualTo("server/0").And.Property("Event").EqualTo(EventKind.Call));
     }
 
     [Test]
     public void Plans_can_be_saved_and_runs_say_which_properties_have_applied()
     {
         var search = Chat().Find(Search)!;
-        var check = new PlanCheck(search, Any);
+        var check = new PlanRoundTripCheck(search, Any);
 
         Assert.That(check.Run([.. Enumerable.Range(0, 10).Select(seed => (ulong)seed)]), Is.Null);
         Assert.That(check.Checked, Is.SupersetOf(["ask NODE to send(SERVER, NUMBER)", "stop NODE for good, and lose its last messages"]));

@@ -11,7 +11,7 @@ public sealed class AnnouncementTests
     private const string Helper = "labs/toy/tests/Harness/Steps.cs";
 
     private static readonly Subject Toy = Submissions.Load(Submissions.Toy());
-    private static readonly ReportPlace Place = new("toy") { PathFor = path => path, TextOf = _ => null };
+    private static readonly ReportDestination Place = new("toy") { PathFor = path => path, SourceTextOf = _ => null };
 
     [TestCase("second", Helper, 7, "second", $"{Helper}:7")]
     [TestCase("ending", Helper, 0, "ending", $"{Scenarios}:3")]

@@ -57,7 +57,7 @@ public sealed class CallTreeTests
         });
 
         Assert.That(run.Failure?.Kind, Is.EqualTo(FailureKind.Liveness));
-        Assert.That(Diagnosis.Of(run)!.Scene.Followed, Is.Null);
+        Assert.That(Diagnosis.Of(run)!.Scene.FollowedOperation, Is.Null);
 
         static async Task CheckAsync(ToyCluster toy)
         {
@@ -76,7 +76,7 @@ public sealed class CallTreeTests
             await toy.Begin(1, node => isDeadlock ? new TaskCompletionSource().Task : node.Delay(100_000.Seconds()));
         });
 
-        Assert.That(Diagnosis.Of(run)!.Scene.Followed?.Begin.Node, Is.EqualTo("client/1"));
+        Assert.That(Diagnosis.Of(run)!.Scene.FollowedOperation?.Begin.Node, Is.EqualTo("client/1"));
     }
 
     [TestCase(50, "no reply after 3.05 s (client 0 is paused for 3 s of that time): the target is down; pauses 200 ms")]
@@ -164,10 +164,10 @@ public sealed class CallTreeTests
             }));
         });
         var scene = Diagnosis.Of(run)!.Scene;
-        var folding = new Folding();
-        var broadcast = folding.ByType(new OperationActions(scene.Index).Of(scene.Followed!)).Single();
+        var folding = new ActionFolder();
+        var broadcast = folding.FoldByRequestType(new ActionExtractor(scene.Index).OfOperation(scene.FollowedOperation!)).Single();
 
-        var row = new ActionText(scene.Words, folding).Of(broadcast);
+        var row = new ActionRowBuilder(scene.Formatter, folding).RowOf(broadcast);
 
         Assert.That(row.Details, Has.Some.Contains("- to servers 0 and 2: gets Told").And.None.Contains("twice"));
     }
@@ -245,8 +245,8 @@ public sealed class CallTreeTests
         var diagnosis = Diagnosis.Of(Run(toy => toy.LateAsync(toy.Begin(0, node => RepeatAsync(node, "k")))))!;
 
         using var scope = Assert.EnterMultipleScope();
-        Assert.That(diagnosis.Shown.Select(row => row.Text), Has.Exactly(1).StartsWith("sends Ask"));
-        Assert.That(diagnosis.InFull.Select(row => row.Text), Has.Exactly(diagnosis.Scene.Index.Calls.Count).StartsWith("sends Ask"));
+        Assert.That(diagnosis.ShownRows.Select(row => row.Text), Has.Exactly(1).StartsWith("sends Ask"));
+        Assert.That(diagnosis.VerboseRows.Select(row => row.Text), Has.Exactly(diagnosis.Scene.Index.Calls.Count).StartsWith("sends Ask"));
     }
 
     [Test]
@@ -260,7 +260,7 @@ public sealed class CallTreeTests
 
         var diagnosis = Diagnosis.Of(run with { Trace = [.. run.Trace.Select(happened => happened == note ? delay : happened)] })!;
 
-        Assert.That(diagnosis.Shown.Select(row => row.Text), Has.Some.StartsWith("sends Ask").And.None.Contains("a delay"));
+        Assert.That(diagnosis.ShownRows.Select(row => row.Text), Has.Some.StartsWith("sends Ask").And.None.Contains("a delay"));
 
         static async Task AskAsync(ToyCluster toy, INode node)
         {
@@ -284,8 +284,9 @@ public sealed class CallTreeTests
 
         using var scope = Assert.EnterMultipleScope();
         Assert.That(run.Trace, Has.Count.LessThan(40_000));
-        Assert.That(Diagnosis.Of(run)!.Shown.Select(row => row.Text), Has.Some.Match("^sends Ask.*at least").And.None.Contains("pauses"));
-        Assert.That(new Wording(RunIndex.Of(run)) { HasTotals = true }.Times(500), Is.EqualTo("again and again"));
+        Assert.That(Diagnosis.Of(run)!.ShownRows.Select(row => row.Text),
+            Has.Some.Match("^sends Ask.*at least").And.None.Contains("pauses"));
+        Assert.That(new PhraseFormatter(RunIndex.Of(run)) { HasTotals = true }.FormatCount(500), Is.EqualTo("again and again"));
     }
 
     [Test]
@@ -293,7 +294,7 @@ public sealed class CallTreeTests
     {
         var run = Run(toy => toy.WrongAsync(node => node.Connect("server/0").CallAsync(new Relay())));
 
-        Assert.That(Diagnosis.Of(run)!.Shown.Where(row => row.Depth == 1).Select(row => row.Text), Is.EqualTo(new[]
+        Assert.That(Diagnosis.Of(run)!.ShownRows.Where(row => row.Depth == 1).Select(row => row.Text), Is.EqualTo(new[]
         {
             "in its handler, sends Ask(Key=\"relayed\", Round=0) to server 1; gets Told(IsDone=false)",
         }));
@@ -356,11 +357,11 @@ public sealed class CallTreeTests
         }));
         var reads = run.Trace.Where(read => read.Event == EventKind.Read).Select(read => new OperationAction(read)).ToList();
         var listings = reads.FindAll(read => read.Event.Variant == EventVariant.Listing);
-        var text = new ActionText(new Wording(RunIndex.Of(run)), new Folding());
+        var text = new ActionRowBuilder(new PhraseFormatter(RunIndex.Of(run)), new ActionFolder());
 
         using var scope = Assert.EnterMultipleScope();
-        Assert.That(text.Summary(reads).Text, Does.StartWith("reads 4 lists of names, 4 missing files, 4 files"));
-        Assert.That(text.Of(new Fold([listings])).Text, Does.StartWith("reads 4 lists of names: "));
+        Assert.That(text.SummaryRow(reads).Text, Does.StartWith("reads 4 lists of names, 4 missing files, 4 files"));
+        Assert.That(text.RowOf(new ActionFold([listings])).Text, Does.StartWith("reads 4 lists of names: "));
     }
 
     [Test]
@@ -388,7 +389,8 @@ public sealed class CallTreeTests
     }
 
     private static List<string> Rows(Func<ToyCluster, Task> scenario) =>
-        [.. Diagnosis.Of(Run(scenario))!.Shown.Select(row => string.Join('\n', row.Lines.Prepend($"{row.Node} {row.Text}{row.Sequel}")))];
+        [.. Diagnosis.Of(Run(scenario))!.ShownRows.Select(row =>
+            string.Join('\n', row.DetailLines.Prepend($"{row.Node} {row.Text}{row.TextSuffix}")))];
 
     private static RunResult Run(Func<ToyCluster, Task> scenario)
     {

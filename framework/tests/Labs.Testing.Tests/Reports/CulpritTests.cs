@@ -76,7 +76,7 @@ public sealed class CulpritTests
     {
         var row = StepDownIn(Run(["resign"]));
 
-        Assert.That(row.Lines, Is.EqualTo(["_role: IRole.Leading(Beats=0) -> IRole.Following(Beats=0)"]));
+        Assert.That(row.DetailLines, Is.EqualTo(["_role: IRole.Leading(Beats=0) -> IRole.Following(Beats=0)"]));
         Assert.That(row.Source?.Line, Is.EqualTo(LineOf("resign")));
     }
 
@@ -85,7 +85,7 @@ public sealed class CulpritTests
 
     private static Evidence StepDownIn(TrialResult result)
     {
-        var rows = Diagnosis.Of(result.Run)!.Shown.ToList();
+        var rows = Diagnosis.Of(result.Run)!.ShownRows.ToList();
         Assert.That(rows.Select(row => row.Text), Has.Member(StepDown), string.Join('\n', result.Run.Trace.Select(TraceText.Line)));
         return rows.Single(row => row.Text == StepDown);
     }

@@ -61,15 +61,15 @@ public sealed class ElectionMarkTests
 
     [Test]
     public void A_restart_that_loses_the_vote_needs_no_rows_about_counting_votes() =>
-        Assert.That(Elect(value: null, (1, "stand"), (0, "restart")).Shown.Select(row => row.Node), Is.All.EqualTo("toy/0"));
+        Assert.That(Elect(value: null, (1, "stand"), (0, "restart")).ShownRows.Select(row => row.Node), Is.All.EqualTo("toy/0"));
 
     [Test]
     public void A_restart_that_keeps_the_vote_is_shown_without_the_mark()
     {
         var diagnosis = Elect(value: null, (1, "stand"), (0, "save"), (0, "restart"), (0, "forget"));
 
-        Assert.That(diagnosis.Lead?.Lines, Has.Member("_votedFor: 1 -> null"));
-        Assert.That(diagnosis.Shown.Select(row => row.Text), Has.Member("restarts"));
+        Assert.That(diagnosis.Lead?.DetailLines, Has.Member("_votedFor: 1 -> null"));
+        Assert.That(diagnosis.ShownRows.Select(row => row.Text), Has.Member("restarts"));
     }
 
     [Test]

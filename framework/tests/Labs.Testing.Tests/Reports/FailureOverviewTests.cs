@@ -43,10 +43,10 @@ public sealed class FailureOverviewTests
         };
 
         Assert.That(
-            new FailureOverview([Budget("One", "90 requests"), Budget("Two", "70 requests"), Budget("Three", "90 bytes")]).Others(),
+            new FailureOverview([Budget("One", "90 requests"), Budget("Two", "70 requests"), Budget("Three", "90 bytes")]).DescribeOthers(),
             Is.EqualTo(["  A  Three", "     budget: 90 bytes", "  1 more scenario fails like the first"]));
         Assert.That(
-            new FailureOverview([Thrown("One", 7), Thrown("Two", 7), Thrown("Three", 9)]).Others(),
+            new FailureOverview([Thrown("One", 7), Thrown("Two", 7), Thrown("Three", 9)]).DescribeOthers(),
             Is.EqualTo(["  A  Three", "     exception at toy/src/Toy.cs:9 in Toy.Greet: toy/0 threw", "  1 more scenario fails like the first"]));
     }
 
@@ -61,7 +61,7 @@ public sealed class FailureOverviewTests
 
         var overview = new FailureOverview([Thrown("Greet", 20), Thrown("Ask", 30)]);
 
-        Assert.That(overview.Others(), Is.EqualTo(["  1 more scenario fails like the first"]));
+        Assert.That(overview.DescribeOthers(), Is.EqualTo(["  1 more scenario fails like the first"]));
     }
 
     [Test]
@@ -88,7 +88,7 @@ public sealed class FailureOverviewTests
         var many = "abcde".Select(name => Failure("B", $"Rule_{name}", $"#{name}", seconds: 1));
         FailureReport[] failures = [Slow, Other, Quick, Other with { Scenario = "Again" }, Later, .. many, Unwritten("C", "One")];
 
-        Approved.Check(string.Join('\n', new FailureOverview(failures).Others().Append("")), "Overview");
+        Approved.Check(string.Join('\n', new FailureOverview(failures).DescribeOthers().Append("")), "Overview");
     }
 
     private static FailureReport Failure(string part, string name, string place, int seconds) =>

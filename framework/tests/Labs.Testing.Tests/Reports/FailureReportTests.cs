@@ -168,7 +168,8 @@ public sealed class FailureReportTests
     [TestCase(FailureKind.LeftSimulation, "left-simulation")]
     [TestCase(FailureKind.BusyLoop, "busy-loop")]
     [TestCase(FailureKind.Nondeterministic, "nondeterministic")]
-    public void The_kind_of_a_failure_is_one_word(FailureKind kind, string word) => Assert.That(FailureReport.Word(kind), Is.EqualTo(word));
+    public void The_kind_of_a_failure_is_one_word(FailureKind kind, string word) =>
+        Assert.That(FailureReport.KindName(kind), Is.EqualTo(word));
 
     [TestCase(0, "0.000000 s")]
     [TestCase(19, "0.000001 s")]

@@ -22,7 +22,7 @@ public sealed class KindTextTests
     {
         var messages = new[] { first, second }.Select(text => new TraceEvent(default, "", "", "") { Value = text });
 
-        Assert.That(MessageSeries.Text(messages), Is.EqualTo(expected));
-        Assert.That(MessageSeries.FormOf(first), Is.Not.EqualTo(MessageSeries.FormOf(second)));
+        Assert.That(MessageSeries.Summarize(messages), Is.EqualTo(expected));
+        Assert.That(MessageSeries.SeriesKeyOf(first), Is.Not.EqualTo(MessageSeries.SeriesKeyOf(second)));
     }
 }

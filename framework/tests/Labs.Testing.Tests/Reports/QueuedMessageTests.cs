@@ -44,11 +44,11 @@ public sealed class QueuedMessageTests
     {
         var scene = new FailureScene(FieldLab.Run(Toy, RunAsync, (ulong)seed).Run, chain: null);
 
-        var row = new TurnText(scene).Of(scene.Turns.Of(scene.Index.Last(EventKind.Log)!));
+        var row = new TurnRows(scene).RowOf(scene.Turns.OfEvent(scene.Index.Last(EventKind.Log)!));
 
         using var scope = Assert.EnterMultipleScope();
         Assert.That(row.Text, Does.StartWith("gets Vote(Term=1) from server 1 again"));
-        Assert.That(row.Lines, Has.Some.Match(@"_votes: \d -> 2"));
+        Assert.That(row.DetailLines, Has.Some.Match(@"_votes: \d -> 2"));
     }
 
     private static Task RunAsync(Trial trial)

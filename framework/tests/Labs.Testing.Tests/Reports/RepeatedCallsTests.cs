@@ -11,7 +11,7 @@ public sealed class RepeatedCallsTests
 
     [Test]
     public void A_call_that_equals_the_previous_one_is_a_repeat() =>
-        Assert.That(RepeatedCalls.In([.. Call(First), .. Call(Second)]), Is.EqualTo(new[] { 5, 6, 7, 8 }));
+        Assert.That(RepeatedCalls.FindEventIds([.. Call(First), .. Call(Second)]), Is.EqualTo(new[] { 5, 6, 7, 8 }));
 
     [TestCase("another request")]
     [TestCase("another reply")]
@@ -30,7 +30,7 @@ public sealed class RepeatedCallsTests
             default: second.RemoveAt(3); break;
         }
 
-        Assert.That(RepeatedCalls.In([.. Call(First), .. second]), Is.Empty);
+        Assert.That(RepeatedCalls.FindEventIds([.. Call(First), .. second]), Is.Empty);
     }
 
     private static List<TraceEvent> Call(int id)

@@ -140,7 +140,7 @@ public sealed class ReportTextTests
     }
 
     private static string Merged(IEnumerable<string> messages) =>
-        MessageSeries.Text(messages.Select(message => new Simulation.TraceEvent(default, "", "", "") { Value = message }));
+        MessageSeries.Summarize(messages.Select(message => new Simulation.TraceEvent(default, "", "", "") { Value = message }));
 
     private static string Describe<T>(T value)
     {

@@ -93,7 +93,7 @@ public sealed class RestartMarkTests
         var diagnosis = Decide("0 save, 0 accept, 1 accept, 1 decide, 0 restart, 2 stand", Value);
 
         var crash = diagnosis.Scene.Index.Last(EventKind.Crash)!;
-        Assert.That(DetailsOf(diagnosis), Has.Member($"it held \"{Value}\" until its crash at {Wording.When(crash)}"));
+        Assert.That(DetailsOf(diagnosis), Has.Member($"it held \"{Value}\" until its crash at {PhraseFormatter.FormatTime(crash)}"));
     }
 
     [Test]

@@ -20,7 +20,7 @@ public sealed class SectionLinkTests
             string page = Path.Combine(course.CreateSubdirectory("labs").FullName, "FAILURES.md");
             File.WriteAllText(page, "\ufeff# Toy\r\n\r\n### Never put \r\n\n### `Put`");
 
-            Assert.That(SectionLinks.WithLines(text, course.FullName), Is.EqualTo(expected));
+            Assert.That(SectionLinks.AddLineNumbers(text, course.FullName), Is.EqualTo(expected));
         }
         finally
         {

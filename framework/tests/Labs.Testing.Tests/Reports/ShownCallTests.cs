@@ -63,8 +63,8 @@ public sealed class ShownCallTests
         var index = RunIndex.Of(Run((_, _) => Task.CompletedTask));
 
         var slow = index.Calls.First(call => call.Send.Type == "Load");
-        Assert.That(slow.Answer!.Text, Does.EndWith($"(the request was sent at {slow.Send.At.TotalSeconds:0.000} s)"));
-        Assert.That(index.Calls.First(call => call.Send.Type == "Ping").Answer!.Text, Does.EndWith("from toy/1"));
+        Assert.That(slow.ReplyArrival!.Text, Does.EndWith($"(the request was sent at {slow.Send.At.TotalSeconds:0.000} s)"));
+        Assert.That(index.Calls.First(call => call.Send.Type == "Ping").ReplyArrival!.Text, Does.EndWith("from toy/1"));
     }
 
     [TestCase("calls", 1, "server 0  sends Ping.*\n.* in all.* from 1.000 s to 4.000 s\n +Subject.cs:11")]

@@ -23,7 +23,7 @@ public sealed class ShownFailureTests
 
     private const string Guarded = "Labs failed while making it";
 
-    private static readonly ReportPlace Place = new("toy") { PathFor = path => path, TextOf = _ => null };
+    private static readonly ReportDestination Place = new("toy") { PathFor = path => path, SourceTextOf = _ => null };
 
     private readonly Scenario _scenario = Suite.Load(typeof(ToyCluster).Assembly).Find("A_server_answers")!;
     private readonly TrialResult _traced;
@@ -35,8 +35,8 @@ public sealed class ShownFailureTests
     {
         var shown = Show(() => _traced);
 
-        Assert.That(shown.OwnTimeline().Lines, Is.Not.Empty);
-        Assert.That(shown.Page(), Is.Not.Null);
+        Assert.That(shown.RedactedTimeline().Lines, Is.Not.Empty);
+        Assert.That(shown.RenderPage(), Is.Not.Null);
         Assert.That(shown.Report.Notes, Is.Empty);
     }
 
@@ -46,7 +46,7 @@ public sealed class ShownFailureTests
         var shown = Show(() => _traced with { Run = _traced.Run with { TraceHash = 1 } });
 
         Assert.That(TextOf(shown.Lines()), Does.Contain("no answer").And.Contain("took another course"));
-        Assert.That(shown.Page(), Is.Null);
+        Assert.That(shown.RenderPage(), Is.Null);
     }
 
     [Test]
@@ -73,8 +73,8 @@ public sealed class ShownFailureTests
         var shown = Show(() => _traced with { Run = _traced.Run with { Trace = [null!] } });
 
         Assert.That(TextOf(shown.Lines()), Does.Contain("no answer").And.Contain($"there is no timeline: {Guarded}"));
-        Assert.That(TextOf(shown.OwnTimeline().Lines), Does.Contain($"there is no timeline: {Guarded}"));
-        Assert.That(shown.Page(), Is.Null);
+        Assert.That(TextOf(shown.RedactedTimeline().Lines), Does.Contain($"there is no timeline: {Guarded}"));
+        Assert.That(shown.RenderPage(), Is.Null);
     }
 
     [Test]
@@ -93,7 +93,7 @@ public sealed class ShownFailureTests
     {
         var shown = ShownFailure.OfRun(_scenario, _traced, Place, new RunOrigin(null) { Passing = new PassingRun("a crash", null!) });
 
-        Assert.That(shown.Page(), Is.Null);
+        Assert.That(shown.RenderPage(), Is.Null);
         Assert.That(TextOf(shown.Lines()), Does.Contain($"there is no picture: {Guarded}").And.Not.Contain("no timeline"));
     }
 

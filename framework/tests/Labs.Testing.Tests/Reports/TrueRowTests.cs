@@ -75,7 +75,7 @@ public sealed class TrueRowTests
         var scene = ReportAfter(command).Diagnosis!.Scene;
         var call = scene.Index.Events.Last(happened => happened.Event == EventKind.Enter);
 
-        Assert.That(new TurnText(scene).Of(scene.Turns.Of(call)).Lines, Has.Member(change));
+        Assert.That(new TurnRows(scene).RowOf(scene.Turns.OfEvent(call)).DetailLines, Has.Member(change));
     }
 
     [Test]
@@ -146,7 +146,7 @@ public sealed class TrueRowTests
     {
         var scene = ReportAfter("wait", "note", "wait").Diagnosis!.Scene;
 
-        Assert.That(new ReplyText(scene).Of(scene.Index.Calls.Single(), "Note").Source, Is.Null);
+        Assert.That(new ReplyRows(scene).RowOf(scene.Index.Calls.Single(), "Note").Source, Is.Null);
     }
 
     [Test]
@@ -221,7 +221,7 @@ public sealed class TrueRowTests
     {
         var scene = ReportAfter("wait", command, "wait").Diagnosis!.Scene;
         var arrival = scene.Index.Events.Single(happened => happened.Event == EventKind.Receive);
-        return new TurnText(scene).Of(scene.Turns.Of(arrival));
+        return new TurnRows(scene).RowOf(scene.Turns.OfEvent(arrival));
     }
 
     private static async Task AskAsync(SimulatedNode server, string command)

@@ -157,7 +157,7 @@ public sealed class WrongAnswerTests(OptimizationLevel level)
 
         using var scope = Assert.EnterMultipleScope();
         Assert.That(diagnosis.Lead?.Kind, Is.Not.EqualTo(FactKind.CaughtException));
-        Assert.That(diagnosis.Shown.Select(row => row.Source), Has.Member(SourceLines.Of(Source, "caught")));
+        Assert.That(diagnosis.ShownRows.Select(row => row.Source), Has.Member(SourceLines.Of(Source, "caught")));
     }
 
     [Test]

@@ -102,7 +102,7 @@ public sealed class TieTests
     [TestCase(Tie, ExpectedResult = null)]
     [TestCase(Agree, ExpectedResult = "1.18.0")]
     public string? Only_a_hidden_plan_with_equal_clocks_has_a_release_mark(string step) =>
-        LastChange.Of(Suite.Lab, HiddenPlan(step), changedIn: null, isDeclaredLab: false);
+        LastChange.FindRelease(Suite.Lab, HiddenPlan(step), changedIn: null, isDeclaredLab: false);
 
     [Test]
     public void A_lab_need_not_say_that_a_release_has_changed_all_searches() => Assert.That(Search.DrawnSince, Is.EqualTo("1.7.0"));

@@ -20,7 +20,7 @@ public sealed class DenseFaultTests
         ulong[] seeds = [.. Enumerable.Range(0, 10).Select(seed => (ulong)seed)];
 
         Assert.That(seeds.Select(seed => TrialRunner.Run(Correct.Scenarios[0], Any, seed).Verdict), Is.All.EqualTo(Verdict.Passed));
-        Assert.That(new PlanCheck(Correct.Scenarios[0], Any).Run(seeds), Is.Null);
+        Assert.That(new PlanRoundTripCheck(Correct.Scenarios[0], Any).Run(seeds), Is.Null);
     }
 
     [Test, Category("Thorough")]

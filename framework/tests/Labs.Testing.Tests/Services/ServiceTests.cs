@@ -67,7 +67,7 @@ public sealed class ServiceTests
 
         Assert.That(run.Failure?.Reason, Does.Contain("""called take() and got "b",""").And.Contain("""the state is ["a", "b"], so the result must be "a";"""));
         Assert.That(
-            RunIndex.Of(run).Operations.Take(3).Select(operation => (operation.Place, operation.IsWrong)),
+            RunIndex.Of(run).Operations.Take(3).Select(operation => (operation.LegalOrderPosition, operation.IsWrong)),
             Is.EqualTo([(1, false), (2, false), (0, true)]));
     }
 
@@ -77,7 +77,7 @@ public sealed class ServiceTests
     {
         const string Receipt = """Update("redo", ResultOf("take", (string? job) => job, ""), (clerk, job) => clerk.AskAsync(job), (jobs, job) => [(null, jobs.Add(job))]);""";
         const string Pair = """Write("span", StepWord.Choice("RANGE", [(0, 1), (1, 5)], range => $"{range.Item1}-{range.Item2}"), (clerk, range) => clerk.AskAsync($"{range}"), (jobs, range) => jobs.Add($"{range}"));""";
-        var check = new PlanCheck(Load(more: Receipt + Who + Pair).Find("Search_in_all_situations")!, Any);
+        var check = new PlanRoundTripCheck(Load(more: Receipt + Who + Pair).Find("Search_in_all_situations")!, Any);
 
         Assert.That(check.Run([.. Enumerable.Range(0, 20).Select(seed => (ulong)seed)]), Is.Null);
         Assert.That(check.Checked, Is.SupersetOf(["NODE calls add(\"TEXT\")", "NODE calls redo(RESULT)", "NODE calls who(CALLER)",

@@ -21,7 +21,7 @@ public sealed class FailureMarkTests
 
     [Test]
     public void Failures_of_different_kinds_are_different() =>
-        Assert.That(FailureMark.Of(new Failure(FailureKind.Liveness, "same", TimeSpan.Zero)), Is.Not.EqualTo(Mark("same")));
+        Assert.That(FailureSignature.Of(new Failure(FailureKind.Liveness, "same", TimeSpan.Zero)), Is.Not.EqualTo(Mark("same")));
 
-    private static FailureMark Mark(string reason) => FailureMark.Of(new Failure(FailureKind.Safety, reason, TimeSpan.Zero));
+    private static FailureSignature Mark(string reason) => FailureSignature.Of(new Failure(FailureKind.Safety, reason, TimeSpan.Zero));
 }

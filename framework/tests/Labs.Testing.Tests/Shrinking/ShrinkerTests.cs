@@ -22,9 +22,9 @@ public sealed class ShrinkerTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(shrinker.Best.Keys, Is.EqualTo(needed));
-            Assert.That((shrinker.Original!.Deviations, shrinker.Original.Operations), Is.EqualTo((72, 30)));
-            Assert.That((shrinker.Best.Deviations, shrinker.Best.Operations), Is.EqualTo((2, 2)));
-            Assert.That(shrinker.IsSpent, Is.False);
+            Assert.That((shrinker.Original!.DeviationCount, shrinker.Original.OperationCount), Is.EqualTo((72, 30)));
+            Assert.That((shrinker.Best.DeviationCount, shrinker.Best.OperationCount), Is.EqualTo((2, 2)));
+            Assert.That(shrinker.IsOutOfAttempts, Is.False);
         }
     }
 
@@ -106,8 +106,8 @@ public sealed class ShrinkerTests
         {
             Assert.That(shrinker.Best.Keys, Is.EqualTo(new[] { needed }));
             Assert.That(shrinker.Best.Failure.Reason, Does.EndWith("#one"));
-            Assert.That(shrinker.Other!.Failure.Reason, Does.EndWith("#two"));
-            Assert.That(shrinker.Other.Keys, Does.Not.Contain(needed));
+            Assert.That(shrinker.OtherFailure!.Failure.Reason, Does.EndWith("#two"));
+            Assert.That(shrinker.OtherFailure.Keys, Does.Not.Contain(needed));
         }
     }
 
@@ -127,7 +127,7 @@ public sealed class ShrinkerTests
         shrinker.Run(1, 3);
 
         Assert.That(shrinker.Best.Keys, Is.EqualTo(new[] { All[65] }));
-        Assert.That(shrinker.Other!.Failure.Place!.Line, Is.EqualTo(9));
+        Assert.That(shrinker.OtherFailure!.Failure.Place!.Line, Is.EqualTo(9));
 
         static TrialResult Throw(Attempted run)
         {
@@ -167,7 +167,7 @@ public sealed class ShrinkerTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(shrinker.Best.Keys, Is.EqualTo(All[..count]));
-            Assert.That(shrinker.IsSpent, Is.False);
+            Assert.That(shrinker.IsOutOfAttempts, Is.False);
         }
     }
 
@@ -178,7 +178,7 @@ public sealed class ShrinkerTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(shrinker.Attempts, Is.EqualTo(30));
-            Assert.That(shrinker.IsSpent, Is.True);
+            Assert.That(shrinker.IsOutOfAttempts, Is.True);
             Assert.That(shrinker.Best.Keys.Count, Is.InRange(21, 80));
         }
     }
@@ -193,7 +193,7 @@ public sealed class ShrinkerTests
 
         shrinker.Run(1, 3);
 
-        Assert.That(shrinker.Other, Is.Null);
+        Assert.That(shrinker.OtherFailure, Is.Null);
     }
 
     [Test]

@@ -16,7 +16,7 @@ public sealed class StoryTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(replayed.Run.TraceHash, Is.EqualTo(shrinker.Best.Result.Run.TraceHash));
-            Assert.That(shrinker.Original!.Deviations, Is.GreaterThan(100));
+            Assert.That(shrinker.Original!.DeviationCount, Is.GreaterThan(100));
             // Three unanswered requests need at most three losses or cuts, and sometimes the order in which they arrive.
             Assert.That(shrinker.Best.Keys.Count, Is.InRange(1, 5));
             Assert.That(Story.Of(replayed.Run), Has.Count.GreaterThan(1));
@@ -44,7 +44,7 @@ public sealed class StoryTests
             "two leaders");
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(Story.Lasting(run), Is.EqualTo(new[] { "what is ready in server 0 runs in an unusual order" }));
+            Assert.That(Story.DescribeLastingDeviations(run), Is.EqualTo(new[] { "what is ready in server 0 runs in an unusual order" }));
             Assert.That(Story.Of(run), Is.EqualTo(new[]
             {
                 "  1. 2.000000 s  server 0 leads",

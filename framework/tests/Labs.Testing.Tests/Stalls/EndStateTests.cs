@@ -72,7 +72,7 @@ public sealed class EndStateTests
     private static List<string> Rows(Func<int, StateValue> stateOf)
     {
         var result = FieldLab.Run(Nothing, trial => new Group(trial).WaitAsync(stateOf));
-        return [.. WaitChain.Of(result.Run)!.State.Differences()];
+        return [.. WaitChain.Of(result.Run)!.State.DescribeDifferences()];
     }
 
     private sealed class Server(SimulatedNode node) : NodeHandle(node, $"server {node.Id}");

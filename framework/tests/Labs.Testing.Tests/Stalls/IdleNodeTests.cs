@@ -28,10 +28,10 @@ public sealed class IdleNodeTests
 
     [Test]
     public void The_chain_follows_the_idle_worker_and_not_the_one_that_sent_last() => Assert.That(
-        Stall.In(Run(hasWorkers: true))!.Lines().Last(), Does.Contain("a delay of 9 s").And.EndWith("(Subject.cs:11)."));
+        Stall.Explain(Run(hasWorkers: true))!.Lines().Last(), Does.Contain("a delay of 9 s").And.EndWith("(Subject.cs:11)."));
 
     [Test]
-    public void A_single_server_that_sends_nothing_has_no_chain() => Assert.That(Stall.In(Run(hasWorkers: false)), Is.Null);
+    public void A_single_server_that_sends_nothing_has_no_chain() => Assert.That(Stall.Explain(Run(hasWorkers: false)), Is.Null);
 
     [Test]
     public void The_remark_about_dropped_events_follows_the_name_of_a_silent_worker()
@@ -40,7 +40,7 @@ public sealed class IdleNodeTests
 
         var run = world.Run(() => new JobCluster(new Trial(world, _toy, 1)).RunWithSilentWorkerAsync());
 
-        Assert.That(Stall.In(run)!.Clues[0].Text, Does.EndWith("no request is ever sent by worker 1 in the events that were kept"));
+        Assert.That(Stall.Explain(run)!.Clues[0].Text, Does.EndWith("no request is ever sent by worker 1 in the events that were kept"));
     }
 
     private RunResult Run(bool hasWorkers)

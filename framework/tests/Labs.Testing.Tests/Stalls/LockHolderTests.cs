@@ -69,7 +69,7 @@ public sealed class LockHolderTests
         var world = new World(new WorldOptions { Seed = 1, KeepTrace = true });
         var trial = new Trial(world, Toy, 1);
         var run = world.Run(() => new LockCluster(trial).RunAsync(delaysOfHolders));
-        return string.Join('\n', Stall.In(run)!.Lines());
+        return string.Join('\n', Stall.Explain(run)!.Lines());
     }
 
     private sealed class LockCluster(Trial trial) : Cluster(trial)

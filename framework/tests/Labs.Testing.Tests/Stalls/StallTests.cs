@@ -10,7 +10,7 @@ public sealed class StallTests
 {
     [Test]
     public void The_chains_have_the_approved_text() =>
-        Approved.Check(string.Concat(Bugs.Select(bug => $"{bug}:\n{string.Join('\n', Stall.In(Run(bug))!.Lines())}\n\n")), "Chains");
+        Approved.Check(string.Concat(Bugs.Select(bug => $"{bug}:\n{string.Join('\n', Stall.Explain(Run(bug))!.Lines())}\n\n")), "Chains");
 
     [TestCase("declines", "pauses calls pushes declines")]
     [TestCase("hurries", "pauses calls")]
@@ -29,7 +29,7 @@ public sealed class StallTests
     [TestCase("throws", "pushes accepts throws")]
     [TestCase("tells-once", "once accepts")]
     public void A_chain_names_the_lines_that_wait_for_each_other_and_no_others(string bug, string lines) => Assert.That(
-        Stall.In(Run(bug))!.Clues.Select(clue => clue.Source).OfType<SourceLine>(), Is.EqualTo(lines.Split(' ').Select(LineOf)));
+        Stall.Explain(Run(bug))!.Clues.Select(clue => clue.Source).OfType<SourceLine>(), Is.EqualTo(lines.Split(' ').Select(LineOf)));
 
     [TestCase("declines", null)]
     [TestCase("has-timer", null)]
@@ -61,11 +61,11 @@ public sealed class StallTests
 
     [Test]
     public void A_wait_with_a_delay_says_when_that_is_due() =>
-        Assert.That(Diagnosis.Of(Run("awaits-any"))!.Shown.Select(row => row.Text), Has.Some.Match(@"is due only at 6[01]\.\d+ s$"));
+        Assert.That(Diagnosis.Of(Run("awaits-any"))!.ShownRows.Select(row => row.Text), Has.Some.Match(@"is due only at 6[01]\.\d+ s$"));
 
     [Test]
     public void A_timeout_says_which_servers_lag_behind() =>
-        Assert.That(Diagnosis.Of(Run("ignores"))!.Shown.Select(row => row.Text), Has.Member("server 2 lags behind servers 0 and 1"));
+        Assert.That(Diagnosis.Of(Run("ignores"))!.ShownRows.Select(row => row.Text), Has.Member("server 2 lags behind servers 0 and 1"));
 
     [Test]
     public void No_chain_changes_if_the_events_are_reworded([ValueSource(typeof(StalledToy), nameof(Bugs))] string bug)
@@ -73,7 +73,7 @@ public sealed class StallTests
         var run = Run(bug);
         var reworded = run with { Trace = [.. run.Trace.Select(happened => happened with { Text = "other words" })] };
 
-        Assert.That(Stall.In(reworded)!.Lines(), Is.EqualTo(Stall.In(run)!.Lines()));
+        Assert.That(Stall.Explain(reworded)!.Lines(), Is.EqualTo(Stall.Explain(run)!.Lines()));
     }
 
     [Test]
@@ -93,12 +93,12 @@ public sealed class StallTests
         var run = Run("ignores");
         var events = run.Trace.Select(happened => happened.Kind == "expects" ? happened with { Kind = "note" } : happened);
 
-        Assert.That(Stall.In(run with { Trace = [.. events] }), Is.Null);
+        Assert.That(Stall.Explain(run with { Trace = [.. events] }), Is.Null);
     }
 
     [Test]
     public void A_stall_says_what_was_expected_and_since_when() => Assert.That(
-        Stall.In(Run("declines"))!.Expected,
+        Stall.Explain(Run("declines"))!.ScenarioWait,
         Has.Property("Text").EqualTo("the put (client 0)").And.Property("At").EqualTo(520.Milliseconds()));
 
     [Test]
@@ -109,7 +109,7 @@ public sealed class StallTests
         Assert.That(run.Trace, Has.Count.LessThan(4020).And.Some.Property("Text").Contains("events were dropped here"));
         Assert.That(Lines(run), Is.EqualTo(Lines(Run("ignores"))));
 
-        static IEnumerable<SourceLine?> Lines(RunResult run) => Stall.In(run)!.Clues.Select(clue => clue.Source);
+        static IEnumerable<SourceLine?> Lines(RunResult run) => Stall.Explain(run)!.Clues.Select(clue => clue.Source);
     }
 
     [TestCase(false, "At 0.001 s on server 1: gets its last request from server 0, Rumor.Number=1., and answers Heard.Number=1.")]
@@ -143,7 +143,7 @@ public sealed class StallTests
             throw new FailureException(FailureKind.Liveness, "the leader was replaced");
         });
 
-        var clues = Stall.In(run)!.Clues;
+        var clues = Stall.Explain(run)!.Clues;
         Assert.That(clues[0].Text, Is.EqualTo("At 0.301 s on server 1: begins an election while server 0 leads"));
         Assert.That(clues[1].Text, Does.Match(request));
     }
@@ -185,8 +185,8 @@ public sealed class StallTests
 
         var diagnosis = Diagnosis.Of(run)!;
         using var scope = Assert.EnterMultipleScope();
-        Assert.That(diagnosis.Shown.Select(row => $"{row.Node} {row.Text}"), Has.Some.StartsWith("toy/2 begins an election"));
-        Assert.That(diagnosis.Shown.Select(row => row.Text), Has.Some.EndsWith("after its crash at 1.000 s"));
+        Assert.That(diagnosis.ShownRows.Select(row => $"{row.Node} {row.Text}"), Has.Some.StartsWith("toy/2 begins an election"));
+        Assert.That(diagnosis.ShownRows.Select(row => row.Text), Has.Some.EndsWith("after its crash at 1.000 s"));
     }
 
     [TestCase(2, StateRole.Stands, 4, "At 0.100 s on server 1")]
@@ -214,7 +214,7 @@ public sealed class StallTests
             throw new FailureException(FailureKind.Liveness, "the leader was replaced");
         });
 
-        Assert.That(Stall.In(run)!.Clues[0].Text, Is.EqualTo($"{shown}: begins an election while server 0 leads"));
+        Assert.That(Stall.Explain(run)!.Clues[0].Text, Is.EqualTo($"{shown}: begins an election while server 0 leads"));
 
         async Task ChangeAsync(int afterMilliseconds, int server, StateRole role, int term)
         {
@@ -310,7 +310,7 @@ public sealed class StallTests
             throw new FailureException(FailureKind.Liveness, "the leader was replaced");
         });
 
-        Assert.That(Stall.In(run)!.Clues.Select(clue => clue.Text), Has.Some.EndsWith(claim));
+        Assert.That(Stall.Explain(run)!.Clues.Select(clue => clue.Text), Has.Some.EndsWith(claim));
     }
 
     private static SourceLine LineOf(string comment) => SourceLines.Of(Source, comment);

@@ -48,7 +48,7 @@ public sealed class StuckClientTests
 
         var report = new FailureReport("A", "Puts", "liveness", new("timed out")).WithEventsOf(new TrialResult(1, Verdict.Failed, run));
 
-        Assert.That(Stall.In(run)!.Clues.Last(clue => clue.Source is not null).Source!.Line, Is.EqualTo(RepeatedLine));
+        Assert.That(Stall.Explain(run)!.Clues.Last(clue => clue.Source is not null).Source!.Line, Is.EqualTo(RepeatedLine));
     }
 
     [Test]
@@ -59,7 +59,7 @@ public sealed class StuckClientTests
         var run = Run(asksPeer: false, world => world.AtAnyEnd(() => OnePut.Check(world, 0, "puts")));
 
         Assert.That(run.Failure?.Reason, Is.EqualTo(plain.Failure!.Reason));
-        Assert.That(Stall.In(run)!.Lines(), Is.EqualTo(Stall.In(plain)!.Lines()));
+        Assert.That(Stall.Explain(run)!.Lines(), Is.EqualTo(Stall.Explain(plain)!.Lines()));
     }
 
     [Test]

@@ -83,8 +83,8 @@ public sealed class NotationTests
     public void A_set_reads_as_a_set()
     {
         var history = FieldHistory.Of(Run.Fields!);
-        int votes = history.Fields.Single(path => history.NameOf(path) == "_votes");
-        var (before, after) = (history.After(0), history.After(history.Steps.Count - 1));
+        int votes = history.TopLevelFields.Single(path => history.NameOf(path) == "_votes");
+        var (before, after) = (history.StateAfter(0), history.StateAfter(history.Steps.Count - 1));
 
         Assert.That(after.Describe(votes), Is.EqualTo("{1, 2}"));
         Assert.That(new FieldChange(after.PartsOf(votes)[0], before, after).ToString(), Is.EqualTo("adds 1 to _votes"));

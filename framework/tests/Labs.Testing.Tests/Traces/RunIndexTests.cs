@@ -20,7 +20,7 @@ public sealed class RunIndexTests
             index.Calls[^1].Events.Select(one => one.Value),
             Is.EqualTo(["Ask { }", "Ask { }", "Told { Number = 7 }", "Told { Number = 7 }"]));
         Assert.That(
-            index.ConditionsOf("n/1").Select(now => (now.IsDown, now.Start!.Variant, string.Join(' ', now.CutOff))),
+            index.ConditionsOf("n/1").Select(now => (now.IsDown, now.Start!.Variant, string.Join(' ', now.CutOffFrom))),
             Is.EqualTo(new[]
             {
                 (false, EventVariant.None, ""), (true, EventVariant.None, ""), (false, EventVariant.WithSavedState, ""),
@@ -38,7 +38,7 @@ public sealed class RunIndexTests
         using var scope = Assert.EnterMultipleScope();
         Assert.That(
             (operation.Begin.Event, operation.End?.Event, operation.IsWrong), Is.EqualTo((EventKind.Called, EventKind.Returned, true)));
-        Assert.That(index.CausesOf(run.Trace[^1]), Is.SupersetOf([operation.Begin, index.Calls[^1].Answer, operation.End]));
+        Assert.That(index.CausesOf(run.Trace[^1]), Is.SupersetOf([operation.Begin, index.Calls[^1].ReplyArrival, operation.End]));
         Assert.That(run.TraceHash, Is.EqualTo(Run(keepTrace: false).TraceHash));
         Assert.That(RunIndex.Of(run), Is.SameAs(index));
     }

@@ -32,7 +32,7 @@ public sealed partial class WrongSubmissionTests
         Assert.That(first.Verdict, Is.EqualTo(Verdict.Failed));
         Assert.Multiple(() =>
         {
-            Assert.That(FailureReport.Word(first.Run.Failure!.Kind), Is.EqualTo(expected.Groups["kind"].Value));
+            Assert.That(FailureReport.KindName(first.Run.Failure!.Kind), Is.EqualTo(expected.Groups["kind"].Value));
             Assert.That(first.Run.Failure.Reason, Does.Contain(expected.Groups["words"].Value));
             // The submission's own threads race with the simulation, which can only detect them.
             if (!name.Contains("AThread", StringComparison.Ordinal))

@@ -20,10 +20,10 @@ internal sealed class FailureLinks(BuiltSuite built, string page)
     /// <summary>Whether rules of dropped parts link to the section and nothing else does, so that the section can be removed.</summary>
     public bool IsOnlyForDroppedRules(string heading) => built.Suite.Rules.Any(rule => LinksTo(rule, heading)) && !CanLeadTo(heading);
 
-    private bool LinksTo(Rule rule, string heading) => page == Rule.HintsFile && rule.Hints == Handout.AnchorOf(heading);
+    private bool LinksTo(Rule rule, string heading) => page == Rule.HintsFile && rule.Hints == HandoutLinks.AnchorOf(heading);
 
     // Rules.cs declares the rules of all parts, so searching it would also find the anchors of dropped rules. lab.json has no checks.
     private bool IsNamedByCheck(string heading) => built.Sources
         .Where(file => Path.GetFileName(file.Path) is not ("Rules.cs" or Lab.FileName))
-        .Any(file => file.Text().Contains($"\"{Handout.AnchorOf(heading)}\"", StringComparison.Ordinal));
+        .Any(file => file.Text().Contains($"\"{HandoutLinks.AnchorOf(heading)}\"", StringComparison.Ordinal));
 }

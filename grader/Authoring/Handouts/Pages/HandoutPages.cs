@@ -10,7 +10,7 @@ internal static class HandoutPages
     /// <param name="labs">The editor for each lab's pages, by the lab's name.</param>
     public static IReadOnlyList<SourceFile> Cut(IReadOnlyList<SourceFile> files, IReadOnlyDictionary<string, LabPages> labs)
     {
-        if (!labs.Values.Any(lab => lab.AreCut)) return files;
+        if (!labs.Values.Any(lab => lab.NeedsCutting)) return files;
         // The round trip through MarkdownText normalizes line breaks, so that a later comparison shows only real cuts.
         var originals = files.Where(file => file.Path.EndsWith(".md", StringComparison.Ordinal))
             .ToDictionary(file => file.Path, file => new MarkdownText(file.Text()).ToString());
@@ -51,7 +51,7 @@ internal static class HandoutPages
         {
             var lostTargets = originalTargets.Except(TargetsIn(pages)).ToHashSet();
             var next = pages.ToDictionary(
-                page => page.Key, page => Tidy(page.Key, PageLinks.WithoutCut(page.Key, page.Value, lostTargets)));
+                page => page.Key, page => Tidy(page.Key, PageLinks.RemoveCutLinks(page.Key, page.Value, lostTargets)));
             if (!next.Except(pages).Any()) return next;
             pages = next;
         }

@@ -42,7 +42,7 @@ internal sealed partial class MarkdownText
         .Select(line => line.Item.Text);
 
     /// <summary>The anchors to which a link can point: those of the headings, and the explicit <c>&lt;a id="..."&gt;</c> tags.</summary>
-    public IEnumerable<string> Anchors => Headings.Select(Handout.AnchorOf).OfType<string>()
+    public IEnumerable<string> Anchors => Headings.Select(HandoutLinks.AnchorOf).OfType<string>()
         .Concat(_lines.Where(line => !line.IsCode).SelectMany(line => Anchor().Matches(line.Text)).Select(tag => tag.Groups["id"].Value));
 
     /// <summary>Removes each section whose heading line is unwanted, including its subsections.</summary>

@@ -19,7 +19,7 @@ internal static partial class PageLinks
     /// <param name="file">The file, which is returned unchanged if it isn't Markdown or has no such link.</param>
     /// <param name="isLeftOut">Receives a target's path from the repository's root, and returns true if students don't get that
     /// file.</param>
-    public static SourceFile Without(SourceFile file, Func<string, bool> isLeftOut)
+    public static SourceFile RemoveLinks(SourceFile file, Func<string, bool> isLeftOut)
     {
         if (!file.Path.EndsWith(".md", StringComparison.Ordinal)) return file;
         string original = file.Text();
@@ -31,7 +31,7 @@ internal static partial class PageLinks
     /// <remarks>Such a link usually becomes plain text. But in a table of contents, such as <c>[Rules](#rules) · [Part C](#part-c)</c>, the
     /// entry is removed. A sentence that begins with such a link is removed, too.</remarks>
     /// <param name="cut">The paths of the pages that were cut, and the sections as <c>PATH#ANCHOR</c>.</param>
-    public static string WithoutCut(string path, string text, IReadOnlySet<string> cut)
+    public static string RemoveCutLinks(string path, string text, IReadOnlySet<string> cut)
     {
         var page = new MarkdownText(text);
         // An entry is removed with the "·" after it. The last entry has none, so a second pass removes it with the "·" before it.

@@ -16,7 +16,7 @@ internal static class Clone
     /// <param name="paths">The paths in the clone whose C# files are graded.</param>
     /// <param name="files">The files that will be graded, as read from the working tree. They get a time only if they are
     /// committed.</param>
-    public static CloneState HeadOf(string folder, GradedPaths paths, IReadOnlyList<SourceFile> files)
+    public static CloneState ReadHeadState(string folder, GradedPaths paths, IReadOnlyList<SourceFile> files)
     {
         var unread = new CloneState(null, null) { Note = "Git is not installed or can't read the clone, so its time is unknown." };
         return Read(folder, unread, git => StateOf(git, paths, files));
@@ -66,17 +66,17 @@ internal static class Clone
         string? upstream = withOtherWork.Count > 0 ? git.FindUpstream() : null;
         var state =
             new CloneState(head, null) { History = history, Unpulled = withOtherWork.Find(branch => branch.Reference == upstream) };
-        if (!IsCommitted(git, head, paths.Pathspecs(), files, isDatedByPaths: history.Head.First.HasLab))
+        if (!IsCommitted(git, head, paths.Pathspecs(), files, isDatedByPaths: history.Head.EarliestCommit.HasLab))
             return state with { Note = "The clone has changes that are not committed, so its time is unknown." };
 
-        state = state with { At = history.Head.First.At, Snapshot = history.Head };
+        state = state with { At = history.Head.EarliestCommit.At, Snapshot = history.Head };
         if (history.LaterWork().FirstOrDefault() is not { } later)
             return state;
 
         return state with
         {
             LaterBranch = later.Branch,
-            Note = $"The branch {later.Branch} has later work on this lab, from {Moment.Write(later.At)}, which is not graded.",
+            Note = $"The branch {later.Branch} has later work on this lab, from {Moment.Format(later.At)}, which is not graded.",
         };
     }
 

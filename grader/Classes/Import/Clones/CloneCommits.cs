@@ -9,10 +9,11 @@ namespace Labs.Grader.Classes;
 /// <param name="copyPrefix">Where a commit's files are copied for grading: <c>submissions/ana</c> gives
 /// <c>submissions/ana~3f2a91c</c>.</param>
 /// <param name="read">Reads the sources of a commit from Git.</param>
-internal sealed class CloneCommits(CloneHistory history, CommitDecisions decisions, UserPath copyPrefix, Func<GitCommit, Inspection> read)
+internal sealed class CloneCommits(CloneHistory history, CommitDecisions decisions, UserPath copyPrefix,
+    Func<GitCommit, InspectedSources> read)
 {
-    private readonly ConcurrentDictionary<Snapshot, Inspection> _opened = new();
-    private readonly ConcurrentDictionary<string, Inspection> _skeletonByLabFingerprint = new();
+    private readonly ConcurrentDictionary<Snapshot, InspectedSources> _opened = new();
+    private readonly ConcurrentDictionary<string, InspectedSources> _skeletonByLabFingerprint = new();
 
     public CloneHistory History => history;
 
@@ -22,12 +23,12 @@ internal sealed class CloneCommits(CloneHistory history, CommitDecisions decisio
     /// <summary>Builds the version for a snapshot, without reading any files.</summary>
     /// <param name="checkedOut">The version for the clone's checked-out sources, from which the facts about the upload are copied.</param>
     /// <param name="sources">The result of <see cref="Open"/>; null if only the submission time is needed.</param>
-    public SubmittedVersion VersionOf(Snapshot snapshot, SubmittedVersion checkedOut, Inspection? sources = null)
+    public SubmittedVersion VersionOf(Snapshot snapshot, SubmittedVersion checkedOut, InspectedSources? sources = null)
     {
-        var commit = snapshot.First;
+        var commit = snapshot.EarliestCommit;
         return new SubmittedVersion($"commit {commit.ShortId}", copyPrefix.Change(path => $"{path}~{commit.ShortId}"), sources)
         {
-            IsOtherCommit = true,
+            IsCommitNotCheckedOut = true,
             Git = new(decisions.AddTo(new CloneState(commit.Id, commit.At) { Snapshot = snapshot })),
             AttemptsAgo = checkedOut.AttemptsAgo,
             Uploads = checkedOut.Uploads,
@@ -37,17 +38,17 @@ internal sealed class CloneCommits(CloneHistory history, CommitDecisions decisio
     }
 
     /// <summary>Returns the sources of a snapshot, which are read from Git on first use.</summary>
-    public Inspection Open(Snapshot snapshot) => _opened.GetOrAdd(snapshot, Read);
+    public InspectedSources Open(Snapshot snapshot) => _opened.GetOrAdd(snapshot, Read);
 
-    private Inspection Read(Snapshot snapshot)
+    private InspectedSources Read(Snapshot snapshot)
     {
-        var commit = snapshot.First;
+        var commit = snapshot.EarliestCommit;
         if (commit == GitCommit.Missing)
         {
             // This placeholder stands for the commits that a shallow clone lacks. Assume that they contain no work if the oldest known
             // commits contain none.
             bool mayHaveWork = history.OldestIfShallow.Any(oldest => Open(oldest).MayHaveWork);
-            return new Inspection { Refusal = "the clone lacks its older commits", IsEmpty = !mayHaveWork };
+            return new InspectedSources { Refusal = "the clone lacks its older commits", IsEmpty = !mayHaveWork };
         }
 
         // Every change to a lab that this lab builds on makes a new snapshot. So hundreds of snapshots may have the same untouched skeleton

@@ -59,7 +59,7 @@ internal sealed class CloneHistory
     }
 
     /// <summary>Lists the snapshots that directly precede the given snapshot in the checked-out history.</summary>
-    public IEnumerable<Snapshot> Before(Snapshot later) => _byFingerprint[later.Fingerprint]
+    public IEnumerable<Snapshot> SnapshotsBefore(Snapshot later) => _byFingerprint[later.Fingerprint]
         .Where(commit => commit.IsInHeadHistory && commit.HasLab).SelectMany(ParentsOf).Select(SnapshotOf).Except([later]);
 
     /// <summary>Lists the last snapshot of each period, and the snapshot at the tip of each unmerged branch.</summary>
@@ -133,11 +133,11 @@ internal sealed class CloneHistory
 
         // A commit can't really be older than its ancestors.
         if (latestChange > first.At)
-            return new OtherTime(latestChange, $"that commit builds on one of {Moment.Write(latestChange)}");
+            return new OtherTime(latestChange, $"that commit builds on one of {Moment.Format(latestChange)}");
 
         var written = first.WrittenAt;
         if (written < first.At)
-            return new OtherTime(written, $"that commit was first made {Moment.Write(written)}, and then amended or rebased");
+            return new OtherTime(written, $"that commit was first made {Moment.Format(written)}, and then amended or rebased");
 
         return null;
     }
@@ -156,7 +156,7 @@ internal sealed class CloneHistory
         || _byFingerprint[branchCommit.Fingerprint].Any(commit => commit.IsInHeadHistory && commit.At > branchCommit.At);
 
     // A branch's commit that is older than the checked-out sources was usually abandoned.
-    private bool IsAbandoned(GitCommit branchCommit) => Head.First.HasLab && branchCommit.At < Head.First.At;
+    private bool IsAbandoned(GitCommit branchCommit) => Head.EarliestCommit.HasLab && branchCommit.At < Head.EarliestCommit.At;
 
     private Snapshot NewSnapshot(List<GitCommit> withSameSources, Dictionary<string, DateTimeOffset> latestChanges)
     {

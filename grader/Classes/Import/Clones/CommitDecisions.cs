@@ -42,7 +42,7 @@ internal sealed class CommitDecisions
     /// <summary>Returns a copy of the state with its row name, such as <c>ana~3f2a91c</c>, and its decisions filled in.</summary>
     public CloneState AddTo(CloneState state) => state with
     {
-        Name = _rowPrefix + (state.Snapshot?.First.ShortId ?? Uncommitted),
+        Name = _rowPrefix + (state.Snapshot?.EarliestCommit.ShortId ?? Uncommitted),
         Decisions = [.. About(state.Snapshot)],
     };
 }

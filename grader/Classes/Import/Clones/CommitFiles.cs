@@ -19,7 +19,7 @@ internal sealed class CommitFiles(CloneGit git, GradedPaths paths, IReadOnlyList
 
     /// <summary>Lists the C# files of a commit, without loading their contents yet.</summary>
     /// <exception cref="IOException">Git can't read the commit.</exception>
-    public IEnumerable<SourceEntry> In(GitCommit commit)
+    public IEnumerable<SourceEntry> ListFiles(GitCommit commit)
     {
         foreach (var blobs in BlobsIn(commit).GroupBy(IsGraded))
         {

@@ -3,13 +3,13 @@ namespace Labs.Grader.Classes;
 /// <summary>One state of the graded files in a student's Git clone, shared by all commits in which those files are identical.</summary>
 /// <remarks>Work is dated by snapshot and not by commit, so that a commit after the deadline which changes only other files doesn't make
 /// the work late.</remarks>
-/// <param name="First">The earliest of these commits, on any branch. Its date counts as the time of the sources.</param>
-/// <param name="Doubt">Another plausible time, as when that commit was rebased; null if the history leaves no doubt.</param>
+/// <param name="EarliestCommit">The earliest of these commits, on any branch. Its date counts as the time of the sources.</param>
+/// <param name="AlternativeTime">Another plausible time, as when that commit was rebased; null if the history leaves no doubt.</param>
 /// <param name="Branch">The unmerged branch that has these sources; null if the checked-out history has them.</param>
-internal sealed record Snapshot(GitCommit First, OtherTime? Doubt, string? Branch)
+internal sealed record Snapshot(GitCommit EarliestCommit, OtherTime? AlternativeTime, string? Branch)
 {
     /// <summary>The fingerprint that all these commits share.</summary>
-    public string Fingerprint => First.Fingerprint;
+    public string Fingerprint => EarliestCommit.Fingerprint;
 
     /// <summary>Whether the checked-out commit or one of its ancestors has these sources.</summary>
     public bool IsInHeadHistory => Branch is null;

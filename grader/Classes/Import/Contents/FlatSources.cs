@@ -17,7 +17,9 @@ internal sealed class FlatSources
     /// <summary>The C# files.</summary>
     public IReadOnlyList<SourceEntry> Files => _files;
 
-    /// <summary>One placeholder for each archive that can't be opened, with the reason in its <see cref="Inspection.Refusal"/>.</summary>
+    /// <summary>
+    /// One placeholder for each archive that can't be opened, with the reason in its <see cref="InspectedSources.Refusal"/>.
+    /// </summary>
     public IReadOnlyList<SourceVersion> UnreadableArchives => _unreadableArchives;
 
     /// <summary>Whether all files are directly in one folder.</summary>
@@ -32,7 +34,7 @@ internal sealed class FlatSources
         {
             try
             {
-                Add(files.Inside(archive), $"{prefix}{archive.Path}/", nestingLeft - 1);
+                Add(files.OpenNested(archive), $"{prefix}{archive.Path}/", nestingLeft - 1);
             }
             catch (Exception error) when (SourceVersion.IsErrorOfSubmission(error))
             {

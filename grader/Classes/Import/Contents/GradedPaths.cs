@@ -32,7 +32,7 @@ internal sealed record GradedPaths(IReadOnlyList<string> Folders, IReadOnlyList<
     public IEnumerable<string> CommonFolders() => Folders.Select(AncestorsAndSelf).Aggregate(Enumerable.Intersect);
 
     /// <summary>Makes the paths relative to a folder, which must be one of the <see cref="CommonFolders"/>.</summary>
-    public GradedPaths Within(string folder)
+    public GradedPaths RelativeTo(string folder)
     {
         return new([.. Folders.Select(Relative)], [.. Excluded.Select(Relative)]);
 

@@ -27,7 +27,7 @@ internal sealed class SourceFolders(string lab, IReadOnlyList<string> labs, IRea
     private static readonly string[] CourseFolderNames = ["api", "tests", MyTests.Folder, "framework", "grader"];
 
     /// <summary>Groups the C# files by folder. Build output, the course's own files and the files of other labs are left out.</summary>
-    public IReadOnlyList<SourceFolder> Among(IReadOnlyList<SourceEntry> sources)
+    public IReadOnlyList<SourceFolder> GroupFiles(IReadOnlyList<SourceEntry> sources)
     {
         var files = sources.Where(file => MayBeWork(file.Path)).DistinctBy(file => file.Path)
             .OrderBy(file => file.Path, StringComparer.Ordinal).ToList();

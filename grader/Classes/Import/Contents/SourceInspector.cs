@@ -11,7 +11,7 @@ namespace Labs.Grader.Classes;
 /// <c>final</c>. So <see cref="SourceFolders"/> also lists all folders that may hold work. Up to a limit, each folder that differs from the
 /// skeleton and from the versions found so far becomes another version.</para>
 /// <para>A broken upload must not stop the grading of the class. So whatever can't be read is returned as a version, too, with the reason
-/// in its <see cref="Inspection.Refusal"/>.</para>
+/// in its <see cref="InspectedSources.Refusal"/>.</para>
 /// </remarks>
 /// <param name="withReference">The names of the lower labs (those that the graded lab builds on) for which the reference solution or a
 /// model is used instead of the student's code.</param>
@@ -29,13 +29,13 @@ internal sealed class SourceInspector(
 
     /// <summary>Returns an inspector that recognizes sources with these recorded hashes, even if an older release of the grader decoded
     /// their file names differently.</summary>
-    public SourceInspector Knowing(IReadOnlyCollection<string> hashes) => new(catalog, lab, withReference, hashes);
+    public SourceInspector WithRecordedHashes(IReadOnlyCollection<string> hashes) => new(catalog, lab, withReference, hashes);
 
     /// <summary>Lists the distinct versions: first the default sources, then other folders, and last the parts that can't be
     /// read.</summary>
     /// <param name="name">The submission's name, for messages.</param>
     /// <param name="open">Opens the upload. It is a function, so that a failure to open is also caught and returned as a version.</param>
-    /// <returns>At least one version. If there are no sources, its <see cref="Inspection.Refusal"/> says why.</returns>
+    /// <returns>At least one version. If there are no sources, its <see cref="InspectedSources.Refusal"/> says why.</returns>
     public IReadOnlyList<SourceVersion> Inspect(string name, Func<HandedInFiles> open)
     {
         try
@@ -54,7 +54,7 @@ internal sealed class SourceInspector(
     private static List<SourceVersion> OtherFormsIn(HandedInFiles files) =>
     [
         .. from file in files.All
-           let description = OtherForms.Describe(file)
+           let description = UnsupportedFormats.Describe(file)
            where description is not null
            select new SourceVersion(file.Path) { Refusal = description },
     ];
@@ -106,7 +106,7 @@ internal sealed class SourceInspector(
     }
 
     private IReadOnlyList<SourceFolder> FindFolders(FlatSources flat) =>
-        new SourceFolders(lab.Name, _reader.LabNames, [.. Skeleton.Select(file => Path.GetFileName(file.Path))]).Among(flat.Files);
+        new SourceFolders(lab.Name, _reader.LabNames, [.. Skeleton.Select(file => Path.GetFileName(file.Path))]).GroupFiles(flat.Files);
 
     // Combines the results of both searches. The folder search usually finds the default sources again. DistinctBy keeps the first of equal
     // versions, so the defaults must come first.

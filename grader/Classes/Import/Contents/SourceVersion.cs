@@ -5,9 +5,9 @@ namespace Labs.Grader.Classes;
 
 /// <summary>One set of sources in a student's upload that may be the solution, or a placeholder for a part that can't be read.</summary>
 /// <remarks>An upload usually has one version, but a backup folder or a nested archive can add more. The base record has the hash and the
-/// contents or, for a placeholder, the reason in <see cref="Inspection.Refusal"/>.</remarks>
+/// contents or, for a placeholder, the reason in <see cref="InspectedSources.Refusal"/>.</remarks>
 /// <param name="Place">The folder or archive within the upload, as shown in messages; empty for the upload as a whole.</param>
-internal sealed record SourceVersion(string Place) : Inspection
+internal sealed record SourceVersion(string Place) : InspectedSources
 {
     /// <summary>The files of the graded lab, sorted by path, without those of the labs that it builds on.</summary>
     public IReadOnlyList<SourceFile> LabFiles { get; init; } = [];

@@ -28,7 +28,7 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
         field ??= Skeleton.Select(FormerSkeletons.KeyOf).Concat(FormerSkeletons.KeysOf(catalog, lab.Name)).ToHashSet();
 
     /// <summary>Adds the lower labs to the given files of the graded lab. If a lower lab is missing or ambiguous, the result has a
-    /// <see cref="Inspection.Refusal"/> and no hash.</summary>
+    /// <see cref="InspectedSources.Refusal"/> and no hash.</summary>
     /// <param name="name">The submission's name, for messages.</param>
     /// <param name="searched">The files in which to look for the lower labs.</param>
     public SourceVersion Read(SubmissionSources sources, string name, HandedInFiles searched)
@@ -92,7 +92,7 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
     // File names are part of the hash, and older releases of the grader decoded some names in zip archives differently. Try each old
     // decoding, and keep the names that reproduce a recorded hash, so that old work doesn't look like a new upload.
     private Dictionary<string, SubmissionSources> WithRecordedNames(Dictionary<string, SubmissionSources> byLab) =>
-        FormerNames.For(byLab.Values.SelectMany(ofLab => ofLab.Files))
+        LegacyZipNames.RenamingsFor(byLab.Values.SelectMany(ofLab => ofLab.Files))
             .Select(rename => byLab.ToDictionary(ofLab => ofLab.Key, ofLab => ofLab.Value.Renamed(rename)))
             .FirstOrDefault(renamed => RecordedHashes.Contains(HashOf(renamed)), byLab);
 
@@ -101,5 +101,5 @@ internal sealed class SourceVersionReader(LabCatalog catalog, Lab lab, IReadOnly
         string.Concat(folder.Split('/').SkipLast(3).Select(part => $"{part}/"));
 
     private static string DescribeSeveral(string name, IReadOnlyList<SubmissionSources> found) =>
-        $"{name} has different versions of the lab in {NameList.Of(found.Select(sources => sources.Place), ", ")}; keep only the one that counts";
+        $"{name} has different versions of the lab in {NameList.JoinShortened(found.Select(sources => sources.Place), ", ")}; keep only the one that counts";
 }

@@ -12,7 +12,7 @@ namespace Labs.Grader.Classes;
 /// <param name="inspector">Finds and hashes the sources in a copy. If it is null, no copy can be read.</param>
 internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
 {
-    private readonly ConcurrentDictionary<(string Submission, string Hash), Inspection?> _readAttempts = new();
+    private readonly ConcurrentDictionary<(string Submission, string Hash), InspectedSources?> _readAttempts = new();
 
     /// <summary>Returns the folder of an attempt's copy.</summary>
     public UserPath PathOf(string submission, string hash) => folder.Combine(SubmittedVersion.NameWithHash(submission, hash));
@@ -20,27 +20,27 @@ internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
     /// <summary>Returns the sources of an attempt; null if its copy is missing or was modified. The result is cached.</summary>
     /// <remarks>The returned sources may have a different hash than the requested one, if the class is now graded for another lab or with
     /// other models in place of the student's lower labs.</remarks>
-    public Inspection? Read(string submission, string hash) =>
+    public InspectedSources? Read(string submission, string hash) =>
         _readAttempts.GetOrAdd((submission, hash), key => Find(key.Submission, key.Hash));
 
     /// <summary>Writes the copies of the current attempts, and of those that <see cref="Read"/> has found with the requested
     /// hash.</summary>
     /// <remarks>The latter may have been found under an old release's name, which lacks the hash.</remarks>
     /// <exception cref="GraderException">A copy can't be written.</exception>
-    public void Write(IEnumerable<(string Submission, Inspection Sources)> current, CancellationToken cancel)
+    public void Write(IEnumerable<(string Submission, InspectedSources Sources)> current, CancellationToken cancel)
     {
         foreach (var (submission, sources) in current) Write(submission, sources, cancel);
         foreach (var ((submission, hash), sources) in _readAttempts)
             if (sources?.Hash == hash) Write(submission, sources, cancel);
     }
 
-    private static string HashOfAllFilesIn(UserPath copy) => InputException.OnFileError($"{copy} can't be read", () =>
+    private static string HashOfAllFilesIn(UserPath copy) => InputException.WrapFileErrors($"{copy} can't be read", () =>
     {
         using var files = HandedInFiles.Open(copy);
         return SourceHash.Of(files.Sources.Select(file => new SourceFile(file.Path, file.Read(SubmissionSources.FileBytesMax) ?? [])));
     });
 
-    private void Write(string submission, Inspection sources, CancellationToken cancel)
+    private void Write(string submission, InspectedSources sources, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
         string name = SubmittedVersion.NameWithHash(submission, sources.Hash);
@@ -48,8 +48,8 @@ internal sealed class AttemptCopies(UserPath folder, SourceInspector? inspector)
         if (Unpacker.RefusalOf(name, sources.Files) is not null) return;
 
         var unpacker = new Unpacker(archive: null, names: null, folder);
-        unpacker.Plan(name, sources.Files);
-        unpacker.Write();
+        unpacker.PlanCopy(name, sources.Files);
+        unpacker.WriteCopies();
     }
 
     private SourceVersion? Find(string submission, string hash)

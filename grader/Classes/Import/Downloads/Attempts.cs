@@ -10,11 +10,12 @@ internal static class Attempts
 {
     /// <summary>Returns the attempts, the latest first; none if the instructor has chosen to ignore all the work.</summary>
     /// <param name="leftOut">An output list, to which the uploads that belong to no attempt are added, each with the reason.</param>
-    public static IReadOnlyList<Upload[]> Of(IReadOnlyList<Upload> uploads, Decisions decisions, List<LeftOut> leftOut)
+    public static IReadOnlyList<Upload[]> GroupUploads(IReadOnlyList<Upload> uploads, Decisions decisions, List<LeftOut> leftOut)
     {
         var work = WorkAmong(uploads, decisions);
         leftOut.AddRange(uploads.Except(work).Select(upload =>
-            new LeftOut(upload.Entry.Name, decisions.ReasonToIgnore(upload.Entry.Name) ?? $"it is {upload.Aside}") { IsRoutine = true }));
+            new LeftOut(upload.Entry.Name,
+                decisions.ReasonToIgnore(upload.Entry.Name) ?? $"it is {upload.NonWorkDescription}") { IsRoutine = true }));
         return
         [
             .. work.GroupBy(upload => (Replacements: CountReplacements(upload), Time: upload.At?.SortKey))
@@ -30,7 +31,7 @@ internal static class Attempts
     private static List<Upload> WorkAmong(IReadOnlyList<Upload> uploads, Decisions decisions)
     {
         var notIgnored = uploads.Where(upload => decisions.ReasonToIgnore(upload.Entry.Name) is null).ToList();
-        var work = notIgnored.FindAll(upload => upload.Aside is null);
+        var work = notIgnored.FindAll(upload => upload.NonWorkDescription is null);
         // If a student has handed in nothing but asides, keep them, so that the student gets a report that explains the problem. This
         // doesn't apply if the instructor has ignored any of the uploads.
         bool hasOnlyAsides = work.Count == 0 && notIgnored.Count == uploads.Count;

@@ -23,10 +23,12 @@ internal sealed record ClassEntry(string Name, UserPath Path, bool IsFolder, IRe
     public bool IsContainer => IsFolder || Archive.IsArchive(Name);
 
     /// <summary>The name without an archive's extension: <c>ana</c> for <c>ana.zip</c>. Other extensions are kept.</summary>
-    public string Stem => IsFolder ? Name : Archive.NameOf(Name);
+    public string NameWithoutArchiveEnding => IsFolder ? Name : Archive.WithoutExtension(Name);
 
     /// <summary>The name without the extension of any kind of file: <c>bo</c> for both <c>bo.pdf</c> and <c>bo.tar.zst</c>.</summary>
-    public string BareName => IsContainer ? Stem : Archive.NameOf(System.IO.Path.GetFileNameWithoutExtension(Name));
+    public string NameWithoutExtension => IsContainer
+        ? NameWithoutArchiveEnding
+        : Archive.WithoutExtension(System.IO.Path.GetFileNameWithoutExtension(Name));
 
     /// <summary>The entry as a readable file. Use this only if the entry is not a folder.</summary>
     public SourceEntry File => Files is [.., var last] ? last : SourceEntry.OnDisk(Path);

@@ -28,7 +28,8 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
     /// student on the roster never does.</summary>
     public bool HasClassIn(ClassEntry entry)
     {
-        if (entry is not { IsContainer: true, IsLink: false } || Roster.Index.Find(Person.Called(entry.Stem)).Rows.Count > 0)
+        if (entry is not { IsContainer: true, IsLink: false }
+            || Roster.Index.Find(Person.FromNameOrId(entry.NameWithoutArchiveEnding)).Candidates.Count > 0)
             return false;
         using var inner = FindRootInside(entry);
         return inner is not null && (IsExport(inner, canvasAuthorsMin: 2) || CountKnownAuthors(inner) > 1);
@@ -140,7 +141,7 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
     private bool WrapsClass(ClassEntry wrapper, EntryListing inner)
     {
         if (IsExport(inner, canvasAuthorsMin: 2)) return true;
-        if (Roster.Knows(wrapper.Stem)) return false;
+        if (Roster.Knows(wrapper.NameWithoutArchiveEnding)) return false;
         if (CountKnownAuthors(inner) > 0) return true;
 
         // No name settles it. Fall back on the shape only if the wrapper is inside an archive, or is a folder and there is no roster.
@@ -159,18 +160,18 @@ internal sealed class ClassRootFinder(ResultsLayout results, ImportSettings sett
     private int CountKnownAuthors(EntryListing listing)
     {
         if (Roster.Members.Count == 0) return 0;
-        return Platform.Of(listing.Entries, settings).Read(listing.Entries, settings)
+        return Platform.Detect(listing.Entries, settings).Read(listing.Entries, settings)
             .Where(upload => upload.Entry.IsContainer && upload.Authors.Any(IsKnown))
             .DistinctBy(upload => upload.Key)
             .Count();
 
-        bool IsKnown(Person author) => Roster.Index.Find(author).IsCertain || Roster.Group(author.Label).Count > 0;
+        bool IsKnown(Person author) => Roster.Index.Find(author).IsCertain || Roster.MembersOfGroup(author.Label).Count > 0;
     }
 
     // Whether the entries are named in a learning platform's scheme. A single name in Canvas's form proves little, because a student's own
     // file can look like that. So callers require one Canvas author to stay at the current level, but two to take an inner folder or
     // archive for the class.
-    private bool IsExport(EntryListing listing, int canvasAuthorsMin) => Platform.Of(listing.Entries, settings) switch
+    private bool IsExport(EntryListing listing, int canvasAuthorsMin) => Platform.Detect(listing.Entries, settings) switch
     {
         FolderPlatform => false,
         CanvasPlatform canvas => canvas.Read(listing.Entries, settings).DistinctBy(upload => upload.Key).Count() >= canvasAuthorsMin,

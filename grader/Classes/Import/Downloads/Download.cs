@@ -61,7 +61,7 @@ internal sealed class Download : IDisposable
 
     // Estimates when the instructor saved or unpacked a path: the latest creation or write time of anything in it. Folders are included,
     // because unpacking may restore the old dates of files, while the folders are new.
-    private static Lazy<DateTime> LatestFileTime(string path) => new(() => InputException.OnFileError($"{path} can't be read", () =>
+    private static Lazy<DateTime> LatestFileTime(string path) => new(() => InputException.WrapFileErrors($"{path} can't be read", () =>
     {
         var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         var inside = Directory.Exists(path) ? Directory.EnumerateFileSystemEntries(path, "*", options) : [];

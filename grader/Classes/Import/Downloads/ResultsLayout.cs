@@ -9,7 +9,7 @@ namespace Labs.Grader.Classes;
 /// <para>The folder has one subfolder per submission beside the files named here, so no submission may take one of these names. It may also
 /// lie among the submissions, where it must not be mistaken for a student's work.</para>
 /// <para>When you add a file, add it to each list below that applies: <c>Reserved</c> (directly or through a list that it includes), and
-/// <see cref="Records"/> if the file can't be regenerated.</para>
+/// <see cref="IrreplaceableFiles"/> if the file can't be regenerated.</para>
 /// </remarks>
 /// <param name="path">The results folder.</param>
 internal sealed partial class ResultsLayout(UserPath path)
@@ -74,7 +74,7 @@ internal sealed partial class ResultsLayout(UserPath path)
 
     /// <summary>The tables whose content no later run can reconstruct, and which therefore need protection against a power
     /// failure.</summary>
-    public static IReadOnlyList<string> Records { get; } =
+    public static IReadOnlyList<string> IrreplaceableFiles { get; } =
         [Decisions.FileName, Adjustments, Times, Versions, Attempts, Options, Dropped, Outputs];
 
     /// <summary>The sentence, without its full stop, to append to any message that advises grading the class into a new folder.</summary>
@@ -86,18 +86,18 @@ internal sealed partial class ResultsLayout(UserPath path)
 
     /// <summary>Whether <see cref="CopiesFolder"/> exists without the file <see cref="Attempts"/>. Before the first batch, this means that
     /// the grader didn't create that folder, and must not write into it.</summary>
-    public bool HasUnlistedCopies => Path.Exists(CopiesFolder) && !File.Exists(Find(path, Attempts));
+    public bool HasUnlistedCopies => Path.Exists(CopiesFolder) && !File.Exists(PathOf(path, Attempts));
 
     /// <summary>Whether a file may already exist when a new batch starts, because a dry run writes it or the instructor copies it
     /// in.</summary>
-    public static bool IsEarly(string name) => AllowedBeforeGrading.Contains(name, StringComparer.OrdinalIgnoreCase);
+    public static bool IsAllowedBeforeGrading(string name) => AllowedBeforeGrading.Contains(name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the path of a file in a results folder, whether or not it exists. Tables that an instructor may edit and save are
     /// matched in any letter case.</summary>
     /// <exception cref="InputException">Two files match, with names that differ only in case.</exception>
-    public static UserPath Find(UserPath folder, string name)
+    public static UserPath PathOf(UserPath folder, string name)
     {
-        if (!(IsEarly(name) || name == Inputs) || !Directory.Exists(folder)) return folder.Combine(name);
+        if (!(IsAllowedBeforeGrading(name) || name == Inputs) || !Directory.Exists(folder)) return folder.Combine(name);
         var files = new DirectoryInfo(folder).EnumerateFiles(name, new EnumerationOptions { MatchCasing = MatchCasing.CaseInsensitive });
         string[] names = [.. files.Select(file => file.Name).Order(StringComparer.Ordinal)];
         return names.Length < 2
@@ -107,15 +107,15 @@ internal sealed partial class ResultsLayout(UserPath path)
 
     /// <summary>Whether a submission's folder with this name would collide with one of the batch's own files.</summary>
     public static bool IsReserved(string name) =>
-        Reserved.Contains(name, StringComparer.OrdinalIgnoreCase) || IsPart(name);
+        Reserved.Contains(name, StringComparer.OrdinalIgnoreCase) || IsTemporaryFile(name);
 
     /// <summary>Whether a name is that of a temporary file, which is renamed once it is completely written.</summary>
-    public static bool IsPart(string name) => name.EndsWith(WholeFile.PartEnding, StringComparison.OrdinalIgnoreCase);
+    public static bool IsTemporaryFile(string name) => name.EndsWith(AtomicFile.TempExtension, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Runs an action that modifies the results folder, and turns a file error into a message that says how to resume.</summary>
     /// <param name="problem">The start of that message, such as "x can't be written".</param>
     /// <exception cref="GraderException">The action fails with a file error.</exception>
-    public static void Change(string problem, Action change)
+    public static void RunFileChange(string problem, Action change)
     {
         try
         {
@@ -152,7 +152,7 @@ internal sealed partial class ResultsLayout(UserPath path)
             var settings = new FileInfo(Path.Combine(folder, SettingsFile));
             bool isSmallRegularFile = settings is { Exists: true, LinkTarget: null, Length: > 0 and < SettingsBytesMax };
             if (isSmallRegularFile && SettingsPattern().IsMatch(File.ReadAllText(settings.FullName))) return true;
-            string[] entries = [.. Directory.EnumerateFileSystemEntries(folder).Where(entry => !Litter.Is(entry))];
+            string[] entries = [.. Directory.EnumerateFileSystemEntries(folder).Where(entry => !JunkFiles.IsJunk(entry))];
             return entries.Length > 0 && entries.All(entry => ContainsOnlyResults(entry, depthLeft - 1));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -13,7 +13,7 @@ internal static class SubmissionNames
 
     /// <summary>Names the submissions, and sorts them by name.</summary>
     /// <param name="submissions">For each submission, its attempts, the latest first.</param>
-    public static IEnumerable<(string Name, IReadOnlyList<Upload[]> Attempts)> Of(
+    public static IEnumerable<(string Name, IReadOnlyList<Upload[]> Attempts)> Assign(
         IEnumerable<IReadOnlyList<Upload[]>> submissions, ResultsLayout results)
     {
         var groups = submissions.Select(attempts => (Name: NameOf(attempts[0], results), Attempts: attempts))
@@ -35,7 +35,8 @@ internal static class SubmissionNames
     // Normally this is the name that the learning platform's reader suggests. But an earlier run may have read the download as plain
     // folders, and named the submission after its folder or archive. If a result exists under that name, keep the name.
     private static string NameOf(Upload[] uploads, ResultsLayout results) =>
-        uploads is [{ Entry.IsContainer: true } only] && only.Entry.Stem != only.Submission && Sanitize(only.Entry.Stem) is var entryName
+        uploads is [{ Entry.IsContainer: true } only] && only.Entry.NameWithoutArchiveEnding != only.Submission
+            && Sanitize(only.Entry.NameWithoutArchiveEnding) is var entryName
             && results.HasResult(entryName)
             ? entryName
             : Sanitize(uploads[0].Submission);

@@ -9,8 +9,8 @@ namespace Labs.Grader.Classes;
 /// <summary>Copies the code of submissions that can't be read in place, such as those inside the class's archive or those made of several
 /// loose files, so that each has a path of its own.</summary>
 /// <remarks>
-/// <para>Reading a class must not write anything, so there are two phases. <c>Plan</c> only records a copy and returns its future path.
-/// <see cref="Write()"/> later makes all copies, in one pass over the archive. Meanwhile, the static methods let a caller inspect an
+/// <para>Reading a class must not write anything, so there are two phases. <c>PlanCopy</c> only records a copy and returns its future path.
+/// <see cref="WriteCopies()"/> later makes all copies, in one pass over the archive. Meanwhile, the static methods let a caller inspect an
 /// <i>attempt</i> (the uploads that a student handed in together) as if it had been copied.</para>
 /// <para>Only C# files and archives are copied. Students choose the file names, so their paths must go through <see cref="SafeName"/>,
 /// which keeps them inside the target folder.</para>
@@ -86,16 +86,16 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         RefusalOf(name, files.Select(file => (InMemory(file.Path, file.Content), SafeName.OfPath(file.Path))).ToList());
 
     /// <summary>Plans the copy of an attempt under a name, and returns its path.</summary>
-    public UserPath Plan(string name, Upload[] uploads)
+    public UserPath PlanCopy(string name, Upload[] uploads)
     {
         // An archive is copied as a file, so it keeps its extension, such as '.tar.gz'.
-        if (IsOneArchive(uploads)) name += uploads[0].Entry.Name[uploads[0].Entry.Stem.Length..];
+        if (IsOneArchive(uploads)) name += uploads[0].Entry.Name[uploads[0].Entry.NameWithoutArchiveEnding.Length..];
         _plannedAttempts.Add((name, uploads));
         return PathOf(name);
     }
 
     /// <summary>Plans a folder with sources that were already read, and returns its path.</summary>
-    public UserPath Plan(string name, IReadOnlyList<SourceFile> files)
+    public UserPath PlanCopy(string name, IReadOnlyList<SourceFile> files)
     {
         foreach (var file in files) _contentsByTarget[PathOf(SafeName.OfPath($"{name}/{file.Path}"))] = file.Content;
         _copyFolders.Add(PathOf(name));
@@ -105,7 +105,7 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     /// <summary>Makes the planned copies, and deletes any other code that earlier runs have left in their folders.</summary>
     /// <exception cref="InputException">The download is damaged.</exception>
     /// <exception cref="GraderException">A copy can't be written.</exception>
-    public void Write() => ResultsLayout.Change($"the submissions can't be copied to {folder}", Copy);
+    public void WriteCopies() => ResultsLayout.RunFileChange($"the submissions can't be copied to {folder}", Copy);
 
     /// <summary>Returns the full path for a slash-separated path within the folder for the copies.</summary>
     public UserPath PathOf(string target) => folder.Combine(target.Split('/', StringSplitOptions.RemoveEmptyEntries));
@@ -128,8 +128,8 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
         foreach (string copy in _copyFolders) OutputFile.CreateFolder(copy);
         using var opened = archive is null ? null : Download.OpenArchive(archive, names);
         foreach (var file in (opened?.Files ?? targets.Keys.Select(SourceEntry.OnDisk)).Where(file => !file.IsLink))
-            if (targets.TryGetValue(file.Path, out string? target)) Write(file, target);
-        foreach (var (target, content) in _contentsByTarget) Write(InMemory(target, content), target);
+            if (targets.TryGetValue(file.Path, out string? target)) WriteCopies(file, target);
+        foreach (var (target, content) in _contentsByTarget) WriteCopies(InMemory(target, content), target);
     }
 
     private static SourceEntry InMemory(string path, byte[] content) =>
@@ -139,13 +139,14 @@ internal sealed class Unpacker(string? archive, Encoding? names, UserPath folder
     // and inside a folder it would use up one of those levels.
     private static bool IsOneArchive(Upload[] uploads) => uploads is [{ FileName: null, Entry: { IsFolder: false, IsContainer: true } }];
 
-    private void DeleteStaleFiles(IEnumerable<string> kept) => ResultsLayout.Change($"an old copy in {folder} can't be deleted", () =>
+    private void DeleteStaleFiles(IEnumerable<string> kept) =>
+        ResultsLayout.RunFileChange($"an old copy in {folder} can't be deleted", () =>
     {
         var files = _copyFolders.Where(Directory.Exists).SelectMany(copy => Directory.GetFiles(copy, "*", SearchOption.AllDirectories));
         foreach (string file in files.Where(ClassEntry.IsCode).Except(kept)) File.Delete(file);
     });
 
-    private static void Write(SourceEntry file, string target) => ResultsLayout.Change($"{target} can't be written", () =>
+    private static void WriteCopies(SourceEntry file, string target) => ResultsLayout.RunFileChange($"{target} can't be written", () =>
     {
         try
         {

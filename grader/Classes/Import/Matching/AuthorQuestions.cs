@@ -36,19 +36,19 @@ internal static class AuthorQuestions
         RosterStudent[] withTime = [.. absent.Where(member => member.ListedTime() is not null)];
         if (withTime.Length == 0) return null;
 
-        string names = NameList.Of(withTime.Select(member => member.Label));
+        string names = NameList.JoinShortened(withTime.Select(member => member.Label));
         return new OpenQuestion(
             QuestionKind.Author,
             $"the roster has a submission time, but the download has no files, for {names}",
             $"download the submissions again, or set these students' scores in {ResultsLayout.Adjustments}",
-            Rows: [],
+            DecisionRowNames: [],
             withTime);
     }
 
     private static OpenQuestion AboutFinalists(IReadOnlyList<Claim> finalists, IReadOnlyList<RosterStudent> members)
     {
         string[] submissions = [.. finalists.Select(claim => claim.Submission.Name)];
-        string who = NameList.Of(members.Select(member => member.Label), " and ");
+        string who = NameList.JoinShortened(members.Select(member => member.Label), " and ");
         if (finalists.FirstOrDefault(claim => claim.Kind == ClaimKind.DoubtfulTeammate) is { } doubtful)
             return Ask($"{who} may share the points of {doubtful.Submission.Name}, but {doubtful.Doubt}", Teams.HowToSettleDoubt);
 
@@ -58,7 +58,7 @@ internal static class AuthorQuestions
 
         bool areAllTheirOwn = finalists.All(claim => claim.IsCertain && claim.Kind != ClaimKind.Teammate);
         string have = members.Count == 1 ? "has" : "have";
-        return Ask($"{who} {(areAllTheirOwn ? have : "may have")} several submissions: {NameList.Of(submissions)}", HowToChoose);
+        return Ask($"{who} {(areAllTheirOwn ? have : "may have")} several submissions: {NameList.JoinShortened(submissions)}", HowToChoose);
 
         OpenQuestion Ask(string problem, string fix) => new(QuestionKind.Author, problem, fix, submissions, members);
     }

@@ -28,8 +28,8 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
     {
         if (decisions.AboutStudentsOf(submission) is { } decision)
         {
-            var decided = DecidedStudents.Of(decision, roster);
-            return [.. decided.Select(member => new Claim(submission, member, ClaimKind.Decided) { By = Decisions.FileName })];
+            var decided = DecidedStudents.Resolve(decision, roster);
+            return [.. decided.Select(member => new Claim(submission, member, ClaimKind.Decided) { MatchedBy = Decisions.FileName })];
         }
 
         Claim[] claims = [.. submission.Authors.SelectMany(author => ClaimsOfAuthor(submission, author))];
@@ -41,36 +41,36 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
         // can't tell which of several guessed students is meant.
         bool areStudentsClear = claims.Length == 1 || claims.All(claim => claim.IsCertain);
         if (areStudentsClear && decisions.ChoiceOfWhole(submission) is not null)
-            return [.. claims.Select(claim => claim with { Kind = ClaimKind.Decided, By = Decisions.FileName, IsChosen = true })];
+            return [.. claims.Select(claim => claim with { Kind = ClaimKind.Decided, MatchedBy = Decisions.FileName, IsChosen = true })];
 
         return claims;
     }
 
     private IEnumerable<Claim> ClaimsOfAuthor(ClassSubmission submission, Person author)
     {
-        var group = roster.Group(author.Label);
+        var group = roster.MembersOfGroup(author.Label);
         // A learning platform gives a name and ids of known kinds. A folder's name is just one text, which may be a name or any id.
         bool isFolderName = author.HasUntypedId;
         if (group.Count > 0 && !isFolderName && !IsNamedLikeStudent(author))
             return ClaimsOfPlatformGroup(submission, author, group);
 
         var match = roster.Index.Find(author, _areNamesReordered);
-        if (match.Rows.Count == 0)
+        if (match.Candidates.Count == 0)
             return group.Count > 0 ? ClaimsOfGroup(submission, group) : ClaimsOfMatch(submission, author, FindLoosely(author));
 
         // A folder '7' may be that of a group, or of a student with this id.
         if (group.Count > 0 && isFolderName && IsStudentOutside(group, match))
-            return Guesses(submission, author, [.. match.Rows, .. group], "a student and a group have this name");
+            return Guesses(submission, author, [.. match.Candidates, .. group], "a student and a group have this name");
 
         // Only a number matches, and the names share just one word, as the names of relatives do. That is too weak to trust.
         if (match is { IsCertain: true, RestsOnNumber: true })
-            return Guesses(submission, author, match.Rows, $"the {match.By} matches, but the name differs");
+            return Guesses(submission, author, match.Candidates, $"the {match.MatchedBy} matches, but the name differs");
 
         return ClaimsOfMatch(submission, author, match);
     }
 
     // Whether the author's name alone, without the ids, matches a student.
-    private bool IsNamedLikeStudent(Person author) => roster.Index.Find(author with { Ids = [] }).Rows.Count > 0;
+    private bool IsNamedLikeStudent(Person author) => roster.Index.Find(author with { Ids = [] }).Candidates.Count > 0;
 
     // A platform may give a group's name together with the id of the member who uploaded the work. If that id belongs to a student outside
     // the group, the evidence is contradictory, and everyone involved is only a guess.
@@ -78,40 +78,43 @@ internal sealed class AuthorSearch(Roster roster, IReadOnlyList<ClassSubmission>
     {
         var uploader = roster.Index.Find(author with { Name = "" }, _areNamesReordered);
         return IsStudentOutside(group, uploader)
-            ? Guesses(submission, author, [.. uploader.Rows, .. group], $"the {uploader.By} belongs to a student who is not in this group")
+            ? Guesses(submission, author, [.. uploader.Candidates, .. group],
+                $"the {uploader.MatchedBy} belongs to a student who is not in this group")
             : ClaimsOfGroup(submission, group);
     }
 
     private static bool IsStudentOutside(IReadOnlyList<RosterStudent> group, PersonMatch<RosterStudent> match) =>
-        match.IsCertain && !group.Contains(match.Rows[0]);
+        match.IsCertain && !group.Contains(match.Candidates[0]);
 
     private static IEnumerable<Claim> ClaimsOfGroup(ClassSubmission submission, IReadOnlyList<RosterStudent> group) =>
-        group.Select(member => new Claim(submission, member, ClaimKind.Shared) { By = "group" });
+        group.Select(member => new Claim(submission, member, ClaimKind.Shared) { MatchedBy = "group" });
 
     // Steps 3 and 4 of the search.
     private PersonMatch<RosterStudent> FindLoosely(Person author)
     {
         var byParts = _partSearch.Find(author);
-        return byParts.Rows.Count > 0 ? byParts : new(roster.Index.FindSimilar(author.Name), By: "") { Doubt = "the name is only similar" };
+        return byParts.Candidates.Count > 0
+            ? byParts
+            : new(roster.Index.FindSimilar(author.Name), MatchedBy: "") { Doubt = "the name is only similar" };
     }
 
     private IEnumerable<Claim> ClaimsOfMatch(ClassSubmission submission, Person author, PersonMatch<RosterStudent> match)
     {
         if (!match.IsCertain)
-            return Guesses(submission, author, match.Rows, match.Doubt ?? $"they have the same {match.By}");
+            return Guesses(submission, author, match.Candidates, match.Doubt ?? $"they have the same {match.MatchedBy}");
 
         // If another row of the roster may be the same student, it is not clear which of the two gets the points.
-        var student = match.Rows[0];
+        var student = match.Candidates[0];
         if (student.PossibleDuplicate is var (otherLogin, doubt))
             return Guesses(submission, author, [student, .. roster.Members.Where(member => member.Login == otherLogin)], doubt);
 
         var kind = submission.Authors.Count == 1 ? ClaimKind.SoleAuthor : ClaimKind.Shared;
-        return [new Claim(submission, student, kind) { By = match.By, Author = author }];
+        return [new Claim(submission, student, kind) { MatchedBy = match.MatchedBy, Author = author }];
     }
 
     private static IEnumerable<Claim> Guesses(ClassSubmission submission, Person author, IReadOnlyList<RosterStudent> members, string why)
     {
-        string doubt = $"{submission.Name} may be from {NameList.Of(members.Select(member => member.Label), " or ")}: {why}";
+        string doubt = $"{submission.Name} may be from {NameList.JoinShortened(members.Select(member => member.Label), " or ")}: {why}";
         return members.Select(member => new Claim(submission, member, ClaimKind.Guess) { Doubt = doubt, Author = author });
     }
 }

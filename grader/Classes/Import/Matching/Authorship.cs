@@ -113,7 +113,7 @@ internal sealed class Authorship
         var shared = Submissions.Where(submission => submission.Authors.Count > 1 && submission.Doubt is null);
         if (Roster.Members.Count == 0)
         {
-            return NameList.Note(
+            return NameList.SentenceIfAny(
                 "Only the first author of these submissions has a row in the gradebook; --roster FILE adds the others",
                 shared.Select(submission => submission.Name));
         }
@@ -123,7 +123,7 @@ internal sealed class Authorship
             where WinningClaimsOf(submission).Any(claim => claim.Kind != ClaimKind.Decided)
             from author in submission.Authors.Except(_claims.DirectBySubmission[submission.Name].Select(claim => claim.Author))
             select $"{author!.Label} ({submission.Name})";
-        return NameList.Note("These authors of shared submissions are not on the roster, and get no points", unknownAuthors);
+        return NameList.SentenceIfAny("These authors of shared submissions are not on the roster, and get no points", unknownAuthors);
     }
 
     // If more than half of the submissions wait for an answer about their authors, the download itself may have been misread.

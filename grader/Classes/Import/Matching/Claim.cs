@@ -10,7 +10,7 @@ internal sealed record Claim(ClassSubmission Submission, RosterStudent Member, C
     public bool IsCertain => Kind is not (ClaimKind.DoubtfulTeammate or ClaimKind.Guess);
 
     /// <summary>For a certain claim, the evidence to show to the instructor, such as "login" or "teammate of ana".</summary>
-    public string By { get; init; } = "";
+    public string MatchedBy { get; init; } = "";
 
     /// <summary>For an uncertain claim, what is unclear, in words for the instructor.</summary>
     public string Doubt { get; init; } = "";

@@ -53,7 +53,8 @@ internal sealed class ClaimContest
     private List<Claim> WithoutRepeatedWork(List<Claim> claims) =>
     [
         .. claims.GroupBy(claim => MayBeFromTeam(claim) ? Teams.WorkKeyOf(claim.Submission) : claim.Submission.Name)
-            .Select(copies => copies.MinBy(claim => (claim.Kind, claim.Submission.First.IsLate, claim.Submission.First.At?.SortKey))!),
+            .Select(copies =>
+                copies.MinBy(claim => (claim.Kind, claim.Submission.DefaultVersion.IsLate, claim.Submission.DefaultVersion.At?.SortKey))!),
     ];
 
     private bool Competes(Claim claim, Claim strongest)
@@ -66,7 +67,8 @@ internal sealed class ClaimContest
         // - A guess is named like a second upload, as 'raft-ana-1' is beside 'raft-ana'.
         // - The strongest claim is on the unchanged skeleton, and the weaker claim is not.
         bool isOtherWorkOfTeam = IsForTeamScore(claim) && claim.Submission.MayHaveWork;
-        bool mayBeSecondUpload = claim.Kind == ClaimKind.Guess && Names.OneExtendsOther(claim.Submission.Name, strongest.Submission.Name);
+        bool mayBeSecondUpload = claim.Kind == ClaimKind.Guess
+            && NameText.OneExtendsOther(claim.Submission.Name, strongest.Submission.Name);
         bool beatsSkeleton = strongest.Submission.IsUnchanged && !claim.Submission.IsUnchanged;
         return isOtherWorkOfTeam || mayBeSecondUpload || beatsSkeleton;
     }

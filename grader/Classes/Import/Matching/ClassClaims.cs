@@ -19,7 +19,7 @@ internal sealed class ClassClaims
         Teams = new Teams(roster, DirectBySubmission, hasTeams);
         var claims = Teams.ClaimsWithTeammates();
 
-        var overruling = new Overruling(DirectBySubmission, claims, decisions);
+        var overruling = new OverruledFinder(DirectBySubmission, claims, decisions);
         foreach (var submission in submissions) DropIfItMustNotCompete(submission, overruling);
         ByLogin = claims.Where(claim => !_dropped.ContainsKey(claim.Submission.Name)).ToLookup(claim => claim.Member.Login);
 
@@ -49,7 +49,7 @@ internal sealed class ClassClaims
     /// <summary>The claims that give points, by the submission's name.</summary>
     public ILookup<string, Claim> WinnersBySubmission { get; }
 
-    private void DropIfItMustNotCompete(ClassSubmission submission, Overruling overruling)
+    private void DropIfItMustNotCompete(ClassSubmission submission, OverruledFinder overruling)
     {
         if (IsOfTestStudent(submission))
         {

@@ -11,7 +11,7 @@ internal static class DecidedStudents
 {
     /// <summary>Lists the students that a decision names, without duplicates.</summary>
     /// <exception cref="InputException">A name is not on the roster, or is ambiguous.</exception>
-    public static IEnumerable<RosterStudent> Of(Decision decision, Roster roster) =>
+    public static IEnumerable<RosterStudent> Resolve(Decision decision, Roster roster) =>
         NamesIn(decision.StudentCell, roster).SelectMany(name => StudentsCalled(name, roster, decision.Place)).Distinct();
 
     // Spaces and commas may separate names, but they also occur within a name, as in 'Rivera, Ana'. So a cell that the roster knows as a
@@ -32,17 +32,17 @@ internal static class DecidedStudents
         var withId = StudentsWithId(name, roster);
         // A login is often derived from a name that other students have too, and names are compared loosely. To keep such a login usable, a
         // text that is somebody's id also counts as a name only if a student's name is spelled exactly like it.
-        var withName = roster.Index.Find(new Person(name, [])).Rows.Where(member => withId.Count == 0 || member.Name == name);
+        var withName = roster.Index.Find(new Person(name, [])).Candidates.Where(member => withId.Count == 0 || member.Name == name);
         (string, IReadOnlyList<RosterStudent>)[] meanings =
         [
             .. withId.Select(member => ("an id of", new[] { member })),
             .. withName.Select(member => ("the name of", new[] { member })),
             .. roster.TeamsCalled(name).Select(team => ("the group of", team)),
         ];
-        // Meaning.Only throws if two meanings stand for different students, and uses the phrases above in its message.
-        if (Meaning.Only(place, name, member => member.Label, meanings) is [_, ..] found) return found;
+        // NameResolver.ResolveUnambiguous throws if two meanings stand for different students, and uses the phrases above in its message.
+        if (NameResolver.ResolveUnambiguous(place, name, member => member.Label, meanings) is [_, ..] found) return found;
 
-        string hint = Nearest.Hint(name, roster.Members.Select(member => member.Login), "add the student to it, or write 'ignore'");
+        string hint = DidYouMean.Hint(name, roster.Members.Select(member => member.Login), "add the student to it, or write 'ignore'");
         throw new InputException($"{place}: '{PlainText.Line(name)}' is not on the roster; {hint}");
     }
 
@@ -50,6 +50,6 @@ internal static class DecidedStudents
     private static IReadOnlyList<RosterStudent> StudentsWithId(string id, Roster roster)
     {
         RosterStudent[] withLogin = [.. roster.Members.Where(member => member.Login == id)];
-        return withLogin.Length == 1 ? withLogin : roster.Index.Find(new Person("", [new(IdKind.Any, id)])).Rows;
+        return withLogin.Length == 1 ? withLogin : roster.Index.Find(new Person("", [new(IdKind.Any, id)])).Candidates;
     }
 }

@@ -16,7 +16,7 @@ internal sealed record Decision(string Place, string Submission, string StudentC
     public int ChoiceRows { get; init; } = 1;
 
     /// <summary>Dates the decision, so that it can be compared with other decisions and with work that has arrived since.</summary>
-    /// <remarks>The round is a counter that goes up with each run that finds new work. See <see cref="SeenWork"/>.</remarks>
+    /// <remarks>The round is a counter that goes up with each run that finds new work. See <see cref="VersionRounds"/>.</remarks>
     public int Round { get; init; }
 
     /// <summary>Whether a question was answered with just a time: some row has a time and a question, but no student cell.</summary>
@@ -35,7 +35,7 @@ internal sealed record Decision(string Place, string Submission, string StudentC
     /// download has replaced. It is meaningful only if <see cref="IsChoice"/>.</summary>
     /// <remarks>'counts' always rejects such work. A single row with a login doesn't, because the instructor may only have meant to say
     /// whose work this is. A second row confirms that the choice is deliberate.</remarks>
-    public bool IsAboutVersion => !NamesStudents || ChoiceRows > 1;
+    public bool RejectsOtherWork => !NamesStudents || ChoiceRows > 1;
 
     /// <summary>Combines this decision with a later row for the same name; returns null if the two contradict each other.</summary>
     public Decision? MergeWith(Decision later)

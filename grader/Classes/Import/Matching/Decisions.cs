@@ -42,24 +42,26 @@ internal sealed class Decisions
     public IEnumerable<Decision> All => _decisionsByName.Values;
 
     /// <summary>A sentence that tells the instructor how ambiguous dates, such as 10/11/2026, were read; empty if there are none.</summary>
-    public IEnumerable<string> Facts => NameList.Note($"These times in {FileName} are read as follows", _ambiguousTimes.Distinct());
+    public IEnumerable<string> Facts =>
+        NameList.SentenceIfAny($"These times in {FileName} are read as follows", _ambiguousTimes.Distinct());
 
     /// <summary>Reads the decisions in a results folder; returns <see cref="None"/> if the file is missing or empty.</summary>
     /// <param name="seen">The record that dates each decision (<see cref="Decision.Round"/>); null to treat all as equally old.</param>
     /// <param name="deadline">The lab's deadline, which helps to tell day from month in an ambiguous date; null if there is none.</param>
     /// <exception cref="InputException">A required column is missing, a time is invalid or misplaced, or two rows contradict each
     /// other.</exception>
-    public static Decisions Read(UserPath folder, SeenWork? seen = null, Moment? deadline = null) =>
-        Read(folder, seen ?? SeenWork.None, times => Moment.OrderOf(times, deadline));
+    public static Decisions Read(UserPath folder, VersionRounds? seen = null, Moment? deadline = null) =>
+        Read(folder, seen ?? VersionRounds.None, times => Moment.InferDateOrder(times, deadline));
 
     /// <summary>Reads the decisions for uses in which the exact times don't matter, such as detecting that the file has changed.</summary>
     /// <remarks>This needs no deadline: if no date shows the order of day and month, the month is assumed to come first.</remarks>
     public static Decisions ReadToCompare(UserPath folder) =>
-        Read(folder, SeenWork.None, times => Moment.OrderOf(times) == DateOrder.DayFirst ? DateOrder.DayFirst : DateOrder.MonthFirst);
+        Read(folder, VersionRounds.None,
+            times => Moment.InferDateOrder(times) == DateOrder.DayFirst ? DateOrder.DayFirst : DateOrder.MonthFirst);
 
-    private static Decisions Read(UserPath folder, SeenWork seen, Func<IEnumerable<string>, DateOrder> dateOrderOf)
+    private static Decisions Read(UserPath folder, VersionRounds seen, Func<IEnumerable<string>, DateOrder> dateOrderOf)
     {
-        var path = ResultsLayout.Find(folder, FileName);
+        var path = ResultsLayout.PathOf(folder, FileName);
         if (folder.Combine(Path.ChangeExtension(FileName, "xlsx")) is var workbook && File.Exists(workbook))
             throw new InputException($"{workbook} would not count, because Labs reads and writes only {FileName}; save the workbook as CSV under that name, and delete it");
         if (new FileInfo(path) is not { Exists: true, Length: > 0 }) return None;
@@ -67,7 +69,7 @@ internal sealed class Decisions
         if (table.Rows.FirstOrDefault(row => !row.IsBlank) is not { } first) return None;
         var columns = NamedColumns.Find(table, head => head.IndexOf("submission") is not null && head.IndexOf("student") is not null)
             ?? throw new InputException($"{path}, line {first.Line}: the columns 'submission' and 'student' are needed; write {string.Join(',', Header)} there");
-        WrittenTable.Check(path.Shown, columns, Header);
+        TableValidator.Check(path.Shown, columns, Header);
         var decisions = new Decisions(columns);
         var dateOrder = dateOrderOf(columns.Rows.Select(row => columns.Cell(row, "submitted")));
         foreach (var row in columns.Rows) decisions.ReadRow(path.Shown, row, dateOrder, seen);
@@ -134,10 +136,10 @@ internal sealed class Decisions
     // another only if the question deliberately asks again, or asks for a cell that the existing decision leaves empty.
     private IEnumerable<IEnumerable<string>> RowsToAdd(IEnumerable<OpenQuestion> questions, List<TableRow> filledIn)
     {
-        var namesWithRow = filledIn.Select(row => _columns.Text(row, "submission")).ToHashSet();
+        var namesWithRow = filledIn.Select(row => _columns.UnescapedCell(row, "submission")).ToHashSet();
         var needed =
             from question in questions
-            from name in question.Rows
+            from name in question.DecisionRowNames
             where !namesWithRow.Contains(name) || question.IsRepeated || DecisionLacksRequestedCell(name, question)
             select (Name: name, question.Problem);
         return needed.DistinctBy(row => row.Name).Select(row => CellsOfNewRow(row.Name, row.Problem));
@@ -152,21 +154,21 @@ internal sealed class Decisions
     }
 
     // Follows the file's own header, because the instructor may have reordered the columns, or deleted the column 'question'.
-    // CsvFile.Plain keeps a spreadsheet from reading a cell as a formula.
+    // CsvFile.EscapeFormula keeps a spreadsheet from reading a cell as a formula.
     private IEnumerable<string> CellsOfNewRow(string name, string problem)
     {
         var (_, header) = _columns;
         string[] cells = [.. header.Cells.Select(_ => "")];
         if (_columns.IndexOf("question") is { } questionColumn) cells[questionColumn] = problem;
         if (_columns.IndexOf("submission") is { } nameColumn) cells[nameColumn] = name;
-        return cells.Select(CsvFile.Plain);
+        return cells.Select(CsvFile.EscapeFormula);
     }
 
-    private void ReadRow(string path, TableRow row, DateOrder dateOrder, SeenWork seen)
+    private void ReadRow(string path, TableRow row, DateOrder dateOrder, VersionRounds seen)
     {
-        string name = _columns.Text(row, "submission");
-        string studentCell = _columns.Text(row, "student");
-        string time = _columns.Text(row, "submitted");
+        string name = _columns.UnescapedCell(row, "submission");
+        string studentCell = _columns.UnescapedCell(row, "student");
+        string time = _columns.UnescapedCell(row, "submitted");
         string place = $"{path}, line {row.Line}";
         if (time.Length == 0) RefuseMisplacedTime(row, place, hasStudentCell: studentCell.Length > 0);
         if (studentCell.Length == 0 && time.Length == 0) return;
@@ -191,7 +193,7 @@ internal sealed class Decisions
     {
         if (hasStudentCell && _columns.IndexOf("submitted") is not null) return;
         var others = row.Cells.Where((_, column) => column != _columns.IndexOf("submission") && column != _columns.IndexOf("student"));
-        if (others.FirstOrDefault(cell => IsTime(cell) || (!hasStudentCell && PointsText.Read(cell) is not null)) is { } cell)
+        if (others.FirstOrDefault(cell => IsTime(cell) || (!hasStudentCell && PointsText.TryParse(cell) is not null)) is { } cell)
             throw new InputException($"{place}: '{PlainText.Line(cell)}' would not count in its column; write a time in a column 'submitted', an extension in the roster, and points in {ResultsLayout.Adjustments}");
 
         static bool IsTime(string cell) =>
@@ -200,7 +202,7 @@ internal sealed class Decisions
 
     private Moment ReadTime(string time, DateOrder dateOrder, string place)
     {
-        var at = InputException.OnFormatError($"{place}: ", () => Moment.Parse(time, dateOrder));
+        var at = InputException.WrapFormatErrors($"{place}: ", () => Moment.Parse(time, dateOrder));
         bool needsDateOrder = Moment.TryParse(time) is null;
         if (needsDateOrder) _ambiguousTimes.Add($"'{time}' as {at}");
         return at;

@@ -18,7 +18,7 @@ internal sealed class GroupJudge
     public GroupJudge(Roster roster)
     {
         _roster = roster;
-        var sizes = roster.Members.Where(member => member.Group.Length > 0).CountBy(member => Names.Slug(member.Group)).ToList();
+        var sizes = roster.Members.Where(member => member.Group.Length > 0).CountBy(member => NameText.Slug(member.Group)).ToList();
         _mostAreNumbered = sizes.Count(group => HasNumber(group.Key)) * 2 > sizes.Count;
         int medianSize = sizes.Select(group => group.Value).Order().ElementAtOrDefault((sizes.Count - 1) / 2);
         _acceptedSizeMax = Math.Clamp(2 * medianSize, AlwaysAcceptedSize, TeamSizeMax);
@@ -29,7 +29,7 @@ internal sealed class GroupJudge
     {
         // Doubt names such as 'not in a team yet' and 'Tuesday lab'. But a word such as 'group' outweighs a word that suggests a tutorial,
         // so 'Lab group 3' is accepted.
-        if (RosterWords.MayMeanNoTeam(name) || (RosterWords.SoundsLikeTutorial(name) && !Names.IsOfGroup(name)))
+        if (RosterWords.MayMeanNoTeam(name) || (RosterWords.SoundsLikeTutorial(name) && !NameText.IsGroupName(name)))
             return "its name doesn't look like a team's";
 
         // Several sections may each have their own 'Team 1', so take the largest of these teams, and not their sum.

@@ -23,7 +23,7 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
     // The words that occur in the names of most submissions, such as the name of the course or the lab.
     private readonly Lazy<HashSet<string>> _commonWords = new(() =>
     [
-        .. submissions.SelectMany(submission => Names.Words(submission.Name).Distinct()).CountBy(word => word)
+        .. submissions.SelectMany(submission => NameText.Words(submission.Name).Distinct()).CountBy(word => word)
             .Where(word => word.Value > 1 && word.Value * 2 > submissions.Count).Select(word => word.Key),
     ]);
 
@@ -37,7 +37,7 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
             return match;
 
         RosterStudent[] possible = [.. mentioned.Union(parts.SelectMany(part => part.GroupMembers))];
-        return new(possible, By: "") { Doubt = "only part of its name matches" };
+        return new(possible, MatchedBy: "") { Doubt = "only part of its name matches" };
     }
 
     // Returns the parts from left to right. A part inside a longer part is dropped: in 'lab-2-d-bo', the login 'd-bo' hides the login 'bo'.
@@ -45,12 +45,12 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
     private List<Part> FindKnownParts(string name)
     {
         var parts = (
-            from place in Names.PartsOf(name)
+            from place in NameText.WordRanges(name)
             let text = name[place]
-            where !Names.IsShortNumber(text) && roster.Knows(text)
-            let match = roster.Index.Find(Person.Called(text), mayBeReordered: true)
-            let isName = match is { By: PersonIndex<RosterStudent>.ByName, Rows.Count: > 0 }
-            select new Part(place, text, match.Rows, roster.Group(text), isName)).ToList();
+            where !NameText.IsShortNumber(text) && roster.Knows(text)
+            let match = roster.Index.Find(Person.FromNameOrId(text), mayBeReordered: true)
+            let isName = match is { MatchedBy: PersonIndex<RosterStudent>.ByName, Candidates.Count: > 0 }
+            select new Part(place, text, match.Candidates, roster.MembersOfGroup(text), isName)).ToList();
         return parts.FindAll(part => !parts.Exists(part.IsInside));
     }
 
@@ -59,7 +59,8 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
     {
         // Students add words to a folder's name, but a platform adds none. So the parts must cover the whole of a name from a platform.
         bool isFolderName = author.HasUntypedId;
-        if (!isFolderName && string.Concat(parts.Select(part => Names.Letters(part.Text))) != Names.Letters(author.Label))
+        if (!isFolderName
+            && string.Concat(parts.Select(part => NameText.LettersAndDigits(part.Text))) != NameText.LettersAndDigits(author.Label))
             return true;
 
         // This search runs only if no id has matched. So if the roster has the student's id on this platform, it differs from the author's.
@@ -90,14 +91,14 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
     // Rivera' does not name Ana Rivera.
     private bool HasOtherName(string text, RosterStudent student)
     {
-        string[] words = Array.FindAll(Names.Words(text), word => MayBeName(word, student));
+        string[] words = Array.FindAll(NameText.Words(text), word => MayBeName(word, student));
         var likeness = PersonNames.Compare(string.Join(' ', words), student.Person.Name);
         if (words is not [var only])
-            return likeness is Likeness.Different or Likeness.Partly;
+            return likeness is NameSimilarity.Different or NameSimilarity.Partly;
 
         // A single ASCII word may be anything, so it counts as a name only if it occurs in some name on the roster. A single word in
         // another script, such as Chinese, can be a full name.
-        return likeness == Likeness.Different && (!char.IsAscii(only[0]) || roster.Index.HasWord(only));
+        return likeness == NameSimilarity.Different && (!char.IsAscii(only[0]) || roster.Index.HasWord(only));
     }
 
     private bool MayBeName(string word, RosterStudent student)
@@ -132,6 +133,7 @@ internal sealed class NamePartSearch(Roster roster, IReadOnlyList<ClassSubmissio
         // Two parts are independent evidence if they don't overlap, exactly one of them is a student's name, and the other is not just that
         // name spelled as a login, like 'anarivera' beside 'Ana Rivera'.
         public bool IsConfirmedBy(Part later) =>
-            Place.End.Value <= later.Place.Start.Value && IsName != later.IsName && Names.Letters(Text) != Names.Letters(later.Text);
+            Place.End.Value <= later.Place.Start.Value && IsName != later.IsName
+                && NameText.LettersAndDigits(Text) != NameText.LettersAndDigits(later.Text);
     }
 }

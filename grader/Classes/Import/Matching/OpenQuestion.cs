@@ -7,11 +7,11 @@ namespace Labs.Grader.Classes;
 /// <remarks>The instructor usually answers by filling in a row of <c>decisions.csv</c> (see <see cref="Decisions"/>).</remarks>
 /// <param name="Problem">What is unclear, as a sentence without the full stop.</param>
 /// <param name="Fix">What the instructor can do, in the same form.</param>
-/// <param name="Rows">The names of the submissions or versions that need a row in <c>decisions.csv</c>; empty if the question adds no rows,
-/// as when the roster must be corrected.</param>
+/// <param name="DecisionRowNames">The names of the submissions or versions that need a row in <c>decisions.csv</c>; empty if the question
+/// adds no rows, as when the roster must be corrected.</param>
 /// <param name="Members">For a question about authors, the students whose scores wait for the answer; null if it lists none.</param>
 internal sealed record OpenQuestion(
-    QuestionKind Kind, string Problem, string Fix, IReadOnlyList<string> Rows, IReadOnlyList<RosterStudent>? Members = null)
+    QuestionKind Kind, string Problem, string Fix, IReadOnlyList<string> DecisionRowNames, IReadOnlyList<RosterStudent>? Members = null)
 {
     /// <summary>Whether the question asks again, for example because newer work has arrived, so that even a name with a filled-in row needs
     /// a new row.</summary>
@@ -24,7 +24,7 @@ internal sealed record OpenQuestion(
     public bool IsSettledByBest { get; init; }
 
     /// <summary>Returns a sentence that suggests <c>--attempts best</c>, or nothing if that would settle no question.</summary>
-    public static IEnumerable<string> Shortcut(IEnumerable<OpenQuestion> questions)
+    public static IEnumerable<string> SuggestAttemptsBest(IEnumerable<OpenQuestion> questions)
     {
         int settled = questions.Count(question => question.IsSettledByBest);
         if (settled > 0)

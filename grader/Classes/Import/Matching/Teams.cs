@@ -48,8 +48,8 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
 
         return new OpenQuestion(
             QuestionKind.Author,
-            $"the roster has no teams for {NameList.Of(submissions)}, whose members may include "
-                + NameList.Of(withoutGroup.Select(member => member.Label)),
+            $"the roster has no teams for {NameList.JoinShortened(submissions)}, whose members may include "
+                + NameList.JoinShortened(withoutGroup.Select(member => member.Label)),
             $"name the teams in a column 'team' of the roster; or, in {Decisions.FileName}, write the logins of all members beside each submission",
             submissions,
             withoutGroup);
@@ -68,7 +68,7 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
     private IEnumerable<Claim> WithTeammates(Claim claim)
     {
         // If the submission is named after the group, each member has a direct claim already.
-        var group = roster.Group(claim.Member.Group);
+        var group = roster.MembersOfGroup(claim.Member.Group);
         if (claim.IsOfNamedGroup) return [WeakenIfGroupIsNoTeam(claim)];
         if (group.Count < 2 || hasTeams == false) return [claim];
 
@@ -101,7 +101,7 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
         // If the instructor has written 'counts' beside the submission, that choice applies to the whole team.
         return new(submission, mate, direct.IsChosen ? ClaimKind.Decided : ClaimKind.Teammate)
         {
-            By = $"teammate of {author.Login}",
+            MatchedBy = $"teammate of {author.Login}",
             HasOneScore = true,
         };
     }
@@ -139,7 +139,7 @@ internal sealed class Teams(Roster roster, ILookup<string, Claim> directClaimsBy
         return
             from claim in DirectClaims
             where claim is { Kind: ClaimKind.SoleAuthor, Member.Group: "" } && claim.Author?.IdOf(IdKind.Moodle) is null
-            where rosterLacksAllTeams || (Names.IsOfGroup(claim.Submission.Name) && !Names.IsOfGroup(claim.Member.Login))
+            where rosterLacksAllTeams || (NameText.IsGroupName(claim.Submission.Name) && !NameText.IsGroupName(claim.Member.Login))
             select claim.Submission.Name;
     }
 }

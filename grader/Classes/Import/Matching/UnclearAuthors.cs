@@ -73,7 +73,7 @@ internal sealed class UnclearAuthors
     private void AskAndHoldBack(OpenQuestion question)
     {
         _questions.Add(question);
-        foreach (string submission in question.Rows.Where(name => !_claims.WinnersBySubmission.Contains(name)))
+        foreach (string submission in question.DecisionRowNames.Where(name => !_claims.WinnersBySubmission.Contains(name)))
             _heldBack.TryAdd(submission, question);
     }
 

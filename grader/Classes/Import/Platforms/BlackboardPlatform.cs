@@ -46,20 +46,20 @@ internal sealed partial record BlackboardPlatform()
                 FileName = hasFile ? parts["file"].Value : null,
                 At = Moment.TryParse(parts["time"].Value),
                 ReceiptAt = TimeIn(receiptLines),
-                Aside = hasFile || entry.IsContainer ? null : "Blackboard's receipt",
+                NonWorkDescription = hasFile || entry.IsContainer ? null : "Blackboard's receipt",
             };
         }
     }
 
     /// <inheritdoc/>
-    protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
+    protected override int CountRecognized(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
         entries.Count(entry => Form().Match(entry.Name) is { Success: true } match && IsTypicalOfBlackboard(match));
 
     // Blackboard translates the word 'attempt', and AttemptWords has only some languages. But a receipt, whose name ends in '.txt' right
     // after the time, identifies Blackboard in any language.
     private static bool IsTypicalOfBlackboard(Match name) => !name.Groups["file"].Success
         ? name.Value.EndsWith(".txt", StringComparison.Ordinal)
-        : AttemptWords.Contains(Names.Letters(name.Groups["word"].Value));
+        : AttemptWords.Contains(NameText.LettersAndDigits(name.Groups["word"].Value));
 
     // Returns the assignment's title with its trailing underscore, such as 'Lab 2_', or "" if there is no candidate. The candidates are the
     // prefixes that all heads share and that end in an underscore.

@@ -43,7 +43,7 @@ internal sealed partial record BrightspacePlatform()
     }
 
     /// <inheritdoc/>
-    protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
+    protected override int CountRecognized(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
         entries.Count(entry => Form().IsMatch(entry.Name));
 
     // Finds the hour and the minute that follow the year at the end of a time, such as '1024' in 'Oct 15, 2026 1024 PM'. They may also be

@@ -21,7 +21,7 @@ internal static partial class CanvasEvidence
     {
         var files = (
             from entry in entries
-            let readings = CanvasDownload.Readings(entry.Name)
+            let readings = CanvasFileName.PossibleParses(entry.Name)
             where readings.Count > 0
             select new ParsedEntry(entry, readings[0], HasOneReading: readings.Count == 1)).ToList();
         int otherSubmissions = entries.Except(files.Select(file => file.Entry)).Count(entry => entry.IsContainer);
@@ -60,18 +60,18 @@ internal static partial class CanvasEvidence
 
     // Canvas writes the student's name and two ids of its own. If a date, a student number or a login stands in their place, Canvas did not
     // write the name.
-    private static bool IsNamedByHand(CanvasDownload name, Roster roster)
+    private static bool IsNamedByHand(CanvasFileName name, Roster roster)
     {
         if (Date().IsMatch($"{name.Number}") || roster.HasOwnId($"{name.Number}")) return true;
 
         // Clearing the name makes the roster match by the Canvas id alone.
-        bool isKnownCanvasId = roster.Index.Find(name.Person with { Name = "" }).Rows.Count > 0;
+        bool isKnownCanvasId = roster.Index.Find(name.Person with { Name = "" }).Candidates.Count > 0;
         if (isKnownCanvasId) return false;
         if (roster.HasOwnId(name.AuthorId)) return true;
 
         // A login such as 'riveraana' may equal Canvas's form of the student's name. So a login in the author's place is evidence only if
         // the text matches no student as a name.
-        return roster.HasOwnId(name.Author) && roster.Index.Find(name.Person).Rows.Count == 0;
+        return roster.HasOwnId(name.Author) && roster.Index.Find(name.Person).Candidates.Count == 0;
     }
 
     // 20261015, 202610152110 or 20261015211005.
@@ -81,5 +81,5 @@ internal static partial class CanvasEvidence
 
     /// <summary>A file or folder with the most likely parse of its name. <paramref name="HasOneReading"/> is false if the name can also be
     /// parsed in another way.</summary>
-    private sealed record ParsedEntry(ClassEntry Entry, CanvasDownload Name, bool HasOneReading);
+    private sealed record ParsedEntry(ClassEntry Entry, CanvasFileName Name, bool HasOneReading);
 }

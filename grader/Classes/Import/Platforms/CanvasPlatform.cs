@@ -18,7 +18,7 @@ internal sealed partial record CanvasPlatform() : Platform("canvas", "a download
     /// <inheritdoc/>
     public override IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
     {
-        var files = entries.Select(entry => (Entry: entry, Readings: CanvasDownload.Readings(entry.Name)))
+        var files = entries.Select(entry => (Entry: entry, Readings: CanvasFileName.PossibleParses(entry.Name)))
             .Where(file => file.Readings.Count > 0).ToList();
         var certainSubmissions = files.Where(file => file.Readings.Count == 1).Select(file => file.Readings[0].Submission).ToHashSet();
         return files.Select(file => UploadOf(file.Entry, file.Readings, certainSubmissions, settings.Roster))
@@ -30,18 +30,18 @@ internal sealed partial record CanvasPlatform() : Platform("canvas", "a download
     }
 
     /// <inheritdoc/>
-    protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
+    protected override int CountRecognized(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
         CanvasEvidence.Count(entries, settings.Roster);
 
     private static Upload UploadOf(
-        ClassEntry entry, IReadOnlyList<CanvasDownload> readings, HashSet<string> certainSubmissions, Roster roster)
+        ClassEntry entry, IReadOnlyList<CanvasFileName> readings, HashSet<string> certainSubmissions, Roster roster)
     {
         var chosen = Choose(readings, certainSubmissions, roster);
         var file = chosen ?? readings[0];
         return new Upload(entry, file.Submission, chosen is null ? [.. readings.Select(reading => reading.Person)] : [file.Person])
         {
             FileName = file.FileName,
-            Aside = file.Number == 0 ? "a text or a link" : null,
+            NonWorkDescription = file.Number == 0 ? "a text or a link" : null,
             Doubt = chosen is null ? $"may be from the Canvas user {readings[0].AuthorId} or {readings[1].AuthorId}" : null,
             Canvas = file,
         };
@@ -49,7 +49,7 @@ internal sealed partial record CanvasPlatform() : Platform("canvas", "a download
 
     // Picks one of a name's readings; returns null if nothing shows which of two is right. "certainSubmissions" holds the submissions, such
     // as 'team_1_123', that have a file with only one reading.
-    private static CanvasDownload? Choose(IReadOnlyList<CanvasDownload> readings, HashSet<string> certainSubmissions, Roster roster)
+    private static CanvasFileName? Choose(IReadOnlyList<CanvasFileName> readings, HashSet<string> certainSubmissions, Roster roster)
     {
         if (readings is not [var first, var second]) return readings[0];
 
@@ -61,14 +61,14 @@ internal sealed partial record CanvasPlatform() : Platform("canvas", "a download
 
         // A matching id without a matching name can confirm only the second reading. In team_1_123_456_lab.zip, the first reading's id, 1,
         // may be the group's number, and equal some user's id by chance. But if 123 were a file's id, it would hardly equal a user's id.
-        return roster.Index.Find(first.Person).Rows.Count == 0 && roster.Index.Find(second.Person).IsCertain ? second : null;
+        return roster.Index.Find(first.Person).Candidates.Count == 0 && roster.Index.Find(second.Person).IsCertain ? second : null;
     }
 
     // Whether the reading's author is the name of a student or a group on the roster, and the reading's id is possible for that student or
     // for a member. The id is possible if the roster has the same Canvas id, or none.
-    private static bool IsConfirmed(CanvasDownload reading, Roster roster)
+    private static bool IsConfirmed(CanvasFileName reading, Roster roster)
     {
-        var named = roster.Index.Find(reading.Person with { Ids = [] }).Rows.Concat(roster.Group(reading.Author));
+        var named = roster.Index.Find(reading.Person with { Ids = [] }).Candidates.Concat(roster.MembersOfGroup(reading.Author));
         return named.Any(member => member.Person.IdOf(IdKind.Canvas) is not { } id || id == reading.AuthorId);
     }
 
@@ -83,7 +83,7 @@ internal sealed partial record CanvasPlatform() : Platform("canvas", "a download
 
         // An attempt is late or on time as a whole, so a late file replaces an on-time file, whatever their names. But a late text or link
         // (an Aside) replaces nothing.
-        if (newer.IsLate != older.IsLate) return newer.IsLate && later.Aside is null && newer.Number >= older.Number;
+        if (newer.IsLate != older.IsLate) return newer.IsLate && later.NonWorkDescription is null && newer.Number >= older.Number;
 
         // Canvas renames a file whose name the student has used before: the second 'lab.zip' becomes 'lab-1.zip'.
         string originalName = CopySuffix().Replace(newer.FileName, "");

@@ -11,24 +11,26 @@ internal sealed record FolderPlatform(string Name, string Title, string Example)
     {
         // A container is a folder or an archive, and its stem is its name without an archive's extension.
         ClassEntry[] containers = [.. entries.Where(entry => entry.IsContainer)];
-        var patterns = new NamePatterns([.. containers.Select(entry => entry.Stem)], settings.Roster, settings.Lab);
-        var uploads = containers.Select(entry => UploadOf(entry, entry.Stem, patterns.AuthorIn(entry.Stem))).ToList();
+        var patterns = new NamePatterns([.. containers.Select(entry => entry.NameWithoutArchiveEnding)], settings.Roster, settings.Lab);
+        var uploads = containers.Select(entry =>
+            UploadOf(entry, entry.NameWithoutArchiveEnding, patterns.AuthorIn(entry.NameWithoutArchiveEnding))).ToList();
         if (containers.Length == entries.Count) return uploads;
 
         // Any other file, such as 'alice.bundle', may be all that a student has submitted, and must then not be overlooked. So it becomes a
         // submission if its name matches exactly one student on the roster, and that student has no folder or archive.
-        var studentsWithContainer = uploads.SelectMany(upload => settings.Roster.Index.Find(upload.Authors[0]).Rows).ToHashSet();
-        var patternsOfAllEntries = new NamePatterns([.. entries.Select(entry => entry.BareName)], settings.Roster, settings.Lab);
+        var studentsWithContainer = uploads.SelectMany(upload => settings.Roster.Index.Find(upload.Authors[0]).Candidates).ToHashSet();
+        var patternsOfAllEntries =
+            new NamePatterns([.. entries.Select(entry => entry.NameWithoutExtension)], settings.Roster, settings.Lab);
         return uploads.Concat(
             from entry in entries
-            let author = patternsOfAllEntries.AuthorIn(entry.BareName)
-            where !entry.IsContainer && settings.Roster.Index.Find(Person.Called(author)).Rows is [var known]
+            let author = patternsOfAllEntries.AuthorIn(entry.NameWithoutExtension)
+            where !entry.IsContainer && settings.Roster.Index.Find(Person.FromNameOrId(author)).Candidates is [var known]
                 && !studentsWithContainer.Contains(known)
-            select UploadOf(entry, entry.BareName, author));
+            select UploadOf(entry, entry.NameWithoutExtension, author));
 
         // Uploads with the same key form one submission. The path as the key makes each entry a separate submission, and the slash keeps
         // the key apart from those of other platforms.
         static Upload UploadOf(ClassEntry entry, string name, string author) =>
-            new(entry, name, [Person.Called(author)]) { Key = entry.Path + "/" + entry.IsFolder };
+            new(entry, name, [Person.FromNameOrId(author)]) { Key = entry.Path + "/" + entry.IsFolder };
     }
 }

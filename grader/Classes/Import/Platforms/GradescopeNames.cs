@@ -25,7 +25,7 @@ internal sealed class GradescopeNames(ImportSettings settings)
     private readonly ILookup<string, EarlierName> _byFolder = settings.EarlierNames.ToLookup(one => one.Label.Split('/', '.')[0]);
 
     /// <summary>Maps each folder of an export to the name of its submission.</summary>
-    public Dictionary<string, string> Of(IReadOnlyList<(string Folder, IReadOnlyList<Person> Authors)> export)
+    public Dictionary<string, string> NamesByFolder(IReadOnlyList<(string Folder, IReadOnlyList<Person> Authors)> export)
     {
         // First, reuse earlier names. The short name is how releases before 1.19.0 named a submission: the address up to the '@', numbered
         // as in 'ana (1 of 2)' if several submissions share that part.
@@ -60,7 +60,7 @@ internal sealed class GradescopeNames(ImportSettings settings)
     private string? EarlierNameOf(string folder, IReadOnlyList<Person> authors, string shortName)
     {
         var students = authors.Select(author => settings.Roster.Index.Find(author)).Where(match => match.IsCertain);
-        string[] ids = [.. students.Select(match => match.Rows[0].Login), .. AddressesOf(authors)];
+        string[] ids = [.. students.Select(match => match.Candidates[0].Login), .. AddressesOf(authors)];
 
         // A short name is ambiguous: 'ana' may have been another Ana's submission. Don't reuse it if it has counted for a different
         // student, unless the instructor has said in decisions.csv whose it is.

@@ -15,13 +15,13 @@ internal sealed record GradescopePlatform() : Platform("gradescope", "an export 
         // If the class comes in several exports, such as one for each section, each has its own index.
         var listed = entries.Where(IsIndex).SelectMany(index => GradescopeMetadata.Read(index.File))
             .DistinctBy(submission => submission.Folder).ToList();
-        var names = new GradescopeNames(settings).Of([.. listed.Select(submission => (submission.Folder, submission.Authors))]);
-        var entriesByFolder = entries.Where(entry => !IsIndex(entry)).ToLookup(entry => entry.Stem);
+        var names = new GradescopeNames(settings).NamesByFolder([.. listed.Select(submission => (submission.Folder, submission.Authors))]);
+        var entriesByFolder = entries.Where(entry => !IsIndex(entry)).ToLookup(entry => entry.NameWithoutArchiveEnding);
         foreach (var (folder, authors, at) in listed)
         {
             // If the index lists a folder that the export lacks, an empty placeholder stands in for it, so that the instructor is asked.
             var placeholder = new ClassEntry(folder, folder, IsFolder: true, Files: []);
-            var upload = new Upload(placeholder, names[folder], authors.Count > 0 ? authors : [Person.Called(folder)])
+            var upload = new Upload(placeholder, names[folder], authors.Count > 0 ? authors : [Person.FromNameOrId(folder)])
             {
                 Key = folder,
                 At = at,
@@ -34,7 +34,9 @@ internal sealed record GradescopePlatform() : Platform("gradescope", "an export 
 
     /// <inheritdoc/>
     /// <remarks>The index file is conclusive, so if it is there, every entry counts as evidence.</remarks>
-    protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) => entries.Any(IsIndex) ? entries.Count : 0;
+    protected override int CountRecognized(IReadOnlyList<ClassEntry> entries, ImportSettings settings) => entries.Any(IsIndex)
+        ? entries.Count
+        : 0;
 
     private bool IsIndex(ClassEntry entry) => entry is { IsFolder: false, IsLink: false } && entry.Name == IndexName;
 }

@@ -37,19 +37,20 @@ internal sealed partial record MoodlePlatform() : Platform("moodle", "a download
                 ? ""
                 : haveGroupPrefixes ? WithoutGroupPrefix(who, settings.Roster) : who;
             // A group's number may coincide with some student's participant number, so it must not be used as an id.
-            bool isGroup = settings.Roster.Group(who).Count > 0 && settings.Roster.Index.Find(new Person(who, [])).Rows.Count == 0;
+            bool isGroup = settings.Roster.MembersOfGroup(who).Count > 0
+                && settings.Roster.Index.Find(new Person(who, [])).Candidates.Count == 0;
             var author = new Person(name, isGroup ? [] : [new(IdKind.Moodle, parts["id"].Value)]);
-            yield return new Upload(entry, file.Length > 0 ? parts["folder"].Value : entry.Stem, [author])
+            yield return new Upload(entry, file.Length > 0 ? parts["folder"].Value : entry.NameWithoutArchiveEnding, [author])
             {
                 Key = parts["key"].Value,
                 FileName = isLooseFile ? file : null,
-                Aside = parts["plugin"].Value is "onlinetext" or "comments" ? "a text that was typed in Moodle" : null,
+                NonWorkDescription = parts["plugin"].Value is "onlinetext" or "comments" ? "a text that was typed in Moodle" : null,
             };
         }
     }
 
     /// <inheritdoc/>
-    protected override int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
+    protected override int CountRecognized(IReadOnlyList<ClassEntry> entries, ImportSettings settings) =>
         entries.Count(entry => IsEntry(entry.Name));
 
     // Turns 'A-Team-Ana Alpha' into 'Ana Alpha'. Both the group's and the student's name may contain hyphens, so this tries each hyphen

@@ -24,7 +24,7 @@ internal sealed partial class NamePatterns
     /// <summary>Learns the patterns from the folder names of a whole class.</summary>
     public NamePatterns(IReadOnlyList<string> names, Roster roster, string lab)
     {
-        _lab = Names.Slug(lab);
+        _lab = NameText.Slug(lab);
         _splitsByName = names.Distinct().ToDictionary(name => name, name => SplitsOf(name, roster).ToArray());
         var authorCounts = _splitsByName.Values.SelectMany(splits => splits)
             .GroupBy(split => split.Pattern)
@@ -56,9 +56,9 @@ internal sealed partial class NamePatterns
     // be the lab's number), so it only counts as the name of a group.
     private static IEnumerable<Split> SplitsOf(string name, Roster roster) => roster.Knows(name)
         ? [new Split(Whole, name)]
-        : Names.PartsOf(name)
-            .Where(part => Names.IsShortNumber(name[part]) ? roster.Group(name[part]).Count > 0 : roster.Knows(name[part]))
-            .Select(part => new Split(new Pattern(Names.Slug(name[..part.Start]), Names.Slug(name[part.End..])), name[part]));
+        : NameText.WordRanges(name)
+            .Where(part => NameText.IsShortNumber(name[part]) ? roster.MembersOfGroup(name[part]).Count > 0 : roster.Knows(name[part]))
+            .Select(part => new Split(new Pattern(NameText.Slug(name[..part.Start]), NameText.Slug(name[part.End..])), name[part]));
 
     // Whether the prefix ends in the lab's name, and the suffix is nothing but the lab's name. Either may also be empty, and a generic name
     // such as 'lab2' will do.

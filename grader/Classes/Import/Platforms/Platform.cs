@@ -15,7 +15,7 @@ internal abstract record Platform(string Name, string Title, string Example)
     /// <summary>Clones of repositories that are named after their authors.</summary>
     public static Platform Git { get; } = new FolderPlatform("git", "a folder of Git clones", "lab2-alice");
 
-    /// <summary>All platforms, in the order that breaks ties in <see cref="Of"/>. Canvas's names are the least distinctive, so it comes
+    /// <summary>All platforms, in the order that breaks ties in <see cref="Detect"/>. Canvas's names are the least distinctive, so it comes
     /// after the other learning platforms.</summary>
     public static IReadOnlyList<Platform> All { get; } =
     [
@@ -29,9 +29,9 @@ internal abstract record Platform(string Name, string Title, string Example)
     /// <summary>Detects where a download is from, by choosing the platform that recognizes the most entries.</summary>
     /// <remarks>If no platform recognizes any, the result is <see cref="Git"/> if most of the folders and archives are clones, and
     /// otherwise <see cref="Folders"/>.</remarks>
-    public static Platform Of(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
+    public static Platform Detect(IReadOnlyList<ClassEntry> entries, ImportSettings settings)
     {
-        var (best, count) = All.Select(platform => (platform, Count: platform.Evidence(entries, settings))).MaxBy(one => one.Count);
+        var (best, count) = All.Select(platform => (platform, Count: platform.CountRecognized(entries, settings))).MaxBy(one => one.Count);
         if (count > 0) return best;
         int clones = entries.Count(entry => entry is { IsFolder: true, Files: null } && Path.Exists(Path.Combine(entry.Path, ".git")));
         return clones * 2 > entries.Count(entry => entry.IsContainer) ? Git : Folders;
@@ -42,7 +42,7 @@ internal abstract record Platform(string Name, string Title, string Example)
     public abstract IEnumerable<Upload> Read(IReadOnlyList<ClassEntry> entries, ImportSettings settings);
 
     /// <summary>Counts the entries that show that a download is from this platform.</summary>
-    protected virtual int Evidence(IReadOnlyList<ClassEntry> entries, ImportSettings settings) => 0;
+    protected virtual int CountRecognized(IReadOnlyList<ClassEntry> entries, ImportSettings settings) => 0;
 }
 
 /// <summary>One file or folder that a student or group has handed in, with what the platform says about its authors and time.</summary>
@@ -66,7 +66,7 @@ internal sealed record Upload(ClassEntry Entry, string Submission, IReadOnlyList
     public string? UnreadTime { get; init; }
 
     /// <summary>Null for a student's work. For anything else, a description for messages, such as "Blackboard's receipt".</summary>
-    public string? Aside { get; init; }
+    public string? NonWorkDescription { get; init; }
 
     /// <summary>The names of the entries that are later versions of this upload. This orders the attempts if there are no times.</summary>
     public IReadOnlyList<string> ReplacedBy { get; init; } = [];
@@ -75,5 +75,5 @@ internal sealed record Upload(ClassEntry Entry, string Submission, IReadOnlyList
     public string? Doubt { get; init; }
 
     /// <summary>The parsed file name, if the upload is from Canvas; otherwise null.</summary>
-    public CanvasDownload? Canvas { get; init; }
+    public CanvasFileName? Canvas { get; init; }
 }

@@ -7,7 +7,7 @@ namespace Labs.Grader.Classes;
 /// by writing 'counts' or a login beside a name. That name is either a whole attempt, such as <c>lab.zip</c>, or a single version, such as
 /// <c>lab.zip/old</c> or <c>lab.zip~3f2a91c</c>.</para>
 /// <para>Rows accumulate as the instructor downloads new work and chooses again. A row's age is its <i>round</i>, a counter that goes up
-/// with each run that finds new versions (see <see cref="SeenWork"/>). These rules narrow the rows down, in this order:</para>
+/// with each run that finds new versions (see <see cref="VersionRounds"/>). These rules narrow the rows down, in this order:</para>
 /// <list type="number">
 /// <item>Only the attempts that have a row from the latest round remain. So choosing another attempt later replaces the earlier
 /// choice.</item>
@@ -21,7 +21,7 @@ internal sealed record ChosenVersions(List<FoundVersion> Versions, Decision Answ
 {
     /// <summary>Finds the chosen versions, or returns null if no row chooses any.</summary>
     /// <param name="submission">The submission's name, such as <c>ana</c>.</param>
-    public static ChosenVersions? Among(List<FoundVersion> versions, string submission, Decisions decisions)
+    public static ChosenVersions? FindAmong(List<FoundVersion> versions, string submission, Decisions decisions)
     {
         var rows = versions.SelectMany(version => RowsThatChoose(version, submission, decisions)).ToList();
         if (rows.Count == 0) return null;

@@ -19,10 +19,10 @@ internal sealed record FoundVersion(string Label, Upload[] Uploads, int Attempts
     public bool IsOnDisk => IsOneContainerOnDisk(Uploads);
 
     /// <summary>Opens an attempt and lists its versions, starting with the default one, which other commands would read.</summary>
-    /// <remarks>The list is never empty. An attempt that can't be read yields one version whose <see cref="Inspection.Refusal"/> says
+    /// <remarks>The list is never empty. An attempt that can't be read yields one version whose <see cref="InspectedSources.Refusal"/> says
     /// why.</remarks>
     /// <param name="inspector">Finds and hashes the sources. Tests pass null to judge an attempt by its file names alone.</param>
-    public static IEnumerable<FoundVersion> In(string submission, Upload[] attempt, int attemptsAgo, SourceInspector? inspector)
+    public static IEnumerable<FoundVersion> FindIn(string submission, Upload[] attempt, int attemptsAgo, SourceInspector? inspector)
     {
         var versions = Inspect(submission, attempt, inspector);
         var mainUpload = attempt.FirstOrDefault(upload => upload.Entry.IsContainer || ClassEntry.IsCode(upload.Entry.Name)) ?? attempt[0];
@@ -46,8 +46,9 @@ internal sealed record FoundVersion(string Label, Upload[] Uploads, int Attempts
     private static IReadOnlyList<SourceVersion> Inspect(string submission, Upload[] attempt, SourceInspector? inspector)
     {
         // An aside is an upload that isn't work, such as a receipt or a text that was typed into the platform.
-        if (attempt.All(upload => upload.Aside is not null))
-            return [new(Place: "") { Refusal = $"the submission has only {attempt[0].Aside}; submit a zip archive", IsEmpty = true }];
+        if (attempt.All(upload => upload.NonWorkDescription is not null))
+            return [new(Place: "") { Refusal = $"the submission has only {attempt[0].NonWorkDescription}; submit a zip archive",
+                IsEmpty = true }];
         if (attempt.All(upload => upload.Entry.IsLink))
             return [new(Place: "") { Refusal = LinkRefusal }];
 

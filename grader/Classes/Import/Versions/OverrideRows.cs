@@ -54,7 +54,7 @@ internal sealed record OverrideRows
             bool isRecipient = version.AttemptsAgo == recipient?.AttemptsAgo;
             var rows = new OverrideRows
             {
-                OfSources = decisions.TimeOf(version.LastingName),
+                OfSources = decisions.TimeOf(version.LabelWithHash),
                 OfSubmission = isRecipient ? decisions.TimeOf(submission.Name) : null,
                 ScopeOfSubmission = target?.Scope ?? OverrideScope.Submission,
                 OfFolder = TimeOfEntry(version.Label),
@@ -75,8 +75,8 @@ internal sealed record OverrideRows
     {
         // Start by presuming that the row is for the default version, First. But if Canvas marks that version as on time, it needs no
         // override, so the time must be meant for the latest attempt. (IsLate is null on other platforms.)
-        bool isDefaultOnTime = settings.Decisions.TimeOf(submission.Name) is not null && submission.First.IsLate == false;
-        var presumed = isDefaultOnTime ? submission.Versions.MinBy(version => version.AttemptsAgo)! : submission.First;
+        bool isDefaultOnTime = settings.Decisions.TimeOf(submission.Name) is not null && submission.DefaultVersion.IsLate == false;
+        var presumed = isDefaultOnTime ? submission.Versions.MinBy(version => version.AttemptsAgo)! : submission.DefaultVersion;
 
         // A clone that is timed by its commits has no attempts to choose from, and its commits have their own rows.
         if (presumed is { Git: not null, IsTimedByDownload: false }) return (presumed, null);

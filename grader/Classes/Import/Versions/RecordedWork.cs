@@ -4,12 +4,12 @@ namespace Labs.Grader.Classes;
 
 /// <summary>What the results folder remembers about a version of a student's work that an earlier run saw.</summary>
 /// <remarks>Most platforms export only the latest upload, but an earlier one may deserve to count, for example because it was on time.
-/// <see cref="StoredWork"/> recovers such work. If the version is still in the download, only <see cref="Result"/> is set.</remarks>
-/// <param name="Result">The version's latest grading result; null if it was never graded.</param>
-internal sealed record RecordedWork(LabResult? Result)
+/// <see cref="WorkArchive"/> recovers such work. If the version is still in the download, only <see cref="LatestResult"/> is set.</remarks>
+/// <param name="LatestResult">The version's latest grading result; null if it was never graded.</param>
+internal sealed record RecordedWork(LabResult? LatestResult)
 {
     /// <summary>Whether the version is missing from the current download, and was rebuilt from the records.</summary>
-    public bool IsGone { get; init; }
+    public bool IsMissingFromDownload { get; init; }
 
     /// <summary>Whether Canvas, which gives no times, marked the version as late; null if its time is known or it has no such
     /// mark.</summary>

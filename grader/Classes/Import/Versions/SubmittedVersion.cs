@@ -8,21 +8,21 @@ namespace Labs.Grader.Classes;
 /// <remarks>
 /// <para>A submission can have several versions, of which one finally counts. They come from three places. <see cref="SubmissionOpener"/>
 /// makes one for each folder with sources in each <i>attempt</i> (the files that were handed in together) in the download of the class.
-/// <see cref="CloneCommits"/> makes one for a Git commit that is not checked out (<see cref="IsOtherCommit"/>). And
-/// <see cref="StoredWork"/> supplies the work that an earlier run saw (<see cref="Recorded"/>). The facts about the sources are inherited
-/// from <see cref="Inspection"/>.</para>
+/// <see cref="CloneCommits"/> makes one for a Git commit that is not checked out (<see cref="IsCommitNotCheckedOut"/>). And
+/// <see cref="WorkArchive"/> supplies the work that an earlier run saw (<see cref="PastRecord"/>). The facts about the sources are
+/// inherited from <see cref="InspectedSources"/>.</para>
 /// <para>This record only carries the possible submission times; <see cref="VersionTimes"/> decides between them. An <i>override</i>, a
 /// time that the instructor has entered in <c>decisions.csv</c>, replaces all other evidence (see <see cref="TimeOverride"/>). Without
 /// one, the order of precedence is the roster's time, <see cref="At"/>, a receipt's time, and the commit's date.</para>
 /// </remarks>
-internal sealed record SubmittedVersion : Inspection
+internal sealed record SubmittedVersion : InspectedSources
 {
     /// <summary>The number of digits to which a hash is shortened in a name such as <c>lab.zip~3f2a91c</c>.</summary>
     public const int IdLength = 7;
 
     /// <summary>Creates a version from the result of inspecting its sources, or from null if they were not read.</summary>
-    public SubmittedVersion(string label, UserPath path, Inspection? found = null)
-        : base(found ?? new Inspection()) => (Label, Path) = (label, path);
+    public SubmittedVersion(string label, UserPath path, InspectedSources? found = null)
+        : base(found ?? new InspectedSources()) => (Label, Path) = (label, path);
 
     // Names. A typical version has the label 'lab.zip', the hash '3f2a91c...', and the lasting name 'lab.zip~3f2a91c'. Its ResultKey is
     // the hash, and so is its Fingerprint unless it is a commit.
@@ -33,13 +33,13 @@ internal sealed record SubmittedVersion : Inspection
 
     /// <summary>A name that still identifies these sources after a new upload has reused the label: <c>lab.zip~3f2a91c</c>.</summary>
     /// <remarks>Work that is gone from the download already has this name as its label.</remarks>
-    public string LastingName => Recorded is { IsGone: true } ? Label : NameWithHash(Label, Hash);
+    public string LabelWithHash => PastRecord is { IsMissingFromDownload: true } ? Label : NameWithHash(Label, Hash);
 
     /// <summary>The key under which the grading result is cached: the hash, so that equal sources are graded once, or the label if the
     /// sources were not read.</summary>
     public string ResultKey => Hash.Length > 0 ? Hash : Label;
 
-    /// <summary>Identifies the sources in <see cref="SeenWork"/>, the record of what earlier runs saw. Unlike the hash, a commit's
+    /// <summary>Identifies the sources in <see cref="VersionRounds"/>, the record of what earlier runs saw. Unlike the hash, a commit's
     /// fingerprint is known without reading its files.</summary>
     public string Fingerprint => Git?.Value.Snapshot?.Fingerprint ?? ResultKey;
 
@@ -67,17 +67,17 @@ internal sealed record SubmittedVersion : Inspection
     public Lazy<CloneState>? Git { get; init; }
 
     /// <summary>Whether the sources are from a commit that is not checked out.</summary>
-    public bool IsOtherCommit { get; init; }
+    public bool IsCommitNotCheckedOut { get; init; }
 
     /// <summary>Whether this is a clone without any sources of the lab, as when the student never pulled the update that adds it.</summary>
     public bool IsCloneWithoutLab => IsEmpty && Git?.Value.History is not null;
 
-    /// <summary>What earlier runs have recorded about this version; null unless <see cref="StoredWork"/> has supplied it.</summary>
-    public RecordedWork? Recorded { get; init; }
+    /// <summary>What earlier runs have recorded about this version; null unless <see cref="WorkArchive"/> has supplied it.</summary>
+    public RecordedWork? PastRecord { get; init; }
 
     /// <summary>The stored result to use if the sources are lost and so can't be graded again; otherwise null. Releases before 1.14.0 kept
     /// no copies of the sources.</summary>
-    public LabResult? StandInResult => Sources.Count == 0 && Refusal is null ? Recorded?.Result : null;
+    public LabResult? StandInResult => Sources.Count == 0 && Refusal is null ? PastRecord?.LatestResult : null;
 
     // What the download says about the submission time.
 
@@ -85,7 +85,7 @@ internal sealed record SubmittedVersion : Inspection
     public Moment? At { get; init; }
 
     /// <summary>Whether Canvas, which gives no times, marks any file of the attempt as late; null for other platforms.</summary>
-    public bool? IsLate => Uploads.Max(upload => upload.Canvas?.IsLate) ?? Recorded?.IsLate;
+    public bool? IsLate => Uploads.Max(upload => upload.Canvas?.IsLate) ?? PastRecord?.IsLate;
 
     /// <summary>Whether the download gives the version's submission time, or at least says whether it is late.</summary>
     public bool IsTimedByDownload => At is not null || IsLate is not null;
@@ -114,7 +114,7 @@ internal sealed record SubmittedVersion : Inspection
         if (result.SubmissionHash == Hash) return true;
 
         // Only those old releases need a second look, and they never graded a commit that was not checked out.
-        if (IsOtherCommit || result.Framework == Release.Current) return false;
-        return LacksHash(result) || (Refusal is null && SourceHash.Former(Files).Contains(result.SubmissionHash));
+        if (IsCommitNotCheckedOut || result.Framework == Release.Current) return false;
+        return LacksHash(result) || (Refusal is null && SourceHash.FormerHashesOf(Files).Contains(result.SubmissionHash));
     }
 }

@@ -23,7 +23,7 @@ internal sealed class VersionOnDisk(ClassEntry entry, SourceVersion version, Imp
     private string Folder => Path.Join(entry.Path.Full, _cloneRoot);
 
     // The graded paths, relative to the clone.
-    private GradedPaths Paths => version.Paths.Within(_cloneRoot ?? "");
+    private GradedPaths Paths => version.Paths.RelativeTo(_cloneRoot ?? "");
 
     /// <inheritdoc cref="SubmittedVersion.CheckIfChanged"/>
     public bool HasChanged() => settings.Inspector is { } inspector && version.Hash.Length > 0
@@ -32,7 +32,7 @@ internal sealed class VersionOnDisk(ClassEntry entry, SourceVersion version, Imp
     /// <summary>Runs Git to find the commit and the time of the sources, and the clone's history. Requires <see cref="IsClone"/>.</summary>
     public CloneState ReadClone()
     {
-        var state = Clone.HeadOf(Folder, Paths, version.Files);
+        var state = Clone.ReadHeadState(Folder, Paths, version.Files);
         // Check after running Git, so that a change while Git was running is noticed, too.
         if (HasChanged()) return CloneState.Changed;
         if (state.History is null || settings.Inspector is not { } inspector) return state;
@@ -45,12 +45,12 @@ internal sealed class VersionOnDisk(ClassEntry entry, SourceVersion version, Imp
 
     // Inspects a commit's files as if they were checked out. If the commit has several sets of sources, prefer the one in the same folder
     // as this version.
-    private Inspection Read(GitCommit commit, SourceInspector inspector)
+    private InspectedSources Read(GitCommit commit, SourceInspector inspector)
     {
         settings.Cancel.ThrowIfCancellationRequested();
-        return Clone.Read(Folder, unread: new Inspection { Refusal = "Git can't read it" }, git =>
+        return Clone.Read(Folder, unread: new InspectedSources { Refusal = "Git can't read it" }, git =>
         {
-            SourceEntry[] files = [.. new CommitFiles(git, Paths, inspector.Skeleton).In(commit).Select(WithPathInEntry)];
+            SourceEntry[] files = [.. new CommitFiles(git, Paths, inspector.Skeleton).ListFiles(commit).Select(WithPathInEntry)];
             var versions = inspector.Inspect(entry.Name, () => HandedInFiles.Of(entry.Name, files));
             return versions.FirstOrDefault(one => one.Place == version.Place) ?? versions[0];
         });

@@ -27,7 +27,7 @@ internal sealed class Lateness(
 {
     // A student can have a row in the roster and another in the grade file (the LMS's export), and either may grant an extension.
     private readonly RosterStudent[] _teamRows = [.. team.SelectMany(member => member.Rows())];
-    private readonly Deadline? _teamDeadline = classDeadline?.With(team.SelectMany(member => member.Extensions));
+    private readonly Deadline? _teamDeadline = classDeadline?.WithExtensions(team.SelectMany(member => member.Extensions));
 
     /// <inheritdoc cref="VersionTimes.TimeWhenGraded"/>
     public DateTimeOffset? TimeWhenGraded { get; init; }
@@ -42,7 +42,7 @@ internal sealed class Lateness(
     public Moment? Time => Times.All is [var first, ..] ? first.At : null;
 
     /// <summary>The time that counts, as an instant; null if it is unknown.</summary>
-    public DateTimeOffset? At => Time?.In(Zone);
+    public DateTimeOffset? At => Time?.ToInstant(Zone);
 
     /// <summary>The number of days late, counting a started day, after any extension. It is 0 if the time is unknown.</summary>
     public int Days => At is { } at ? DaysAt(at) : 0;
@@ -54,22 +54,24 @@ internal sealed class Lateness(
     private DateTimeZone Zone => classDeadline?.Zone ?? Zones.OfMachine;
 
     /// <summary>Subtracts the late penalty from the points of the scenarios. Work without a known time gets no penalty.</summary>
-    public decimal ScoreOf(int score, int lateDays = 0)
+    public decimal ScoreAfterPenalty(int score, int lateDays = 0)
     {
         if (At is not { } at || _teamDeadline is null)
             return score;
 
-        return _teamDeadline.WithLateDays(lateDays).ScoreOf(score, at);
+        return _teamDeadline.WithLateDays(lateDays).ScoreAfterPenalty(score, at);
     }
 
-    /// <summary>Returns an upper bound for <see cref="ScoreOf"/> that holds for any answer to a question about the time.</summary>
-    public decimal HighestScoreOf(int score, int lateDays)
+    /// <summary>
+    /// Returns an upper bound for <see cref="ScoreAfterPenalty"/> that holds for any answer to a question about the time.
+    /// </summary>
+    public decimal ScoreUpperBound(int score, int lateDays)
     {
-        decimal kept = ScoreOf(score, lateDays);
+        decimal kept = ScoreAfterPenalty(score, lateDays);
         if (kept == score || At is not { } at || DoubtsAbout(score, lateDays) is not { } doubts)
             return kept;
 
-        return doubts.Highest(at, _teamRows);
+        return doubts.ScoreUpperBound(at, _teamRows);
     }
 
     /// <summary>Returns the <i>penalty period</i> of a time: the day or hour within which the penalty stays the same.</summary>
@@ -85,7 +87,7 @@ internal sealed class Lateness(
     /// <summary>Returns a question for the instructor if the time or an extension is unclear, or null if the penalty is settled.</summary>
     /// <param name="score">The points of the scenarios, or the lab's maximum if they are not known yet.</param>
     /// <param name="othersHaveTimes">Whether most submissions have a time, which makes a missing time suspicious.</param>
-    public OpenQuestion? Question(int score, bool othersHaveTimes, int lateDays = 0)
+    public OpenQuestion? FindQuestion(int score, bool othersHaveTimes, int lateDays = 0)
     {
         if (DoubtsAbout(score, lateDays) is not { } doubts)
             return null;
@@ -98,16 +100,16 @@ internal sealed class Lateness(
 
     /// <summary>Formats a time and says how late it would be for this team, as in "24 Oct 20:00, on time".</summary>
     public string DescribeTime(DateTimeOffset at) =>
-        classDeadline is null ? Moment.Write(at) : $"{Write(at, classDeadline)}, {InWords(DaysAt(at))}";
+        classDeadline is null ? Moment.Format(at) : $"{Write(at, classDeadline)}, {InWords(DaysAt(at))}";
 
     /// <summary>Explains for the gradebook how late the version is, citing the sources of the time and the extension. Returns null if there
     /// is no deadline and Canvas doesn't mark the work as late.</summary>
-    public Fact? ToFact(int score)
+    public ScoreFact? ToFact(int score)
     {
         // Canvas exports no times, only a late mark (IsLate), which is null on other platforms.
         bool canHavePenalty = classDeadline is not null && At is not null;
         if (version.IsLate == true && !canHavePenalty)
-            return new Fact("marked as late by Canvas, but no penalty applies", Reasons.Waived);
+            return new ScoreFact("marked as late by Canvas, but no penalty applies", ReviewReasons.Waived);
 
         if (classDeadline is null || _teamDeadline is null)
             return null;
@@ -115,12 +117,12 @@ internal sealed class Lateness(
         if (At is { } at)
         {
             string text = $"{TimeText(at, classDeadline)}; {ExtensionText(classDeadline, _teamDeadline)}";
-            return new Fact(text, ReasonToCheck(score, at, classDeadline));
+            return new ScoreFact(text, ReasonToCheck(score, at, classDeadline));
         }
 
         return version.IsLate == false
-            ? new Fact("on time: Canvas doesn't mark it as late")
-            : new Fact("the time is unknown, so it counts as on time", Reasons.NoTime);
+            ? new ScoreFact("on time: Canvas doesn't mark it as late")
+            : new ScoreFact("the time is unknown, so it counts as on time", ReviewReasons.NoTime);
     }
 
     private static string InWords(int daysLate) => daysLate == 0 ? "on time" : $"{Count(daysLate, "day")} late";
@@ -144,22 +146,22 @@ internal sealed class Lateness(
         return new TimeDoubts(submission, version, Times, classDeadline.WithLateDays(lateDays), _teamDeadline.WithLateDays(lateDays))
         {
             Score = score,
-            Kept = ScoreOf(score, lateDays),
+            ScoreAfterPenalty = ScoreAfterPenalty(score, lateDays),
         };
     }
 
     // Returns the heading under which the instructor should review this score, or null if the work was plainly on time.
     private string? ReasonToCheck(int score, DateTimeOffset at, Deadline classDeadline)
     {
-        if (ScoreOf(score) < score)
-            return Reasons.Penalty;
+        if (ScoreAfterPenalty(score) < score)
+            return ReviewReasons.Penalty;
 
         // The work lost nothing although it came after the class's deadline, for example thanks to an extension or the grace period.
         bool isAfterDeadline = (classDeadline with { GraceMinutes = 0 }).DaysLate(at) > 0;
         if (isAfterDeadline)
-            return Reasons.Waived;
+            return ReviewReasons.Waived;
 
-        return Times.Override.Time is null ? null : Reasons.DecidedTime;
+        return Times.Override.Time is null ? null : ReviewReasons.DecidedTime;
     }
 
     private string TimeText(DateTimeOffset at, Deadline classDeadline)
@@ -177,7 +179,7 @@ internal sealed class Lateness(
 
         // Cite the extension that determines the team's deadline, with the file and line (Place) that granted it.
         var extensions = _teamRows.SelectMany(row => row.Extensions, (row, extension) => (Extension: extension, row.Place));
-        var longest = extensions.LastOrDefault(entry => classDeadline.With([entry.Extension]).End == teamDeadline.End);
+        var longest = extensions.LastOrDefault(entry => classDeadline.WithExtensions([entry.Extension]).End == teamDeadline.End);
         return $"an extension {longest.Extension} ({longest.Place})";
     }
 }

@@ -21,7 +21,7 @@ internal sealed class NewerUploadFinder(
     public NewerUpload? Find()
     {
         // A row has only the time of the latest upload, so it says nothing about earlier attempts or commits that are not checked out.
-        if (version is { AttemptsAgo: > 0 } or { IsOtherCommit: true })
+        if (version is { AttemptsAgo: > 0 } or { IsCommitNotCheckedOut: true })
             return null;
 
         var latestRow = LatestOf(authors.SelectMany(author => author.Rows()));
@@ -69,13 +69,13 @@ internal sealed class NewerUploadFinder(
     private bool IsDownloadedAgainAfter(Moment upload)
     {
         var savedAt = version.Uploads.Max(part => part.Entry.SavedAt?.Value);
-        var uploadedBy = upload.In(zone).UtcDateTime.AddMinutes(1);
+        var uploadedBy = upload.ToInstant(zone).UtcDateTime.AddMinutes(1);
         return savedAt >= bindings.WrittenAt && savedAt >= uploadedBy;
     }
 
-    private RosterStudent? LatestOf(IEnumerable<RosterStudent> rows) => rows.MaxBy(row => row.HandedInAt?.In(zone));
+    private RosterStudent? LatestOf(IEnumerable<RosterStudent> rows) => rows.MaxBy(row => row.HandedInAt?.ToInstant(zone));
 
-    private bool IsLater(Moment time, Moment other) => time.In(zone) > other.In(zone);
+    private bool IsLater(Moment time, Moment other) => time.ToInstant(zone) > other.ToInstant(zone);
 }
 
 /// <summary>An upload that was made after the download.</summary>

@@ -9,8 +9,8 @@ namespace Labs.Grader.Classes;
 /// <i>default version</i>, usually the latest attempt, gets the override if nothing speaks against it. The first of these rules that
 /// applies decides:</para>
 /// <list type="number">
-/// <item>An attempt's own row (its <c>LastingName</c>, such as <c>lab.zip~3f2a91c</c>) repeats the time, or says 'counts' while the time is
-/// plausible for that attempt. That attempt gets the override.</item>
+/// <item>An attempt's own row (its <c>LabelWithHash</c>, such as <c>lab.zip~3f2a91c</c>) repeats the time, or says 'counts' while the time
+/// is plausible for that attempt. That attempt gets the override.</item>
 /// <item>An earlier run has tied the override to an attempt (<see cref="TimeBindings"/>). The override stays there.</item>
 /// <item>The default version is in the log, so the instructor could have seen it. It gets the override.</item>
 /// <item>The latest logged attempt for which the time is plausible gets the override. If there is none, the default version does.</item>
@@ -54,14 +54,14 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
 
     // Rule 1.
     private LoggedAttempt? FindClaimedByOwnRow(List<LoggedAttempt> attempts, Moment time) =>
-        attempts.Find(attempt => decisions.TimeOf(attempt.LastingName) == time)
-        ?? attempts.Find(attempt => decisions.ChoiceOf(attempt.LastingName) is not null && ConfirmsOrReducesLateness(time, attempt));
+        attempts.Find(attempt => decisions.TimeOf(attempt.LabelWithHash) == time)
+        ?? attempts.Find(attempt => decisions.ChoiceOf(attempt.LabelWithHash) is not null && ConfirmsOrReducesLateness(time, attempt));
 
     // Rules 3 and 4. Returns the attempt's hash, or null for the default version. Attempts that have an override in their own row are
     // skipped, because they don't need another.
     private string? GuessForNewOverride(List<LoggedAttempt> attempts, Moment time, string defaultHash)
     {
-        var withoutOverride = attempts.FindAll(attempt => decisions.TimeOf(attempt.LastingName) is null);
+        var withoutOverride = attempts.FindAll(attempt => decisions.TimeOf(attempt.LabelWithHash) is null);
         if (withoutOverride.Exists(attempt => attempt.Hash == defaultHash))
             return null;
 
@@ -97,5 +97,5 @@ internal sealed class OverrideTargetFinder(Decisions decisions, AttemptLog log, 
     private bool Postpones(Moment time, LoggedAttempt? attempt) =>
         attempt?.At is { } logged && InZone(logged).AddMinutes(1) <= InZone(time);
 
-    private DateTimeOffset InZone(Moment time) => time.In(deadline?.Zone ?? Zones.OfMachine);
+    private DateTimeOffset InZone(Moment time) => time.ToInstant(deadline?.Zone ?? Zones.OfMachine);
 }

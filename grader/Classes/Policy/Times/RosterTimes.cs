@@ -71,7 +71,7 @@ internal sealed class RosterTimes
     {
         // A row has only the time of the latest attempt. It doesn't apply to a commit that is not checked out, or to an earlier attempt for
         // which the download has a time or a late mark.
-        if (_version is { IsOtherCommit: true } or { AttemptsAgo: > 0, IsTimedByDownload: true })
+        if (_version is { IsCommitNotCheckedOut: true } or { AttemptsAgo: > 0, IsTimedByDownload: true })
             return [];
 
         List<SourcedTime> times = [];
@@ -85,11 +85,11 @@ internal sealed class RosterTimes
 
         // The rows about the newer upload were dropped, so the downloaded work's time may be known only from an earlier run.
         if (newerUpload is not null) times.Add(newerUpload.Downloaded);
-        return [.. times.OrderByDescending(time => time.At.In(_zone))];
+        return [.. times.OrderByDescending(time => time.At.ToInstant(_zone))];
     }
 
     // False if either time is unknown.
-    private bool IsLater(Moment? time, Moment? other) => time?.In(_zone) > other?.In(_zone);
+    private bool IsLater(Moment? time, Moment? other) => time?.ToInstant(_zone) > other?.ToInstant(_zone);
 
     private DeclaredTime DeclaredOf(Moment at) => DeclaredTime.InRoster(_authors, at);
 }

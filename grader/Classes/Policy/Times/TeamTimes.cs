@@ -18,7 +18,7 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
 
         // A submission has copies only if just one of its versions may count (see Teams.WorkKeyOf), so the copies can be compared by their
         // First versions. A version that the instructor has set aside gets the same time, but another commit keeps its own.
-        if (copies.Length > 1 && !version.IsOtherCommit)
+        if (copies.Length > 1 && !version.IsCommitNotCheckedOut)
             return EarliestOf(copies, team);
 
         var authors = WithoutOverruled(submission, team);
@@ -39,9 +39,10 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
     {
         var zone = deadline?.Zone ?? Zones.OfMachine;
         var authors = WithoutOverruled(submission, authorship.StudentsOf(submission));
-        yield return (submission.Name, new RosterTimes(submission.First, authors, zone, bindings));
+        yield return (submission.Name, new RosterTimes(submission.DefaultVersion, authors, zone, bindings));
         foreach (var overruled in authorship.OverruledBy(submission))
-            yield return (overruled.Submission.Name, new RosterTimes(overruled.Submission.First, overruled.TimedStudents, zone, bindings));
+            yield return (overruled.Submission.Name,
+                new RosterTimes(overruled.Submission.DefaultVersion, overruled.TimedStudents, zone, bindings));
     }
 
     /// <summary>Returns a question if a team member seems to have uploaded after the download, and otherwise null.</summary>
@@ -57,17 +58,17 @@ internal sealed class TeamTimes(Authorship authorship, Deadline? deadline, TimeB
     private Lateness EarliestOf(ClassSubmission[] copies, RosterStudent[] team)
     {
         var earliestFirst = copies
-            .Select(copy => new Lateness(copy.Name, copy.First, authorship.StudentsOf(copy), team, deadline, bindings))
+            .Select(copy => new Lateness(copy.Name, copy.DefaultVersion, authorship.StudentsOf(copy), team, deadline, bindings))
             .OrderBy(OrderOf)
             .ToList();
         var earliest = earliestFirst[0];
-        bool costsPoints = earliest.ScoreOf(maxScore) < maxScore;
+        bool costsPoints = earliest.ScoreAfterPenalty(maxScore) < maxScore;
         if (!costsPoints)
             return earliest;
 
         // The earliest known time costs points, but a copy without a time could be earlier still. If such a copy raises a question about
         // its time, return it, so that the instructor is asked.
-        return earliestFirst.Find(copy => copy.At is null && copy.Question(maxScore, othersHaveTimes: false) is not null) ?? earliest;
+        return earliestFirst.Find(copy => copy.At is null && copy.FindQuestion(maxScore, othersHaveTimes: false) is not null) ?? earliest;
     }
 
     // Leaves out the members whose times in the roster refer to an overruled submission.

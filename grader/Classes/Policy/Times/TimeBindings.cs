@@ -34,14 +34,14 @@ internal sealed class TimeBindings(IEnumerable<TimeBinding> stored)
     /// <exception cref="InputException">The file is damaged.</exception>
     public static TimeBindings Read(UserPath folder, Moment? deadline = null)
     {
-        var path = ResultsLayout.Find(folder, ResultsLayout.Times);
+        var path = ResultsLayout.PathOf(folder, ResultsLayout.Times);
         var writtenAt = File.GetLastWriteTimeUtc(path);
-        var rows = TimeRecord.Read(path, deadline, needsTimes: true);
+        var rows = TimeTableReader.Read(path, deadline, needsTimes: true);
 
         // A missing times.csv doesn't prove that the folder is old, because a class without any times has no such file either. Look for
         // inputs.csv instead, which was introduced by the same release, and which every batch writes.
-        bool isFromOldRelease = !File.Exists(ResultsLayout.Find(folder, ResultsLayout.Inputs));
-        if (isFromOldRelease) rows.AddRange(TimeRecord.ReadGradebook(folder, deadline));
+        bool isFromOldRelease = !File.Exists(ResultsLayout.PathOf(folder, ResultsLayout.Inputs));
+        if (isFromOldRelease) rows.AddRange(TimeTableReader.ReadGradebook(folder, deadline));
 
         // An old gradebook has the submission's name in "student" and the author's in "login". A time may be looked up by either, so bind
         // both. A missing column reads as "", which for "source" is DeclaredTime.FromGradebook.

@@ -24,7 +24,8 @@ internal sealed class TimeBindingsWriter(TimeBindings stored)
             .Union(rows.SelectMany(BindingsOfVersions))
             .Union(rows.SelectMany(BindingOfOverrideTarget))
             .Union(rows.SelectMany(BindingsOfLatestUploads))
-            .Select(binding => new[] { CsvFile.Plain(binding.Time.Name), binding.Time.ClockText, binding.Time.Origin, binding.Hash })
+            .Select(binding =>
+                new[] { CsvFile.EscapeFormula(binding.Time.Name), binding.Time.ClockText, binding.Time.Origin, binding.Hash })
             .ToList();
         // The byte order mark tells Excel that the file is UTF-8.
         return lines.Count == 0 ? null : "\uFEFF" + CsvFile.Write(lines.Prepend(Header));
@@ -43,17 +44,17 @@ internal sealed class TimeBindingsWriter(TimeBindings stored)
     // included, because they may come from a teammate who handed in the same sources.
     private IEnumerable<TimeBinding> BindingsOfVersions(GradedSubmission row) =>
         from version in row.HandedIn
-        where version.Recorded is null
+        where version.PastRecord is null
         let times = version.Lateness.Times
         from time in times.Declared.Union(times.DeclaredInRoster).Union(row.Lateness.Times.DeclaredInRoster)
-        from hash in stored.HashesOf(time).DefaultIfEmpty(version.Open().Hash)
+        from hash in stored.HashesOf(time).DefaultIfEmpty(version.LoadSources().Hash)
         where hash.Length > 0
         select new TimeBinding(time, hash);
 
     // Binds the roster times of the latest uploads, including a teammate's upload that doesn't count, because a later run must still be
     // able to see that its time has changed.
     private IEnumerable<TimeBinding> BindingsOfLatestUploads(GradedSubmission row) =>
-        from upload in row.Uploads
+        from upload in row.RosterUploadTimes
         from time in upload.Declared
         where upload.Hash.Length > 0 && !stored.IsBound(time)
         select new TimeBinding(time, upload.Hash);

@@ -23,9 +23,9 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     public required int Score { get; init; }
 
     /// <summary>What is left of <see cref="Score"/> after the penalty for the time that counts.</summary>
-    public required decimal Kept { get; init; }
+    public required decimal ScoreAfterPenalty { get; init; }
 
-    private bool CostsPoints => Kept < Score;
+    private bool CostsPoints => ScoreAfterPenalty < Score;
 
     /// <summary>Returns the question about a submission that has no time, or null if it can simply count as on time.</summary>
     /// <param name="othersHaveTimes">Whether most submissions have a time, which makes a missing time suspicious.</param>
@@ -54,7 +54,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
             return Ask("has no known time, because its clone has no commit with these sources that Git can read", fix);
 
         // Work from an earlier download (Recorded) is exempt: without a time, it counts only if the instructor chooses it anyway.
-        return othersHaveTimes && version.Recorded is null ? Ask("has no known time, although most submissions have one", fix) : null;
+        return othersHaveTimes && version.PastRecord is null ? Ask("has no known time, although most submissions have one", fix) : null;
     }
 
     /// <summary>Returns the question about the time that counts (<paramref name="at"/>), or null if nothing speaks against it.</summary>
@@ -107,15 +107,15 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     /// <remarks><see cref="VersionSearch"/> skips a version if this bound can't beat the best points. So if you add a question about a
     /// time, make sure that the bound covers its most favorable answer.</remarks>
     /// <inheritdoc cref="AboutExtensions"/>
-    public decimal Highest(DateTimeOffset at, IReadOnlyList<RosterStudent> team)
+    public decimal ScoreUpperBound(DateTimeOffset at, IReadOnlyList<RosterStudent> team)
     {
         if (AboutExtensions(at, team) is not null)
             return Score;
 
         if (times.DoubtAboutCommit is { } doubt)
-            return Math.Max(Kept, teamDeadline.ScoreOf(Score, doubt.At));
+            return Math.Max(ScoreAfterPenalty, teamDeadline.ScoreAfterPenalty(Score, doubt.At));
 
-        return AboutTime(at) is null ? Kept : Score;
+        return AboutTime(at) is null ? ScoreAfterPenalty : Score;
     }
 
     private OpenQuestion Ask(string problem, string fix) => Question($"{name} {problem}", fix);
@@ -124,18 +124,18 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     private OpenQuestion Question(string sentence, string fix) =>
         new(QuestionKind.Score, sentence, fix, [times.Override.RowToAsk]) { AsksForTime = true };
 
-    private bool ChangesScore(DateTimeOffset other) => teamDeadline.ScoreOf(Score, other) != Kept;
+    private bool ChangesScore(DateTimeOffset other) => teamDeadline.ScoreAfterPenalty(Score, other) != ScoreAfterPenalty;
 
     // Describes other evidence that would change the score, or a time that is implausible. Returns null if there is neither.
     private string? Contradiction(DateTimeOffset at)
     {
         var first = times.All[0];
-        if (times.All.FirstOrDefault(time => ChangesScore(time.At.In(classDeadline.Zone))) is { } other)
+        if (times.All.FirstOrDefault(time => ChangesScore(time.At.ToInstant(classDeadline.Zone))) is { } other)
             return $"{name} has two times: {first} and {other}";
 
         // A date without a time of day counts as the end of that day, but the work may have arrived at its start.
         var startOfDay = first.At with { Clock = first.At.Clock.Date.AtMidnight() };
-        if (first.At.IsDateOnly && ChangesScore(startOfDay.In(classDeadline.Zone)))
+        if (first.At.IsDateOnly && ChangesScore(startOfDay.ToInstant(classDeadline.Zone)))
             return $"{name} has only a date ({first.Source}), but the penalty depends on the time of day";
 
         // Only times from the roster or an override are checked for typos. An override may be long after the deadline, because entering one
@@ -162,7 +162,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
             return "Canvas doesn't mark it as late";
 
         // The remaining checks apply only to the latest attempt.
-        if (version.AttemptsAgo > 0 || version.IsOtherCommit)
+        if (version.AttemptsAgo > 0 || version.IsCommitNotCheckedOut)
             return null;
 
         // A platform has no grace period, and counts the seconds of the deadline's minute, so it may call 23:59:30 late when the grader
@@ -191,7 +191,7 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     private bool CouldHelp(Extension? unread, DateTimeOffset at)
     {
         if (unread is not null)
-            return classDeadline.With([unread]).ScoreOf(Score, at) > Kept;
+            return classDeadline.WithExtensions([unread]).ScoreAfterPenalty(Score, at) > ScoreAfterPenalty;
 
         // If the team has a readable extension, take that as the answer to what the unparsable cell means.
         bool isExtended = teamDeadline.End > classDeadline.End;
@@ -202,13 +202,13 @@ internal sealed class TimeDoubts(string name, SubmittedVersion version, VersionT
     // score. Otherwise returns null, as it does for an extension that is given as a duration.
     private string? DescribeSuspiciousEnd(Extension extension, DateTimeOffset at)
     {
-        if (extension.Until?.In(classDeadline.Zone) is not { } until)
+        if (extension.Until?.ToInstant(classDeadline.Zone) is not { } until)
             return null;
 
         if (until < classDeadline.End)
             return CostsPoints ? "before" : null;
 
-        bool savesPoints = classDeadline.ScoreOf(Score, at) < Kept;
+        bool savesPoints = classDeadline.ScoreAfterPenalty(Score, at) < ScoreAfterPenalty;
         return savesPoints && until - classDeadline.End > DistanceMax ? "long after" : null;
     }
 }

@@ -124,7 +124,7 @@ internal sealed record TimeOverride
     private static Snapshot? FindTiedCommit(Moment time, CommitDecisions decisions)
     {
         var nearestFirst = decisions.DecidedSnapshots.OfType<Snapshot>()
-            .OrderBy(snapshot => (snapshot.First.At.UtcDateTime - time.SortKey).Duration())
+            .OrderBy(snapshot => (snapshot.EarliestCommit.At.UtcDateTime - time.SortKey).Duration())
             .ToList();
         return nearestFirst.Find(snapshot => decisions.About(snapshot).Any(decision => decision.At == time))
             ?? nearestFirst.Find(snapshot => decisions.About(snapshot).Any(decision => decision.IsChoice));
@@ -134,7 +134,7 @@ internal sealed record TimeOverride
     // Other attempts go by their labels (lab.zip).
     private static string RowOfUpload(string submission, SubmittedVersion version, OverrideScope scope)
     {
-        if (scope == OverrideScope.Sources) return version.LastingName;
+        if (scope == OverrideScope.Sources) return version.LabelWithHash;
         return version.OverrideRows.NeedsOwnRow ? version.Label : submission;
     }
 
@@ -142,10 +142,10 @@ internal sealed record TimeOverride
     {
         // The plain names are ambiguous if an existing override was for an upload that has since been replaced.
         if (version.OverrideRows.OfReplaced is not null)
-            return version.LastingName;
+            return version.LabelWithHash;
 
         // Ask about an earlier attempt by its label, because a new time in the submission's row could go to a later attempt.
-        if (scope == OverrideScope.None && version is { AttemptsAgo: > 0, IsOtherCommit: false })
+        if (scope == OverrideScope.None && version is { AttemptsAgo: > 0, IsCommitNotCheckedOut: false })
             return version.Label;
 
         return RowOfUpload(submission, version, scope);

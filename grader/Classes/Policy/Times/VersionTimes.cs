@@ -49,7 +49,7 @@ internal sealed class VersionTimes(
         get
         {
             // A specific commit, work from an earlier run, and an override that names a hash all refer to sources that can't change.
-            bool hasFixedSources = version.IsOtherCommit || version.Recorded is not null || Override.IsTiedToSources;
+            bool hasFixedSources = version.IsCommitNotCheckedOut || version.PastRecord is not null || Override.IsTiedToSources;
             if (hasFixedSources)
                 return [];
 
@@ -64,7 +64,7 @@ internal sealed class VersionTimes(
 
     /// <summary>Another time that the Git history suggests for these sources, as when the clone is shallow or its history was rewritten. It
     /// is null if there is none, or if the commit's date is not the only evidence.</summary>
-    public OtherTime? DoubtAboutCommit => All.Count == 1 && Override.Time is null ? CloneWithRelevantDate?.Snapshot?.Doubt : null;
+    public OtherTime? DoubtAboutCommit => All.Count == 1 && Override.Time is null ? CloneWithRelevantDate?.Snapshot?.AlternativeTime : null;
 
     /// <summary>A declared time that is probably stale, because an earlier run saw it with different sources and no other evidence can
     /// confirm it for these. It is null if there is none.</summary>
@@ -97,7 +97,7 @@ internal sealed class VersionTimes(
 
             // Work is committed before it is handed in, so the commit's date matters only if the roster has no time, or if the commit is
             // later than the roster's times and so contradicts them.
-            bool isAfterRoster = _roster.Times.All(time => time.At.In(zone) < committedAt);
+            bool isAfterRoster = _roster.Times.All(time => time.At.ToInstant(zone) < committedAt);
             return isAfterRoster ? clone : null;
         }
     }
@@ -107,17 +107,17 @@ internal sealed class VersionTimes(
         List<SourcedTime> times = [.. _roster.Times, .. TimesOfEarlierWorksheets()];
 
         if (version.At is { } downloaded)
-            times.Add(new SourcedTime(downloaded, version.Recorded is null ? "the download" : "an earlier download"));
+            times.Add(new SourcedTime(downloaded, version.PastRecord is null ? "the download" : "an earlier download"));
 
         if (version.Uploads is [{ ReceiptAt: { } receipt }, ..])
             times.Add(new SourcedTime(receipt, "its receipt"));
 
         var clone = CloneWithRelevantDate;
-        if (clone?.Snapshot?.First is { } commit)
+        if (clone?.Snapshot?.EarliestCommit is { } commit)
             times.Add(new SourcedTime(Moment.Of(commit.At), $"commit {commit.ShortId}"));
 
         // The same sources had an earlier time when they were graded, so they were handed in again, or the Git history was rewritten.
-        var current = version.At?.In(zone) ?? clone?.At;
+        var current = version.At?.ToInstant(zone) ?? clone?.At;
         if (TimeWhenGraded is { } graded && graded < current)
             times.Add(new SourcedTime(Moment.Of(graded), "when these sources were graded"));
 

@@ -11,12 +11,12 @@ namespace Labs.Grader.Classes;
 internal static class BestVersion
 {
     /// <summary>Grades the versions that could be the best, and returns the best one with its rivals.</summary>
-    public static Selection GradeAndChoose(VersionSearch search)
+    public static VersionSelection GradeAndChoose(VersionSearch search)
     {
         var (best, tried) = search.GradeContenders(chosen: null);
         // Without a result, as in a dry run, there is nothing to compare yet.
         if (best.RecallPoints(search.LateDays) is not { } points)
-            return new Selection(best, Rivals: []);
+            return new VersionSelection(best, Rivals: []);
 
         // Another version may still beat the best one if it can't be opened, has no result, has an unclear time, or counts only when the
         // instructor says so.
@@ -25,7 +25,7 @@ internal static class BestVersion
         if (ignoresUngradedCommits)
             rivals.RemoveAll(rival => rival.Recall().Stage == VersionStage.BeyondLimit);
 
-        return points == 0 && rivals.Count == 0 ? GradeToConfirmZero(search, best, tried) : new Selection(best, rivals);
+        return points == 0 && rivals.Count == 0 ? GradeToConfirmZero(search, best, tried) : new VersionSelection(best, rivals);
     }
 
     // Only a limited number of commits are graded (VersionResults.CommitsMax), and a commit beyond the limit that could still win is
@@ -43,14 +43,15 @@ internal static class BestVersion
 
     // A score of 0 is often an accident, such as a broken last commit or a forgotten merge. So before it becomes final, try the other
     // uploads and the unmerged branches, and then the last few commits. Any of them that could get points becomes a rival.
-    private static Selection GradeToConfirmZero(VersionSearch search, WorkVersion best, List<WorkVersion> tried)
+    private static VersionSelection GradeToConfirmZero(VersionSearch search, WorkVersion best, List<WorkVersion> tried)
     {
         var onBranches = search.GradeBranches(points: 0);
         var rivals = search.GradeForWinners(search.Versions.HandedIn.Concat(onBranches).Except([best]), points: 0);
         if (rivals.Count > 0)
-            return new Selection(best, rivals);
+            return new VersionSelection(best, rivals);
 
         var earlier = search.GradeEarlier(points: 0);
-        return new Selection(best, search.GradeForWinners(earlier, points: 0)) { Tried = [.. tried.Union(onBranches).Union(earlier)] };
+        return new VersionSelection(best,
+            search.GradeForWinners(earlier, points: 0)) { Tried = [.. tried.Union(onBranches).Union(earlier)] };
     }
 }

@@ -55,7 +55,7 @@ internal static class CandidateAttempts
 
     private static List<WorkVersion> LaterCandidates(WorkVersion target, DateTimeOffset overrideTime, List<WorkVersion> others)
     {
-        var later = others.Where(attempt => IsEarlier(target, than: attempt) && TimeOverride.OfUpload(attempt.Open()) is null);
+        var later = others.Where(attempt => IsEarlier(target, than: attempt) && TimeOverride.OfUpload(attempt.LoadSources()) is null);
         return [.. new SubmissionOverride(target, overrideTime, OwnTimeOf).FirstFewAfter(later)];
     }
 
@@ -73,13 +73,14 @@ internal static class CandidateAttempts
     }
 
     private static List<WorkVersion> EarliestFirst(IEnumerable<WorkVersion> attempts) =>
-        [.. attempts.OrderByDescending(attempt => attempt.Open().AttemptsAgo)];
+        [.. attempts.OrderByDescending(attempt => attempt.LoadSources().AttemptsAgo)];
 
-    private static bool IsEarlier(WorkVersion attempt, WorkVersion than) => attempt.Open().AttemptsAgo > than.Open().AttemptsAgo;
+    private static bool IsEarlier(WorkVersion attempt, WorkVersion than) =>
+        attempt.LoadSources().AttemptsAgo > than.LoadSources().AttemptsAgo;
 
     // Whether an attempt has gradable sources that differ from the target's. ResultKey is the hash of the sources.
     private static bool HasDifferentWork(WorkVersion attempt, WorkVersion target) =>
-        attempt.Open() is { MayHaveWork: true, Refusal: null } && attempt.Open().ResultKey != target.Open().ResultKey;
+        attempt.LoadSources() is { MayHaveWork: true, Refusal: null } && attempt.LoadSources().ResultKey != target.LoadSources().ResultKey;
 
     private static bool IsPostponed(WorkVersion target) => target.Lateness.Times.Override.Scope == OverrideScope.Postponement;
 
@@ -91,6 +92,6 @@ internal static class CandidateAttempts
 
         // Canvas only marks an attempt as late, and gives no times. So an override after the deadline usually just supplies the missing
         // time of the latest attempt, and only an override before the deadline looks like an excuse.
-        return attempt.Open().IsLate == true && !target.Lateness.IsAfterClassDeadline(overrideTime);
+        return attempt.LoadSources().IsLate == true && !target.Lateness.IsAfterClassDeadline(overrideTime);
     }
 }

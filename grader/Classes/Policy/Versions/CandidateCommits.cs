@@ -33,7 +33,7 @@ internal static class CandidateCommits
         // the roster has a time for the submission, commits would not compete anyway.
         if (policy == AttemptPolicy.Best && !targetLateness.Times.HasRosterTime)
         {
-            var better = VersionSearch.GradeForWinners(periodEnds, targetLateness.ScoreOf(target.Recall().Score), lateDays: 0);
+            var better = VersionSearch.GradeForWinners(periodEnds, targetLateness.ScoreAfterPenalty(target.Recall().Score), lateDays: 0);
             candidates = [.. candidates.Union(better)];
         }
 
@@ -54,7 +54,7 @@ internal static class CandidateCommits
 
         var firstAfter = after.FirstOrDefault(clone.CheckedOut);
         var before = ancestors.Where(commit => commit.CommittedAt <= at).TakeLast(1).Where(MayBePushTimeOf);
-        return [.. before.Union(after).Union(timeOverride.FirstFewAfter(periodEnds)).Where(commit => commit.Open().MayHaveWork)];
+        return [.. before.Union(after).Union(timeOverride.FirstFewAfter(periodEnds)).Where(commit => commit.LoadSources().MayHaveWork)];
 
         // The override may be the time at which the commit before it was pushed: committed on Monday, pushed on Wednesday. That is
         // plausible if the override would move the commit into another period. It is also plausible if no commit follows within a day of

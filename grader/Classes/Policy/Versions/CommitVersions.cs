@@ -61,7 +61,7 @@ internal sealed class CommitVersions(
             return [];
 
         var periodEnds = History.LastOfEachPeriod(
-            checkedOut.Lateness.PeriodOf, snapshot => VersionOf(snapshot).Lateness.At ?? snapshot.First.At);
+            checkedOut.Lateness.PeriodOf, snapshot => VersionOf(snapshot).Lateness.At ?? snapshot.EarliestCommit.At);
         var others = VersionsOf(periodEnds).Except([checkedOut]).ToList();
         var merged = others.Where(commit => commit.Branch is null);
         var unmerged = others.Where(commit => commit.Branch is not null && commit.Lateness.Days < checkedOut.Lateness.Days)
@@ -73,10 +73,10 @@ internal sealed class CommitVersions(
     /// <summary>Lists the last commit of each penalty period, going by Git's dates and ignoring the instructor's time overrides.</summary>
     /// <remarks>Unlike <see cref="Competing"/>, it includes all branches, and works even if the commits don't compete.</remarks>
     public List<WorkVersion> PeriodEndsByDate() =>
-        [.. VersionsOf(History.LastOfEachPeriod(checkedOut.Lateness.PeriodOf, snapshot => snapshot.First.At))];
+        [.. VersionsOf(History.LastOfEachPeriod(checkedOut.Lateness.PeriodOf, snapshot => snapshot.EarliestCommit.At))];
 
     /// <summary>Lists the versions that directly precede the checked-out commit; empty if the commits don't compete.</summary>
-    public IEnumerable<WorkVersion> ParentsOfHead() => CommitsCompete ? VersionsOf(History.Before(History.Head)) : [];
+    public IEnumerable<WorkVersion> ParentsOfHead() => CommitsCompete ? VersionsOf(History.SnapshotsBefore(History.Head)) : [];
 
     /// <summary>Filters the given commits down to the ancestors of the checked-out commit, and sorts them, the earliest first.</summary>
     public List<WorkVersion> AncestorsAmong(IEnumerable<WorkVersion> some) =>
@@ -90,13 +90,13 @@ internal sealed class CommitVersions(
         if (snapshot == head.Snapshot) return checkedOut;
         if (_versions.GetValueOrDefault(snapshot) is { } known) return known;
 
-        var latest = checkedOut.Open();
+        var latest = checkedOut.LoadSources();
         // A commit's lateness doesn't depend on its sources, so reading them from Git is put off until the version is opened.
         var unopened = commits.VersionOf(snapshot, latest);
         var version = new WorkVersion(latenessOf(unopened), () => commits.VersionOf(snapshot, latest, commits.Open(snapshot)), results)
         {
             Git = unopened.Git?.Value,
-            Parents = () => VersionsOf(History.Before(snapshot)),
+            Parents = () => VersionsOf(History.SnapshotsBefore(snapshot)),
         };
         _versions[snapshot] = version;
         return version;

@@ -6,7 +6,7 @@ namespace Labs.Grader.Classes;
 /// would get with shared late days.</summary>
 /// <remarks>
 /// <para>A student may have several <i>versions</i> (<see cref="WorkVersion"/>): uploads, folders within an upload, and commits.
-/// <see cref="VersionFinder"/> lists them, including the uploads that a newer download has replaced (<see cref="StoredWork"/>), and sets
+/// <see cref="VersionFinder"/> lists them, including the uploads that a newer download has replaced (<see cref="WorkArchive"/>), and sets
 /// aside those that the instructor has excluded. <see cref="VersionChoice"/> selects one version, and names any <i>rivals</i>: versions
 /// that should perhaps count instead. <see cref="VersionQuestions"/> turns a rival or an unclear time into a question for the
 /// instructor.</para>
@@ -23,11 +23,11 @@ internal sealed class CountedWork
 {
     private const int LateDaysMax = 60;
 
-    private readonly Selection _selection;
+    private readonly VersionSelection _selection;
     private readonly VersionResults _results;
     private readonly AttemptPolicy _policy;
 
-    private CountedWork(Selection selection, VersionResults results, AttemptPolicy policy)
+    private CountedWork(VersionSelection selection, VersionResults results, AttemptPolicy policy)
     {
         _selection = selection;
         _results = results;
@@ -46,8 +46,8 @@ internal sealed class CountedWork
     /// <summary>The points with shared late days.</summary>
     public required LateDayScores WithLateDays { get; init; }
 
-    /// <inheritdoc cref="VersionResults.IsWaiting"/>
-    public bool IsWaiting => _results.IsWaiting;
+    /// <inheritdoc cref="VersionResults.AwaitsResult"/>
+    public bool AwaitsResult => _results.AwaitsResult;
 
     /// <summary>Chooses a version for each number of late days, grading only the versions that can affect the outcome.</summary>
     /// <param name="submission">The submission's name.</param>
@@ -71,8 +71,9 @@ internal sealed class CountedWork
     }
 
     /// <summary>Lists the notes about other versions for the explanation of the score, such as why an earlier commit counts.</summary>
-    public IEnumerable<Fact> FactsAboutOtherVersions() =>
-        new[] { VersionText.WhyThisVersion(Versions, _selection, _policy), VersionText.AboutLaterWork(Versions, Counted) }.OfType<Fact>();
+    public IEnumerable<ScoreFact> FactsAboutOtherVersions() =>
+        new[] { VersionText.WhyThisVersion(Versions, _selection, _policy),
+            VersionText.AboutLaterWork(Versions, Counted) }.OfType<ScoreFact>();
 
     // Repeats the choice with one late day, with two, and so on, until more days can't help, or until a question arises.
     private static LateDayScores GradeWithLateDays(VersionList versions, AttemptPolicy policy, VersionQuestions questions)
@@ -101,7 +102,7 @@ internal sealed class CountedWork
     private static int MaxDaysLate(VersionList versions)
     {
         var newerThanAnswer = versions.Answers
-            .SelectMany(answer => answer.LeftOut.HandedIn.Concat(answer.LeftOut.AllCommits).Where(answer.IsNewer));
+            .SelectMany(answer => answer.ExcludedVersions.HandedIn.Concat(answer.ExcludedVersions.AllCommits).Where(answer.Predates));
         var unpulled = versions.Clones.SelectMany(clone => clone.Unpulled);
         return versions.HandedIn.Concat(versions.CompetingCommits).Concat(newerThanAnswer).Concat(unpulled)
             .Max(version => version.Lateness.Days);

@@ -3,20 +3,21 @@ namespace Labs.Grader.Classes;
 /// <summary>Decides which choice is in force when the instructor has chosen several versions of one submission over time.</summary>
 /// <remarks>
 /// <para>The instructor chooses a version by writing 'counts' in a row of <c>decisions.csv</c>, and old rows stay in that file. So each
-/// choice is dated by its <i>round</i>, a number that grows whenever a run finds new versions (<see cref="SeenWork"/>). As a rule, the
+/// choice is dated by its <i>round</i>, a number that grows whenever a run finds new versions (<see cref="VersionRounds"/>). As a rule, the
 /// latest round wins. For example, the instructor chooses one of Ana's commits. A later run finds a new commit, and the instructor chooses
 /// that commit, so the first row no longer has any effect.</para>
 /// <para>A choice can name a commit, a <i>replaced upload</i> that only an earlier download had, or a version in the current download. The
 /// import has already resolved the last kind into <see cref="ClassSubmission.Choice"/>. Choosing a downloaded version never cancels the
 /// choice of a commit in that version's own clone.</para>
 /// </remarks>
-internal sealed class InstructorChoices(ClassSubmission submission, SeenWork seen)
+internal sealed class InstructorChoices(ClassSubmission submission, VersionRounds seen)
 {
     /// <summary>Whether the instructor has chosen the version in the current download over the uploads that it has replaced.</summary>
     /// <remarks>In Moodle, a new upload has the same name as the old one. So a choice of that name refers to the new upload only if a run
     /// had already seen the new upload when the choice was made.</remarks>
     public bool PreferDownloadToReplaced =>
-        submission.Choice is { IsAboutVersion: true } choice && choice.Round >= seen.RoundOf(submission.Name, submission.First.Fingerprint);
+        submission.Choice is { RejectsOtherWork: true } choice
+            && choice.Round >= seen.RoundOf(submission.Name, submission.DefaultVersion.Fingerprint);
 
     /// <summary>Returns the commit or the replaced upload that the instructor has chosen; null if no such choice is in force.</summary>
     /// <param name="eligible">The versions that may count.</param>
@@ -30,7 +31,8 @@ internal sealed class InstructorChoices(ClassSubmission submission, SeenWork see
         // The latest round wins. Within a round, the checked-out commit or an upload beats any other commit, and after that the version
         // with the latest time wins.
         return allChosen.MaxBy(chosen =>
-            (chosen.Decision.Round, IsCheckedOut: !chosen.Version.Open().IsOtherCommit, HandedInAt: chosen.Version.Lateness.At));
+            (chosen.Decision.Round, IsCheckedOut: !chosen.Version.LoadSources().IsCommitNotCheckedOut,
+                HandedInAt: chosen.Version.Lateness.At));
     }
 
     private static IEnumerable<ChosenVersion> ChosenCommitsIn(List<HandedInVersion> handedIn) =>
@@ -43,7 +45,7 @@ internal sealed class InstructorChoices(ClassSubmission submission, SeenWork see
     // The choice of a replaced upload lapses if the instructor chooses a downloaded version in a later round.
     private IEnumerable<ChosenVersion> ChosenUploadsIn(IReadOnlyList<WorkVersion> replaced) =>
         from upload in replaced
-        let decision = upload.Recorded?.Choice
+        let decision = upload.PastRecord?.Choice
         where decision is not null && decision.Round >= (submission.Choice?.Round ?? 0)
         select new ChosenVersion(upload, decision);
 }

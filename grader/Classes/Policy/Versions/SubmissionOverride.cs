@@ -24,13 +24,13 @@ internal sealed class SubmissionOverride(WorkVersion target, DateTimeOffset at, 
     {
         // The target's lateness is based on the override, so it gives the penalty that any version would get with the override.
         var withOverride = target.Lateness;
-        decimal points = withOverride.ScoreOf(target.Grade().Score);
+        decimal points = withOverride.ScoreAfterPenalty(target.Grade().Score);
         foreach (var candidate in candidates) candidate.GradeWithoutLimit();
 
         // If the submission's sources have changed since the override was first read, the instructor is asked even if the points are equal,
         // and must then name a version.
         bool needsAnswerAnyway = withOverride.Times.BoundToOtherSources is not null;
-        return needsAnswerAnyway || candidates.Exists(candidate => withOverride.ScoreOf(candidate.Recall().Score) != points);
+        return needsAnswerAnyway || candidates.Exists(candidate => withOverride.ScoreAfterPenalty(candidate.Recall().Score) != points);
     }
 
     /// <summary>Whether the override would move a version into another penalty period; true if the version's own time is unknown.</summary>

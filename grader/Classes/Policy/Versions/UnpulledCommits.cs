@@ -6,8 +6,8 @@ namespace Labs.Grader.Classes;
 /// <para>Labs never changes a clone, so it has to ask the instructor to pull. To ask only when it matters, this class predicts which
 /// upstream commits would compete for the score after a pull, and grades those that are early enough to make a difference. The prediction
 /// must agree with the rules of <see cref="VersionChoice"/> and <see cref="CommitVersions.Competing"/>.</para>
-/// <para>A <i>period</i> is a span with a constant late penalty, usually a day. A version's <c>Ceiling</c> is the most points that it could
-/// get after its penalty.</para>
+/// <para>A <i>period</i> is a span with a constant late penalty, usually a day. A version's <c>PointsUpperBound</c> is the most points that
+/// it could get after its penalty.</para>
 /// </remarks>
 /// <param name="counted">The version that counts without a pull.</param>
 /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
@@ -26,7 +26,7 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
             return [];
 
         // If the counted version has no result yet, as in a dry run, assume that it gets the most it can.
-        decimal points = counted.RecallPoints(lateDays) ?? counted.Ceiling(lateDays);
+        decimal points = counted.RecallPoints(lateDays) ?? counted.PointsUpperBound(lateDays);
         return policy == AttemptPolicy.Best ? GradeEachPeriod(points) : GradeLatest(points);
     }
 
@@ -47,7 +47,7 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
     private List<WorkVersion> GradeLatest(decimal points)
     {
         var latest = _unpulled[0];
-        if (latest.Ceiling(lateDays) <= 0)
+        if (latest.PointsUpperBound(lateDays) <= 0)
             return [];
 
         decimal? pointsAfterPull = latest.GradeForPoints(lateDays);
@@ -65,7 +65,7 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
             // A commit supersedes the earlier commits of its period, even if it gets fewer points. So a pull can lower the score if the
             // checked-out commit counts, has points to lose, and is in this period. Otherwise only better commits matter.
             bool replacesCounted = counted == clone.CheckedOut && points > 0 && period.Key == lateness.PeriodOf(counted.CommittedAt);
-            var commits = period.Where(commit => replacesCounted || commit.Ceiling(lateDays) > points).ToList();
+            var commits = period.Where(commit => replacesCounted || commit.PointsUpperBound(lateDays) > points).ToList();
             var latestUsable = GradeToFindLatestUsable(commits);
             if (replacesCounted && latestUsable is not null) scoreChanging.AddRange(GradeReplacement(latestUsable, points));
             scoreChanging.AddRange(GradeBetter(latestUsable, commits, points));
@@ -97,7 +97,7 @@ internal sealed class UnpulledCommits(CommitVersions clone, WorkVersion counted,
     private bool GradeUntilAnyGets(decimal points)
     {
         var competing = clone.AncestorsAmong(PeriodEnds).Concat(_unpulled.Intersect(PeriodEnds));
-        foreach (var commit in competing.Where(commit => commit.Ceiling(lateDays) >= points))
+        foreach (var commit in competing.Where(commit => commit.PointsUpperBound(lateDays) >= points))
         {
             decimal? pointsOfCommit = commit.GradeForPoints(lateDays);
             if (pointsOfCommit == points) return true;

@@ -14,28 +14,28 @@ internal static class UploadDoubts
         // Points are after the late penalty. They are null if the version has no result yet, as in a dry run.
         decimal? latestPoints = latest.GradeForPoints(lateDays);
         // Tied folders are equally likely to be the one that the student meant, so ask unless they are known to get the same points.
-        if (latest.Open().IsTied && other.Open().IsTied)
+        if (latest.LoadSources().IsTied && other.LoadSources().IsTied)
             return latestPoints is null || other.GradeForPoints(lateDays) != latestPoints;
 
         // If the latest attempt lacks files of an earlier attempt, the missing files may be why it falls short of full points.
-        if (MayComplete(other, latest))
+        if (MayBePartialUpload(other, latest))
         {
             var grade = latest.Grade();
             if (grade.IsUngraded || grade.Score < grade.MaxScore) return true;
         }
 
         // A student who hands in the same sources again (ResultKey is their hash) gains nothing, but may incur a larger penalty. Ask if so.
-        bool isSameAttempt = other.Open().AttemptsAgo == latest.Open().AttemptsAgo;
-        if (!isSameAttempt && other.Open().ResultKey == latest.Open().ResultKey)
+        bool isSameAttempt = other.LoadSources().AttemptsAgo == latest.LoadSources().AttemptsAgo;
+        if (!isSameAttempt && other.LoadSources().ResultKey == latest.LoadSources().ResultKey)
         {
             int score = latest.Grade().Score;
-            return other.Lateness.ScoreOf(score, lateDays) > latest.Lateness.ScoreOf(score, lateDays);
+            return other.Lateness.ScoreAfterPenalty(score, lateDays) > latest.Lateness.ScoreAfterPenalty(score, lateDays);
         }
 
         // An earlier attempt is simply replaced if the latest attempt has all of its file names. For any other version, ask if it gets more
         // points. Its Ceiling, the most that its lateness allows, may rule that out without grading.
         bool isReplaced = !isSameAttempt && !LacksFilesOf(latest, other);
-        if (isReplaced || latestPoints is not { } points || other.Ceiling(lateDays) <= points)
+        if (isReplaced || latestPoints is not { } points || other.PointsUpperBound(lateDays) <= points)
             return false;
 
         return other.GradeForPoints(lateDays) is { } otherPoints && otherPoints > points;
@@ -43,9 +43,10 @@ internal static class UploadDoubts
 
     /// <summary>Whether the latest attempt lacks files of an earlier attempt, and so may be meant only to add to it or to correct
     /// it.</summary>
-    public static bool MayComplete(WorkVersion other, WorkVersion latest) =>
-        other.Open().AttemptsAgo > latest.Open().AttemptsAgo && latest.Open().Refusal is null && LacksFilesOf(latest, other);
+    public static bool MayBePartialUpload(WorkVersion other, WorkVersion latest) =>
+        other.LoadSources().AttemptsAgo > latest.LoadSources().AttemptsAgo && latest.LoadSources().Refusal is null
+            && LacksFilesOf(latest, other);
 
     private static bool LacksFilesOf(WorkVersion latest, WorkVersion other) =>
-        !other.Open().FileNames.IsSubsetOf(latest.Open().FileNames);
+        !other.LoadSources().FileNames.IsSubsetOf(latest.LoadSources().FileNames);
 }

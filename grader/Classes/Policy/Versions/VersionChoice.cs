@@ -9,8 +9,8 @@ namespace Labs.Grader.Classes;
 /// <item>Depending on the <see cref="AttemptPolicy"/>, select the latest version or the <see cref="BestVersion"/>, and find its
 /// rivals.</item>
 /// <item>If there are rivals, add better work on unmerged branches to them.</item>
-/// <item>If there are none, check the instructor's earlier choices of a version (each an <see cref="Answer"/>). Better work that has
-/// arrived since such a choice becomes a rival.</item>
+/// <item>If there are none, check the instructor's earlier choices of a version (each an <see cref="InstructorAnswer"/>). Better work that
+/// has arrived since such a choice becomes a rival.</item>
 /// </list>
 /// <para>The policies <see cref="AttemptPolicy.Ask"/> and <see cref="AttemptPolicy.Latest"/> both select the latest version. They differ
 /// only in that <c>Latest</c> doesn't look for rivals among earlier attempts and commits.</para>
@@ -19,7 +19,7 @@ internal static class VersionChoice
 {
     /// <summary>Selects a version and finds its rivals, grading only the versions that can affect the outcome.</summary>
     /// <param name="lateDays">The shared late days that the student spends on this lab.</param>
-    public static Selection GradeAndChoose(VersionList versions, AttemptPolicy policy, int lateDays)
+    public static VersionSelection GradeAndChoose(VersionList versions, AttemptPolicy policy, int lateDays)
     {
         var search = SearchIn(versions, policy, lateDays);
         var selection = policy == AttemptPolicy.Best ? BestVersion.GradeAndChoose(search) : GradeAndChooseLatest(search);
@@ -34,7 +34,7 @@ internal static class VersionChoice
 
         foreach (var answer in versions.Answers)
         {
-            var rivals = GradeNewerWork(answer, SearchIn(answer.LeftOut, policy, lateDays), selection.Counted, points);
+            var rivals = GradeNewerWork(answer, SearchIn(answer.ExcludedVersions, policy, lateDays), selection.Counted, points);
             if (rivals.Count > 0) return selection with { Rivals = rivals, OvertakenAnswer = answer };
         }
 
@@ -42,7 +42,7 @@ internal static class VersionChoice
     }
 
     // The instructor has to choose anyway, so the question also offers any better work on unmerged branches.
-    private static Selection GradeToAddBranches(Selection selection, VersionSearch search, decimal points)
+    private static VersionSelection GradeToAddBranches(VersionSelection selection, VersionSearch search, decimal points)
     {
         var onBranches = search.GradeForWinners(search.GradeBranches(points), points);
         return selection with { Rivals = [.. selection.Rivals.Union(onBranches)] };
@@ -53,16 +53,16 @@ internal static class VersionChoice
 
     // An answer covers only the versions that Labs had seen when it was given. This searches the versions that the answer excludes for
     // newer work, and returns the versions that beat the chosen version's points, or still could.
-    private static List<WorkVersion> GradeNewerWork(Answer answer, VersionSearch leftOut, WorkVersion chosen, decimal points)
+    private static List<WorkVersion> GradeNewerWork(InstructorAnswer answer, VersionSearch leftOut, WorkVersion chosen, decimal points)
     {
-        var newer = leftOut with { Includes = version => version != chosen && answer.IsNewer(version) };
+        var newer = leftOut with { Includes = version => version != chosen && answer.Predates(version) };
         var (_, tried) = newer.GradeContenders(chosen);
         var onBranches = newer.GradeBranches(points);
         var earlier = newer.GradeEarlier(points);
         return newer.GradeForWinners(tried.Union(onBranches).Union(earlier), points);
     }
 
-    private static Selection GradeAndChooseLatest(VersionSearch search)
+    private static VersionSelection GradeAndChooseLatest(VersionSearch search)
     {
         var latest = search.Versions.Latest;
         decimal? points = latest.GradeForPoints(search.LateDays);
@@ -75,13 +75,13 @@ internal static class VersionChoice
 
         // This includes null, which means that there is no result yet, as in a dry run. The latest version is then assumed to get points.
         if (points is not 0)
-            return new Selection(latest, rivals) { BestWouldSettle = true };
+            return new VersionSelection(latest, rivals) { BestWouldSettle = true };
 
         // The latest version gets no points, which is often an accident. Run the search for the best version, and make a rival of each
         // version it comes up with that may get points.
         var best = BestVersion.GradeAndChoose(search);
         var withPoints = search.GradeForWinners(best.Rivals.Prepend(best.Counted).Except([latest]), points: 0);
-        return new Selection(latest, [.. rivals.Union(withPoints)])
+        return new VersionSelection(latest, [.. rivals.Union(withPoints)])
         {
             Tried = best.Tried,
             // A rival that merely awaits its result is no obstacle, because grading will decide it.
@@ -92,10 +92,10 @@ internal static class VersionChoice
 
 /// <summary>The version that counts, as <see cref="VersionChoice"/> has selected it.</summary>
 /// <param name="Rivals">The versions that should perhaps count instead. If there are any, the instructor must decide.</param>
-internal sealed record Selection(WorkVersion Counted, IReadOnlyList<WorkVersion> Rivals)
+internal sealed record VersionSelection(WorkVersion Counted, IReadOnlyList<WorkVersion> Rivals)
 {
     /// <summary>The instructor's earlier choice, if the rivals are work that arrived after it; otherwise null.</summary>
-    public Answer? OvertakenAnswer { get; init; }
+    public InstructorAnswer? OvertakenAnswer { get; init; }
 
     /// <summary>The versions that were tried before accepting a score of 0; empty if the version that counts gets points.</summary>
     public IReadOnlyList<WorkVersion> Tried { get; init; } = [];

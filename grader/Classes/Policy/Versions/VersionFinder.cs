@@ -5,10 +5,10 @@ namespace Labs.Grader.Classes;
 /// <para>The import has found the attempts and folders in the download, and has applied any choice among them
 /// (<see cref="ClassSubmission.Choice"/>). This class adds the commits of clones, and the <i>replaced uploads</i> that only earlier
 /// downloads had. The instructor can choose those, too (<see cref="InstructorChoices"/>).</para>
-/// <para>A choice, or <see cref="Answer"/>, keeps the versions that it excludes, so that better work that arrives later can raise the
-/// question again. Answers and versions are dated by <i>rounds</i>: each run that finds new versions begins a round
-/// (<see cref="SeenWork"/>). For example, round 1 sees two uploads, and the instructor chooses the first. That answer has round 1. A third
-/// upload gets round 2, so it is newer than the answer.</para>
+/// <para>A choice, or <see cref="InstructorAnswer"/>, keeps the versions that it excludes, so that better work that arrives later can raise
+/// the question again. Answers and versions are dated by <i>rounds</i>: each run that finds new versions begins a round
+/// (<see cref="VersionRounds"/>). For example, round 1 sees two uploads, and the instructor chooses the first. That answer has round 1. A
+/// third upload gets round 2, so it is newer than the answer.</para>
 /// </remarks>
 /// <param name="teamCopies">The submission itself, and the copies that teammates have handed in.</param>
 internal sealed class VersionFinder(
@@ -16,7 +16,7 @@ internal sealed class VersionFinder(
     ClassSubmission[] teamCopies,
     Func<SubmittedVersion, Lateness> latenessOf,
     VersionResults results,
-    SeenWork seen)
+    VersionRounds seen)
 {
     /// <summary>Lists the versions that may count.</summary>
     /// <param name="replaced">The uploads that the download no longer has.</param>
@@ -49,7 +49,7 @@ internal sealed class VersionFinder(
 
     /// <summary>Turns the instructor's decision in favor of another submission into an answer that excludes all versions of this
     /// submission.</summary>
-    public Answer LeftOutBy(Decision decision) =>
+    public InstructorAnswer LeftOutBy(Decision decision) =>
         AnswerOf(decision, [.. submission.Versions.Select(WithClones)]) with { Submission = submission.Name };
 
     // A replaced upload normally competes with the downloaded versions. If it needs the instructor's approval, or if only its old result is
@@ -57,14 +57,14 @@ internal sealed class VersionFinder(
     // and BetterWork can still point it out.
     private static bool Competes(WorkVersion replaced, AttemptPolicy policy)
     {
-        bool hasLostSources = replaced.Open().StandInResult is not null;
-        return policy == AttemptPolicy.Best || (!replaced.NeedsAnswer && !hasLostSources);
+        bool hasLostSources = replaced.LoadSources().StandInResult is not null;
+        return policy == AttemptPolicy.Best || (!replaced.CountsOnlyIfChosen && !hasLostSources);
     }
 
     private static VersionList ListOf(List<HandedInVersion> handedIn)
     {
         var clones = handedIn.SelectMany(item => item.Clones).ToList();
-        var latestFirst = handedIn.Select(item => item.Version).OrderBy(version => version.Open().AttemptsAgo);
+        var latestFirst = handedIn.Select(item => item.Version).OrderBy(version => version.LoadSources().AttemptsAgo);
         var competing = clones.SelectMany(clone => clone.Competing()).OrderBy(commit => commit.Lateness.At);
         return new VersionList([.. latestFirst], [.. competing])
         {
@@ -76,7 +76,7 @@ internal sealed class VersionFinder(
 
     private static HandedInVersion WithoutClones(WorkVersion upload) => new(upload, Clones: []);
 
-    private Answer AnswerOf(Decision decision, List<HandedInVersion> leftOut) =>
+    private InstructorAnswer AnswerOf(Decision decision, List<HandedInVersion> leftOut) =>
         new(decision.Submission, ListOf(leftOut), version => IsNewer(version, decision));
 
     // Whether a version was first seen in a later round than the answer. If it is in several teammates' copies, the earliest round counts.
@@ -84,7 +84,7 @@ internal sealed class VersionFinder(
     {
         // A version without a round normally counts as new. But a replaced upload was recorded by an earlier run, so if it has no round, it
         // dates from before the results folder began to count rounds.
-        if (version.Recorded is not null && !teamCopies.Any(copy => seen.Has(copy.Name, version.Open())))
+        if (version.PastRecord is not null && !teamCopies.Any(copy => seen.WasSeen(copy.Name, version.LoadSources())))
             return false;
 
         return teamCopies.Min(copy => seen.RoundOf(copy.Name, version.Fingerprint())) > answer.Round;
@@ -100,7 +100,7 @@ internal sealed class VersionFinder(
             Git = submitted.Git?.Value,
             Parents = () => clones.SelectMany(clone => clone.ParentsOfHead()),
         };
-        foreach (var copy in teamCopies.Select(copy => copy.Name == submission.Name ? submitted : copy.First))
+        foreach (var copy in teamCopies.Select(copy => copy.Name == submission.Name ? submitted : copy.DefaultVersion))
         {
             if (copy.Git?.Value is { Commits: { } commits } head)
                 clones.Add(new CommitVersions(head, commits, version, latenessOf, results));

@@ -33,13 +33,13 @@ internal sealed record VersionList(IReadOnlyList<WorkVersion> HandedIn, IReadOnl
     public bool IsChosenByInstructor { get; init; }
 
     /// <summary>The instructor's choices that have excluded other versions from this list.</summary>
-    public IReadOnlyList<Answer> Answers { get; init; } = [];
+    public IReadOnlyList<InstructorAnswer> Answers { get; init; } = [];
 
     /// <summary>Returns a copy without the earlier attempts and commits, for <c>--attempts latest</c>.</summary>
     /// <remarks><see cref="LaterOnBranches"/> stays, because an unmerged branch may hold the student's real latest work.</remarks>
     public VersionList OnlyLatest() => this with
     {
-        HandedIn = [.. HandedIn.Where(version => version.Open().AttemptsAgo == Latest.Open().AttemptsAgo)],
+        HandedIn = [.. HandedIn.Where(version => version.LoadSources().AttemptsAgo == Latest.LoadSources().AttemptsAgo)],
         CompetingCommits = [],
         AllCommits = [],
         TriesParents = false,
@@ -50,11 +50,11 @@ internal sealed record VersionList(IReadOnlyList<WorkVersion> HandedIn, IReadOnl
 /// <remarks>An answer covers only the versions that Labs had seen when it was given. It keeps the excluded versions, so that the instructor
 /// can be asked again if newer work among them is better.</remarks>
 /// <param name="RowName">The name of the version or submission in that row.</param>
-/// <param name="LeftOut">The versions that the answer excludes.</param>
-/// <param name="IsNewer">Whether a version arrived after the answer was given.</param>
-internal sealed record Answer(string RowName, VersionList LeftOut, Func<WorkVersion, bool> IsNewer)
+/// <param name="ExcludedVersions">The versions that the answer excludes.</param>
+/// <param name="Predates">Whether a version arrived after the answer was given.</param>
+internal sealed record InstructorAnswer(string RowName, VersionList ExcludedVersions, Func<WorkVersion, bool> Predates)
 {
-    /// <summary>The name of the submission that <see cref="LeftOut"/> belongs to, if the instructor chose between two submissions; null if
-    /// the excluded versions belong to the same submission as the chosen one.</summary>
+    /// <summary>The name of the submission that <see cref="ExcludedVersions"/> belongs to, if the instructor chose between two submissions;
+    /// null if the excluded versions belong to the same submission as the chosen one.</summary>
     public string? Submission { get; init; }
 }

@@ -1,6 +1,8 @@
 namespace Labs.Grader.Classes;
 
-/// <summary>Decides what the instructor must be asked before the version in a <see cref="Selection"/> can give a final score.</summary>
+/// <summary>
+/// Decides what the instructor must be asked before the version in a <see cref="VersionSelection"/> can give a final score.
+/// </summary>
 /// <remarks>A submission gets one question at a time, so the order of the checks is their priority. Each method returns the first question
 /// that applies, or null, and may grade further versions to find out. <see cref="VersionText"/> supplies the wording. A <i>rival</i> is a
 /// version that should perhaps count instead.</remarks>
@@ -12,18 +14,18 @@ internal sealed class VersionQuestions(
     /// <summary>Asks which commit or attempt the instructor meant by a time that was entered for the whole submission
     /// (<see cref="SubmissionOverride"/>), if that affects the score.</summary>
     /// <remarks>Only the results can show whether it does, so nothing is asked while a result is missing, as in a dry run.</remarks>
-    public OpenQuestion? GradeAndAskAboutOverride(Selection selection)
+    public OpenQuestion? GradeAndAskAboutOverride(VersionSelection selection)
     {
         foreach (var clone in versions.Clones)
         {
             var commits = CandidateCommits.Grade(clone, policy);
-            if (commits.Count > 0 && !results.IsWaiting) return VersionText.WhichCommitHasTime(submission, commits, policy);
+            if (commits.Count > 0 && !results.AwaitsResult) return VersionText.WhichCommitHasTime(submission, commits, policy);
         }
 
         foreach (var attempt in versions.HandedIn)
         {
             var attempts = CandidateAttempts.Grade(attempt, versions.HandedIn, selection.Counted);
-            if (attempts.Count > 0 && !results.IsWaiting) return VersionText.WhichAttemptHasTime(submission, attempts, policy);
+            if (attempts.Count > 0 && !results.AwaitsResult) return VersionText.WhichAttemptHasTime(submission, attempts, policy);
         }
 
         return null;
@@ -32,7 +34,7 @@ internal sealed class VersionQuestions(
     /// <summary>Asks about a clone that needs a pull, an unclear time, the rivals, or sources that can't be opened, in this
     /// order.</summary>
     /// <param name="lateDays">The shared late days with which the selection was made.</param>
-    public OpenQuestion? GradeAndAsk(Selection selection, int lateDays)
+    public OpenQuestion? GradeAndAsk(VersionSelection selection, int lateDays)
     {
         var aboutPull = GradeAndAskAboutPull(selection, lateDays);
         if (aboutPull is not null)
@@ -56,21 +58,21 @@ internal sealed class VersionQuestions(
         }
 
         // A clone that has no sources of this lab is not a damaged submission. It simply gets no points.
-        var counted = selection.Counted.Open();
-        return counted.Refusal is null || counted.IsCloneWithoutLab ? null : VersionText.Unopened(submission, counted);
+        var counted = selection.Counted.LoadSources();
+        return counted.Refusal is null || counted.IsCloneWithoutLab ? null : VersionText.AskAboutUnreadable(submission, counted);
     }
 
     // Whether the question about rivals should wait for missing results, as in a dry run. With --attempts best, or after the instructor has
     // chosen a version, a rival is just a version that could get more points, so its result may rule it out.
-    private bool ResultsMaySettle(Selection selection) =>
-        results.IsWaiting && (policy == AttemptPolicy.Best || selection.OvertakenAnswer is not null);
+    private bool ResultsMaySettle(VersionSelection selection) =>
+        results.AwaitsResult && (policy == AttemptPolicy.Best || selection.OvertakenAnswer is not null);
 
-    private OpenQuestion? GradeAndAskAboutPull(Selection selection, int lateDays)
+    private OpenQuestion? GradeAndAskAboutPull(VersionSelection selection, int lateDays)
     {
         foreach (var clone in versions.Clones)
         {
             var unpulled = new UnpulledCommits(clone, selection.Counted, lateDays).Grade(policy);
-            if (unpulled.Count > 0) return VersionText.OutOfDate(submission, clone.Head, selection, unpulled, lateDays);
+            if (unpulled.Count > 0) return VersionText.AskToPull(submission, clone.Head, selection, unpulled, lateDays);
         }
 
         return null;
@@ -84,7 +86,7 @@ internal sealed class VersionQuestions(
             var grade = version.Grade();
             if (grade.Stage == VersionStage.Unreadable || grade.Score == 0) continue;
 
-            var question = version.Lateness.Question(grade.Score, othersHaveTimes, lateDays);
+            var question = version.Lateness.FindQuestion(grade.Score, othersHaveTimes, lateDays);
             if (question is not null) return question;
         }
 

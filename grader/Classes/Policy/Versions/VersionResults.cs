@@ -20,7 +20,7 @@ internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabRes
     public int MaxScore => maxScore;
 
     /// <summary>Whether a result was requested that doesn't exist yet, as in a dry run.</summary>
-    public bool IsWaiting => _fetched.ContainsValue(null);
+    public bool AwaitsResult => _fetched.ContainsValue(null);
 
     /// <summary>Fetches a version's result, unless it was requested before, there is nothing to grade, or the version is a commit beyond
     /// the limit.</summary>
@@ -29,7 +29,7 @@ internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabRes
         if (Recall(version).Stage == VersionStage.NotGradedYet && !_fetched.ContainsKey(version.ResultKey))
         {
             _fetched[version.ResultKey] = grade(version);
-            if (version.IsOtherCommit) _gradedCommits++;
+            if (version.IsCommitNotCheckedOut) _gradedCommits++;
         }
 
         return Recall(version);
@@ -55,7 +55,7 @@ internal sealed class VersionResults(int maxScore, Func<SubmittedVersion, LabRes
         if (_fetched.GetValueOrDefault(version.ResultKey) is { } result)
             return new VersionGrade(result.Refusal is null ? VersionStage.Graded : VersionStage.Refused, result.Score, result.MaxScore);
 
-        bool isBeyondLimit = version.IsOtherCommit && _gradedCommits >= CommitsMax && !_fetched.ContainsKey(version.ResultKey);
+        bool isBeyondLimit = version.IsCommitNotCheckedOut && _gradedCommits >= CommitsMax && !_fetched.ContainsKey(version.ResultKey);
         return new VersionGrade(isBeyondLimit ? VersionStage.BeyondLimit : VersionStage.NotGradedYet, maxScore, maxScore);
     }
 }

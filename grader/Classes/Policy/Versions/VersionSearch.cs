@@ -3,9 +3,9 @@ namespace Labs.Grader.Classes;
 /// <summary>Searches a submission's versions for those with the most points, while grading as few as possible, because grading a version
 /// may take minutes.</summary>
 /// <remarks>
-/// <para>This is a branch-and-bound search. The bound is a version's <see cref="WorkVersion.Ceiling"/>: full points minus its late penalty.
-/// Versions are graded from the highest ceiling down, and a version is skipped if its ceiling can't beat the best points so far. For
-/// example, if the punctual commit gets 28 of 30 points, a commit that loses 10 % for lateness need not be graded.</para>
+/// <para>This is a branch-and-bound search. The bound is a version's <see cref="WorkVersion.PointsUpperBound"/>: full points minus its late
+/// penalty. Versions are graded from the highest ceiling down, and a version is skipped if its ceiling can't beat the best points so far.
+/// For example, if the punctual commit gets 28 of 30 points, a commit that loses 10 % for lateness need not be graded.</para>
 /// <para>The order decides ties, and also which commits get a result at all, because <see cref="VersionResults"/> grades only a few
 /// commits. So all sorts here must be stable, as LINQ's are.</para>
 /// </remarks>
@@ -54,20 +54,21 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
         var best = favorite;
         decimal toBeat = chosen?.GradeForPoints(LateDays) ?? 0;
 
-        var leastLateFirst = handedIn.Concat(CommitsByPreference()).Where(Includes).OrderByDescending(version => version.Ceiling(LateDays));
+        var leastLateFirst =
+            handedIn.Concat(CommitsByPreference()).Where(Includes).OrderByDescending(version => version.PointsUpperBound(LateDays));
         // The least late version is on top. This is a stack so that the parents of a broken commit can be tried next.
         var pending = new Stack<WorkVersion>(leastLateFirst.Reverse());
         List<WorkVersion> tried = [];
         while (pending.Count > 0)
         {
             var version = pending.Pop();
-            if (!Wins(version, version.Ceiling(LateDays)) || tried.Contains(version))
+            if (!Wins(version, version.PointsUpperBound(LateDays)) || tried.Contains(version))
                 continue;
 
             tried.Add(version);
             var grade = version.Grade();
             // A version can't become the best if it needs the instructor's approval, or if it has no result, as in a dry run.
-            if (!version.NeedsAnswer && version.RecallPoints(LateDays) is { } points && Wins(version, points))
+            if (!version.CountsOnlyIfChosen && version.RecallPoints(LateDays) is { } points && Wins(version, points))
             {
                 best = version;
                 toBeat = points;
@@ -115,13 +116,14 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
     // competing commits may have used up.
     private static List<WorkVersion> GradeFirst(IEnumerable<WorkVersion> commits, int count)
     {
-        var first = commits.Where(commit => commit.Open().MayHaveWork).DistinctBy(commit => commit.Open().ResultKey).Take(count).ToList();
+        var first = commits.Where(commit => commit.LoadSources().MayHaveWork).DistinctBy(commit => commit.LoadSources().ResultKey)
+            .Take(count).ToList();
         foreach (var commit in first) commit.GradeWithoutLimit();
         return first;
     }
 
     private IEnumerable<WorkVersion> EarlyEnoughToBeat(decimal points, IEnumerable<WorkVersion> commits, int lateDays) =>
-        commits.Except(Versions.HandedIn).Where(commit => Includes(commit) && commit.Ceiling(lateDays) > points);
+        commits.Except(Versions.HandedIn).Where(commit => Includes(commit) && commit.PointsUpperBound(lateDays) > points);
 
     // Orders the attempts and folders so that the first one wins a tie. Versions that rank equally stay in their order, the latest first.
     // Canvas marks an attempt as late without saying how late, so an attempt that is on time is preferred to one with that mark (IsLate).
@@ -129,14 +131,16 @@ internal sealed record VersionSearch(VersionList Versions, int LateDays)
     {
         // Drop an unreadable upload if the student has since replaced it. But keep unreadable work that an earlier run has recorded,
         // because it is not the student's fault if our saved copy is missing.
-        var readable = Versions.HandedIn.Where(one => one == Versions.Latest || one.Open() is { Refusal: null } or { Recorded: not null });
-        var gradableFirst = readable.OrderBy(version => version.NeedsAnswer)
-            .ThenBy(version => version.Open() is not { MayHaveWork: true, Refusal: null });
-        return [.. gradableFirst.ThenBy(version => version.Open().IsLate == true)];
+        var readable =
+            Versions.HandedIn.Where(one => one == Versions.Latest || one.LoadSources() is { Refusal: null } or { PastRecord: not null });
+        var gradableFirst = readable.OrderBy(version => version.CountsOnlyIfChosen)
+            .ThenBy(version => version.LoadSources() is not { MayHaveWork: true, Refusal: null });
+        return [.. gradableFirst.ThenBy(version => version.LoadSources().IsLate == true)];
     }
 
     // Among commits with the same penalty, as during an extension, the last commit usually has the most points, so it is moved to the front
     // of its group.
     private IEnumerable<WorkVersion> CommitsByPreference() =>
-        Versions.CompetingCommits.GroupBy(commit => commit.Ceiling(LateDays)).SelectMany(same => same.SkipLast(1).Prepend(same.Last()));
+        Versions.CompetingCommits.GroupBy(commit => commit.PointsUpperBound(LateDays))
+            .SelectMany(same => same.SkipLast(1).Prepend(same.Last()));
 }

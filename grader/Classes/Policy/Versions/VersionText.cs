@@ -7,11 +7,11 @@ namespace Labs.Grader.Classes;
 /// score.</summary>
 /// <remarks>
 /// <para>An <see cref="OpenQuestion"/> consists of a problem, advice on how to fix it, and the names of the rows that are added to
-/// <c>decisions.csv</c> for the instructor's answer. A <see cref="Fact"/> is a note in the explanation of a score. All these texts are
+/// <c>decisions.csv</c> for the instructor's answer. A <see cref="ScoreFact"/> is a note in the explanation of a score. All these texts are
 /// clauses without a full stop. A parameter <c>name</c> is the submission's name.</para>
 /// <para>Nothing here may start grading, so use only a version's <c>Recall</c> methods. Among a version's properties, <c>Refusal</c> says
-/// why its sources can't be opened, <c>IsOtherCommit</c> marks a commit that is not checked out, and <c>Recorded</c> is set for work that
-/// is known from an earlier run.</para>
+/// why its sources can't be opened, <c>IsCommitNotCheckedOut</c> marks a commit that is not checked out, and <c>PastRecord</c> is set for
+/// work that is known from an earlier run.</para>
 /// </remarks>
 internal static class VersionText
 {
@@ -28,7 +28,7 @@ internal static class VersionText
         + $"(if the download is an archive, unpack it first, and grade that folder); or set its score in {ResultsLayout.Adjustments}";
 
     /// <summary>Asks for the sources of a submission that can't be opened.</summary>
-    public static OpenQuestion Unopened(string name, SubmittedVersion version)
+    public static OpenQuestion AskAboutUnreadable(string name, SubmittedVersion version)
     {
         string fix = version.IsEmpty ? $"{ReplaceAdvice}, to 0 if the student has not begun the lab" : ReplaceAdvice;
         return new OpenQuestion(QuestionKind.Content, $"{name} can't be opened: {version.Refusal}", fix, []);
@@ -36,7 +36,7 @@ internal static class VersionText
 
     /// <summary>Asks the instructor to pull or to choose a version, because commits of a clone's upstream branch could change the
     /// score.</summary>
-    public static OpenQuestion OutOfDate(string name, CloneState head, Selection selection, List<WorkVersion> unpulled, int lateDays)
+    public static OpenQuestion AskToPull(string name, CloneState head, VersionSelection selection, List<WorkVersion> unpulled, int lateDays)
     {
         List<WorkVersion> all = [.. unpulled.Prepend(selection.Counted).Union(selection.Rivals)];
         string problem = $"the clone of {name} is out of date, and its upstream branch {PlainText.Line($"{head.Unpulled?.Name}")} could "
@@ -51,53 +51,53 @@ internal static class VersionText
 
     /// <summary>Asks which attempt the instructor meant by a time that was entered for the whole submission.</summary>
     public static OpenQuestion WhichAttemptHasTime(string name, List<WorkVersion> attempts, AttemptPolicy policy) => WhichHasTime(
-        name, "attempt", [.. attempts.Select(one => (one, one.Lateness.Version.LastingName, CandidateAttempts.OwnTimeOf(one)))], policy);
+        name, "attempt", [.. attempts.Select(one => (one, one.Lateness.Version.LabelWithHash, CandidateAttempts.OwnTimeOf(one)))], policy);
 
     /// <summary>Asks about a student who has no submission in this download, but had work in an earlier download.</summary>
     /// <param name="gone">That earlier work, the latest first. It must not be empty.</param>
-    public static OpenQuestion Missing(RosterStudent member, List<WorkVersion> gone)
+    public static OpenQuestion AskAboutMissingWork(RosterStudent member, List<WorkVersion> gone)
     {
-        var copy = gone[0].Open().Path;
+        var copy = gone[0].LoadSources().Path;
         string fix = $"copy {(Directory.Exists(copy) ? copy.Shown : "that work")} into the download as the folder {member.Login}";
-        if (gone[0].Lateness.At is not null || gone[0].Open().IsLate == true)
+        if (gone[0].Lateness.At is not null || gone[0].LoadSources().IsLate == true)
             fix += $", and write its time beside {member.Login} in {Decisions.FileName}";
         fix += $"; or write 'ignore' beside each such attempt in {Decisions.FileName}; or set the score in {ResultsLayout.Adjustments}";
-        string problem = $"{member.Label} has no submission, but an earlier download had {NameList.Of(gone.Select(Describe))}";
+        string problem = $"{member.Label} has no submission, but an earlier download had {NameList.JoinShortened(gone.Select(Describe))}";
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. gone.Select(NameOf)]);
     }
 
     /// <summary>Asks whether the selected version counts, or one of its rivals, which should perhaps count instead.</summary>
-    public static OpenQuestion WhichCounts(string name, Selection selection, AttemptPolicy policy, int lateDays)
+    public static OpenQuestion WhichCounts(string name, VersionSelection selection, AttemptPolicy policy, int lateDays)
     {
-        var all = selection.Rivals.Prepend(selection.Counted).DistinctBy(version => version.Open().Label).ToList();
-        bool hasCommits = all.Exists(version => version.Open().IsOtherCommit);
+        var all = selection.Rivals.Prepend(selection.Counted).DistinctBy(version => version.LoadSources().Label).ToList();
+        bool hasCommits = all.Exists(version => version.LoadSources().IsCommitNotCheckedOut);
         var unchoosable = all.FindAll(CannotBeChosen);
         // The latest attempt lacks files of an earlier attempt, so the student may have meant the two to be combined.
         bool mayComplete = policy != AttemptPolicy.Best
-            && selection.Rivals.Any(other => UploadDoubts.MayComplete(other, selection.Counted));
+            && selection.Rivals.Any(other => UploadDoubts.MayBePartialUpload(other, selection.Counted));
 
         string fix = Choose;
-        if (unchoosable.Exists(version => version.Recorded is null))
+        if (unchoosable.Exists(version => version.PastRecord is null))
             fix += "; or fetch what the clone lacks, as with 'git fetch --unshallow'";
-        if (all.Exists(version => version.Open() is { Recorded: not null, Refusal: not null })) fix += RestoreAdvice;
+        if (all.Exists(version => version.LoadSources() is { PastRecord: not null, Refusal: not null })) fix += RestoreAdvice;
         if (all.Exists(HasLostItsTime)) fix += "; if an earlier download's attempt was late, write its time in that row, too";
         if (mayComplete) fix += "; or, if they belong together, copy the missing files into the latest attempt";
 
         string problem = $"it is not clear which version of {name} counts: {Outcomes(all, RowOf, lateDays)}";
         // --attempts best never picks an unmerged branch or an unreadable version by itself, so it can't settle a question about them.
-        bool areAllEligible = selection.Rivals.All(rival => rival.Branch is null && rival.Open().Refusal is null);
+        bool areAllEligible = selection.Rivals.All(rival => rival.Branch is null && rival.LoadSources().Refusal is null);
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. all.Except(unchoosable).Select(RowOf)])
         {
-            IsRepeated = all.Exists(version => version.Recorded is not null),
+            IsRepeated = all.Exists(version => version.PastRecord is not null),
             IsSettledByBest = policy == AttemptPolicy.Ask && selection.BestWouldSettle && areAllEligible && !mayComplete,
         };
 
         // A commit's label, such as "commit 3f2a91c", is not a row name in decisions.csv. Its name, such as ana~3f2a91c, is.
-        string RowOf(WorkVersion version) => hasCommits ? NameOf(version) : version.Open().Label;
+        string RowOf(WorkVersion version) => hasCommits ? NameOf(version) : version.LoadSources().Label;
     }
 
     /// <summary>Asks whether the instructor's earlier choice of a version still holds, now that newer work may get more points.</summary>
-    public static OpenQuestion WhichCountsNow(string name, Selection selection, Answer answer, int lateDays)
+    public static OpenQuestion WhichCountsNow(string name, VersionSelection selection, InstructorAnswer answer, int lateDays)
     {
         var newer = selection.Rivals.DistinctBy(NameOf).ToList();
         string old = $"you chose {PlainText.Line(answer.RowName)}, which {Outcome(selection.Counted, lateDays)}";
@@ -112,54 +112,56 @@ internal static class VersionText
     /// <summary>Explains a choice that may be surprising; null if there is nothing to explain.</summary>
     /// <remarks>The note says the first of these that applies: why a version other than the latest counts, which commits were tried before
     /// accepting a 0, or which commits have a smaller penalty than the version that counts.</remarks>
-    public static Fact? WhyThisVersion(VersionList versions, Selection selection, AttemptPolicy policy)
+    public static ScoreFact? WhyThisVersion(VersionList versions, VersionSelection selection, AttemptPolicy policy)
     {
         var counted = selection.Counted;
         if (versions.IsChosenByInstructor)
-            return new Fact($"{NameOf(counted)} counts ({Decisions.FileName})", Reasons.Version);
+            return new ScoreFact($"{NameOf(counted)} counts ({Decisions.FileName})", ReviewReasons.Version);
 
-        if (counted.Recorded is not null)
-            return new Fact($"{PlainText.Line(counted.Name)} from an earlier download counts, as the best attempt", Reasons.Version);
+        if (counted.PastRecord is not null)
+            return new ScoreFact($"{PlainText.Line(counted.Name)} from an earlier download counts, as the best attempt",
+                ReviewReasons.Version);
 
-        if (counted.Open().IsOtherCommit)
-            return new Fact($"{counted.Open().Label} counts, because it gets more points than the latest work", Reasons.Version);
+        if (counted.LoadSources().IsCommitNotCheckedOut)
+            return new ScoreFact($"{counted.LoadSources().Label} counts, because it gets more points than the latest work",
+                ReviewReasons.Version);
 
-        var tried = selection.Tried.Where(version => version.Open().IsOtherCommit && version.Recall().HasResult).ToList();
+        var tried = selection.Tried.Where(version => version.LoadSources().IsCommitNotCheckedOut && version.Recall().HasResult).ToList();
         if (tried.Count > 0)
-            return new Fact(DescribeTriedCommits(tried), Reasons.Version);
+            return new ScoreFact(DescribeTriedCommits(tried), ReviewReasons.Version);
 
         return AboutEarlierWork(versions, counted, policy);
     }
 
-    private static Fact? AboutEarlierWork(VersionList versions, WorkVersion counted, AttemptPolicy policy)
+    private static ScoreFact? AboutEarlierWork(VersionList versions, WorkVersion counted, AttemptPolicy policy)
     {
-        var earlier = versions.CompetingCommits.Where(commit => IsLessLate(commit, counted) && commit.Open().MayHaveWork)
-            .DistinctBy(commit => commit.Open().Label).Take(NamedCommitsMax).ToList();
+        var earlier = versions.CompetingCommits.Where(commit => IsLessLate(commit, counted) && commit.LoadSources().MayHaveWork)
+            .DistinctBy(commit => commit.LoadSources().Label).Take(NamedCommitsMax).ToList();
         if (earlier.Count == 0)
             return null;
 
         if (policy == AttemptPolicy.Best)
         {
             var outcomes = earlier.Select(commit => $"{Describe(commit)}, which {WhyNotCounted(commit, counted)}");
-            return new Fact($"there is earlier work in {string.Join(", and in ", outcomes)}", Reasons.Version);
+            return new ScoreFact($"there is earlier work in {string.Join(", and in ", outcomes)}", ReviewReasons.Version);
         }
 
         string advice = $"which the instructor can choose with 'counts' beside {string.Join(" or ", earlier.Select(NameOf))} in "
             + $"{Decisions.FileName}, or with --attempts best";
-        return new Fact($"there is earlier work in {string.Join(" and ", earlier.Select(Describe))}, {advice}", Reasons.Version);
+        return new ScoreFact($"there is earlier work in {string.Join(" and ", earlier.Select(Describe))}, {advice}", ReviewReasons.Version);
     }
 
     /// <summary>Points out that the instructor's choice excludes the submission's latest work; null if it doesn't.</summary>
-    public static Fact? AboutLaterWork(VersionList versions, WorkVersion counted)
+    public static ScoreFact? AboutLaterWork(VersionList versions, WorkVersion counted)
     {
         // An answer's Submission is null if it chose among this submission's own versions, and not between two submissions.
-        var latest = versions.Answers.FirstOrDefault(answer => answer.Submission is null)?.LeftOut.Latest;
+        var latest = versions.Answers.FirstOrDefault(answer => answer.Submission is null)?.ExcludedVersions.Latest;
         if (latest is null) return null;
-        bool isLater = latest.Open().AttemptsAgo < counted.Open().AttemptsAgo || latest.Lateness.At > counted.Lateness.At;
+        bool isLater = latest.LoadSources().AttemptsAgo < counted.LoadSources().AttemptsAgo || latest.Lateness.At > counted.Lateness.At;
         if (!isLater) return null;
 
         string name = PlainText.Line(NameOf(latest));
-        return new Fact($"{Decisions.FileName} leaves out the later work in {name}{TimeSuffix(latest)}", Reasons.Version);
+        return new ScoreFact($"{Decisions.FileName} leaves out the later work in {name}{TimeSuffix(latest)}", ReviewReasons.Version);
     }
 
     /// <summary>Says how many points a version that doesn't count would get, with "up to" if its time is uncertain.</summary>
@@ -168,7 +170,7 @@ internal static class VersionText
     public static string WouldGet(WorkVersion version, int score, decimal points)
     {
         // The time is uncertain if it is lost, if it raises a question, or if it was entered for the whole clone and not for this commit.
-        bool isUnclear = HasLostItsTime(version) || version.Lateness.Question(score, othersHaveTimes: false) is not null
+        bool isUnclear = HasLostItsTime(version) || version.Lateness.FindQuestion(score, othersHaveTimes: false) is not null
             || (version.Git is { } head && version.Lateness.Times.Override.CommitWithCloneOverride == head);
         return $"{PlainText.Line(version.Name)}{TimeSuffix(version)} would get {(isUnclear ? "up to " : "")}{Points(points)}";
     }
@@ -182,34 +184,35 @@ internal static class VersionText
             + $"has {Count(one.Version.Recall().Score, "point")} before any penalty");
         string fix = $"in {Decisions.FileName}, move the time from the submission's name to the row of that {kind}";
         if (policy != AttemptPolicy.Best) fix += ", and write 'counts' there";
-        string problem = $"it is not clear which {kind} the time beside {name} is for: {NameList.Of(outcomes)}";
+        string problem = $"it is not clear which {kind} the time beside {name} is for: {NameList.JoinShortened(outcomes)}";
         return new OpenQuestion(QuestionKind.Score, problem, fix, [.. candidates.Select(one => one.Row)]) { AsksForTime = true };
     }
 
     // Whether work from an earlier run has no known time, and may have been late. IsLate is Canvas's mark, and null on other platforms.
     private static bool HasLostItsTime(WorkVersion version) =>
-        version is { Recorded: not null, Lateness.At: null } && version.Open().IsLate != false;
+        version is { PastRecord: not null, Lateness.At: null } && version.LoadSources().IsLate != false;
 
-    private static string Points(decimal points) => $"{PointsText.Write(points)} {(points == 1 ? "point" : "points")}";
+    private static string Points(decimal points) => $"{PointsText.Format(points)} {(points == 1 ? "point" : "points")}";
 
     private static string NameOf(WorkVersion version) => version.Name;
 
-    private static string Describe(WorkVersion commit) => commit.Open().Label + TimeSuffix(commit);
+    private static string Describe(WorkVersion commit) => commit.LoadSources().Label + TimeSuffix(commit);
 
     // An unreadable commit, or unreadable earlier work without a stored result, could never be scored, so it is not offered as a choice.
     private static bool CannotBeChosen(WorkVersion version) =>
-        version.Open() is { Refusal: not null } and ({ IsOtherCommit: true } or { Recorded.Result: null });
+        version.LoadSources() is { Refusal: not null } and ({ IsCommitNotCheckedOut: true } or { PastRecord.LatestResult: null });
 
     // Whether the version is the placeholder for the commits that a shallow clone lacks. Its date is meaningless.
-    private static bool IsAbsentFromClone(WorkVersion version) => version.Git?.Snapshot?.First == GitCommit.Missing;
+    private static bool IsAbsentFromClone(WorkVersion version) => version.Git?.Snapshot?.EarliestCommit == GitCommit.Missing;
 
     private static bool IsLessLate(WorkVersion commit, WorkVersion counted) =>
-        !IsAbsentFromClone(commit) && (commit.Lateness.Days < counted.Lateness.Days || commit.Ceiling(0) > counted.Ceiling(0));
+        !IsAbsentFromClone(commit)
+            && (commit.Lateness.Days < counted.Lateness.Days || commit.PointsUpperBound(0) > counted.PointsUpperBound(0));
 
     private static string DescribeTriedCommits(List<WorkVersion> tried)
     {
         List<string> places = [];
-        var earlier = tried.Where(commit => commit.Branch is null).DistinctBy(commit => commit.Open().ResultKey).ToList();
+        var earlier = tried.Where(commit => commit.Branch is null).DistinctBy(commit => commit.LoadSources().ResultKey).ToList();
         if (earlier.MinBy(commit => commit.Lateness.At) is { } oldest)
             places.Add($"{Count(earlier.Count, "earlier commit")}, back to {Describe(oldest)}");
 
@@ -222,7 +225,7 @@ internal static class VersionText
         if (commit.RecallPoints(lateDays: 0) is not null)
             return Outcome(commit, lateDays: 0);
 
-        if (counted.RecallPoints(lateDays: 0) is { } points && commit.Ceiling(lateDays: 0) <= points)
+        if (counted.RecallPoints(lateDays: 0) is { } points && commit.PointsUpperBound(lateDays: 0) <= points)
             return "can't get more points";
 
         return commit.Recall().Stage == VersionStage.BeyondLimit ? "is not graded" : "counts only if it gets more points";
@@ -232,9 +235,9 @@ internal static class VersionText
     private static string TimeSuffix(WorkVersion version)
     {
         var lateness = version.Lateness;
-        if (version.Recorded is { IsGone: true } former)
+        if (version.PastRecord is { IsMissingFromDownload: true } former)
         {
-            string known = former.Result is null ? "seen earlier" : "graded earlier";
+            string known = former.LatestResult is null ? "seen earlier" : "graded earlier";
             return lateness.At is { } then ? $" ({known}; {lateness.DescribeTime(then)})" : $" ({known})";
         }
 
@@ -250,15 +253,16 @@ internal static class VersionText
     {
         var byLimit = versions.ToLookup(version => version.Recall().Stage == VersionStage.BeyondLimit);
         var outcomes = byLimit[false].Concat(byLimit[true]).Select(one => $"{nameOf(one)}{TimeSuffix(one)} {Outcome(one, lateDays)}");
-        return NameList.Of(outcomes) + (byLimit.Contains(true) ? $"; only {VersionResults.CommitsMax} earlier commits are graded" : "");
+        return NameList.JoinShortened(outcomes)
+            + (byLimit.Contains(true) ? $"; only {VersionResults.CommitsMax} earlier commits are graded" : "");
     }
 
     private static string Outcome(WorkVersion version, int lateDays)
     {
-        if (version.Open().Refusal is { } refusal)
+        if (version.LoadSources().Refusal is { } refusal)
             return $"can't be opened ({refusal})";
 
-        if (version.Open().IsUnchanged)
+        if (version.LoadSources().IsUnchanged)
             return "is the unchanged skeleton";
 
         if (version.RecallPoints(lateDays) is { } points)

@@ -3,8 +3,9 @@ namespace Labs.Grader.Classes;
 /// <summary>One version of a student's work that may count (an attempt, a folder or a commit), with its lateness and its points.</summary>
 /// <remarks>
 /// <para>A student can have hundreds of versions, so the expensive steps happen only on demand. The lateness is known from the start, and
-/// gives an upper bound on the points (<see cref="Ceiling"/>). <see cref="Open"/> reads the sources. Only the methods whose names begin
-/// with <c>Grade</c> can start grading, which may take minutes. The <c>Recall</c> methods use only the results fetched so far.</para>
+/// gives an upper bound on the points (<see cref="PointsUpperBound"/>). <see cref="LoadSources"/> reads the sources. Only the methods whose
+/// names begin with <c>Grade</c> can start grading, which may take minutes. The <c>Recall</c> methods use only the results fetched so
+/// far.</para>
 /// <para>In this class, a <i>score</i> is before the late penalty, and <i>points</i> are after it. A parameter <c>lateDays</c> is the
 /// number of shared late days that the student spends on this lab to reduce the penalty. Versions are compared by reference.</para>
 /// </remarks>
@@ -24,15 +25,15 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
     /// commit.</summary>
     public string? Branch => Git?.Snapshot?.Branch;
 
-    /// <inheritdoc cref="SubmittedVersion.Recorded"/>
-    public RecordedWork? Recorded { get; init; }
+    /// <inheritdoc cref="SubmittedVersion.PastRecord"/>
+    public RecordedWork? PastRecord { get; init; }
 
     /// <summary>The name of the version's row in <c>decisions.csv</c>, such as <c>ana~3f2a91c</c> or <c>lab.zip</c>.</summary>
-    public string Name => Git?.Name ?? Open().Label;
+    public string Name => Git?.Name ?? LoadSources().Label;
 
     /// <summary>Whether the version can count only if the instructor chooses it. An unmerged branch, for example, may be somebody else's
     /// work.</summary>
-    public bool NeedsAnswer => Branch is not null || Recorded is { NeedsAnswer: true };
+    public bool CountsOnlyIfChosen => Branch is not null || PastRecord is { NeedsAnswer: true };
 
     /// <summary>The commit's date, ignoring any time that the instructor has entered; the minimum value if there is no such date.</summary>
     public DateTimeOffset CommittedAt => Git?.At ?? default;
@@ -41,18 +42,18 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
     public Func<IEnumerable<WorkVersion>> Parents { get; init; } = () => [];
 
     /// <summary>Returns the version with its sources, which are read on the first call. For a commit, that runs Git.</summary>
-    public SubmittedVersion Open() => _opened.Value;
+    public SubmittedVersion LoadSources() => _opened.Value;
 
     /// <summary>Returns the <see cref="SubmittedVersion.Fingerprint"/> that identifies the sources, without opening a commit.</summary>
-    public string Fingerprint() => Git?.Snapshot?.Fingerprint ?? Open().ResultKey;
+    public string Fingerprint() => Git?.Snapshot?.Fingerprint ?? LoadSources().ResultKey;
 
     /// <summary>Returns the points that a perfect solution would get with this version's lateness, without opening or grading the
     /// version.</summary>
     /// <remarks>If the time is unclear, the most favorable time is assumed, so that the result is a true upper bound.</remarks>
-    public decimal Ceiling(int lateDays) => lateness.HighestScoreOf(results.MaxScore, lateDays);
+    public decimal PointsUpperBound(int lateDays) => lateness.ScoreUpperBound(results.MaxScore, lateDays);
 
     /// <inheritdoc cref="VersionResults.Recall"/>
-    public VersionGrade Recall() => results.Recall(Open());
+    public VersionGrade Recall() => results.Recall(LoadSources());
 
     /// <summary>Returns the version's points without grading it; null if they depend on a result that has not been fetched.</summary>
     public decimal? RecallPoints(int lateDays)
@@ -60,14 +61,14 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
         if (IsTooLate(lateDays)) return 0;
         var grade = Recall();
         if (grade.IsUngraded) return null;
-        return grade.Stage == VersionStage.Unreadable ? 0 : lateness.ScoreOf(grade.Score, lateDays);
+        return grade.Stage == VersionStage.Unreadable ? 0 : lateness.ScoreAfterPenalty(grade.Score, lateDays);
     }
 
     /// <inheritdoc cref="VersionResults.Grade"/>
-    public VersionGrade Grade() => results.Grade(Open());
+    public VersionGrade Grade() => results.Grade(LoadSources());
 
     /// <inheritdoc cref="VersionResults.GradeWithoutLimit"/>
-    public void GradeWithoutLimit() => results.GradeWithoutLimit(Open());
+    public void GradeWithoutLimit() => results.GradeWithoutLimit(LoadSources());
 
     /// <summary>Grades the version unless it is too late for any points, and returns its points; null if it has no result.</summary>
     public decimal? GradeForPoints(int lateDays)
@@ -80,9 +81,9 @@ internal sealed class WorkVersion(Lateness lateness, Func<SubmittedVersion> open
     /// <remarks>It is optimistic: a missing result counts as a full score, and an unclear time as the most favorable time.</remarks>
     public bool GradeToBeat(decimal points, int lateDays)
     {
-        if (Ceiling(lateDays) <= points) return false;
-        return lateness.HighestScoreOf(Grade().Score, lateDays) > points;
+        if (PointsUpperBound(lateDays) <= points) return false;
+        return lateness.ScoreUpperBound(Grade().Score, lateDays) > points;
     }
 
-    private bool IsTooLate(int lateDays) => lateness.ScoreOf(results.MaxScore, lateDays) == 0;
+    private bool IsTooLate(int lateDays) => lateness.ScoreAfterPenalty(results.MaxScore, lateDays) == 0;
 }

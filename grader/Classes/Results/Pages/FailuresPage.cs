@@ -16,13 +16,13 @@ internal static class FailuresPage
     /// <param name="report">The student's report, which supplies the result and the final points.</param>
     /// <param name="pictures">The paths of the pictures of failed trials, by scenario name.</param>
     /// <param name="replay">Builds the replay commands; null if the results folder no longer has the submission's sources.</param>
-    public static string Write(StudentReport report, IReadOnlyDictionary<string, string> pictures, SuggestedCommands? replay)
+    public static string Render(StudentReport report, IReadOnlyDictionary<string, string> pictures, SuggestedCommands? replay)
     {
         var result = report.Result;
         var firstScenarioByReason = result.Tests.Index()
             .SelectMany(test => ShownFailures(test.Item), (test, failure) => (test.Index, failure.Reason))
             .DistinctBy(failure => failure.Reason).ToDictionary(failure => failure.Reason, failure => failure.Index);
-        return HtmlPage.Write($"{result.Submission}: {report.FinalPoints}", "failures", new
+        return HtmlPage.RenderPage($"{result.Submission}: {report.FinalPoints}", "failures", new
         {
             Release = result.Framework,
             IsOfOtherRelease = result.Framework != Release.Current,
@@ -40,7 +40,7 @@ internal static class FailuresPage
                 {
                     failure.Kind,
                     failure.Reason,
-                    Replay = replay?.For(test.Item.Name, failure.Seed)
+                    Replay = replay?.ReplayTrial(test.Item.Name, failure.Seed)
                         ?? $"The seed was {Hex.Format(failure.Seed)}, but the results folder lacks the sources of this attempt.",
                     // If an earlier scenario failed with the same text, the page links there instead of repeating the text.
                     Earlier = firstScenarioByReason[failure.Reason] == test.Index

@@ -38,7 +38,7 @@ internal static class HtmlPage
     /// <param name="template">The name of the template for the page's content, without <c>.liquid</c>.</param>
     /// <param name="model">An object whose properties the template reads.</param>
     /// <param name="script">The file name of an embedded script; null for no script.</param>
-    public static string Write(string title, string template, object model, string? script = null)
+    public static string RenderPage(string title, string template, object model, string? script = null)
     {
         string code = script is null ? "" : ReadResource(script);
         return Render("page", new

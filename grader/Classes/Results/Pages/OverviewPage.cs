@@ -39,7 +39,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
     public IReadOnlyList<string> Problems { get; init; } = [];
 
     /// <summary>Returns the page's HTML.</summary>
-    public string Write()
+    public string Render()
     {
         var scenarios = ScenarioColumn.Of(_graded.Select(row => row.Result!));
         var similarFailures = SimilarFailures().ToList();
@@ -48,13 +48,13 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
         {
             Unresolved = questions.GroupBy(open => open.Fix).SelectMany(DescribeQuestions).Concat(Problems).ToArray(),
             // A suggestion for an option that would settle open questions at once.
-            Shortcuts = OpenQuestion.Shortcut(questions).ToArray(),
+            Shortcuts = OpenQuestion.SuggestAttemptsBest(questions).ToArray(),
             Checklist = new Checklist(rows, others) { Notes = Checks },
             Notices,
             Submissions = rows.Count,
             Run = _resultsThatRan.Length,
             NotRun = _graded.Length - _resultsThatRan.Length,
-            Failed = rows.Count(row => row.Absence == GradeState.Failed),
+            Failed = rows.Count(row => row.NoResultReason == GradeState.Failed),
             Deadline = rules.Deadline?.ToString() ?? "",
             Parts = Parts(scenarios).ToArray(),
             Histogram = Histogram(),
@@ -66,7 +66,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
             Identical = _resultsThatRan.GroupBy(result => result.SubmissionHash).Where(same => same.Count() > 1)
                 .Select(same => same.Select(result => _authorsBySubmission[result.Submission]).ToArray()).ToArray(),
         };
-        return HtmlPage.Write(lab.Title, "overview", model, "class.js");
+        return HtmlPage.RenderPage(lab.Title, "overview", model, "class.js");
     }
 
     // Returns a list item for each open question. The advice that they share appears only once, in the last item.
@@ -99,7 +99,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
         Title = title,
         // The maximum may differ between results, for example if they come from different releases.
         Points = string.Join(" or ", scores.Select(one => one.Max).Distinct().Order()),
-        Median = PointsText.Write(MedianOf([.. scores.Select(one => one.Score).Order()])),
+        Median = PointsText.Format(MedianOf([.. scores.Select(one => one.Score).Order()])),
         Mean = scores.Average(one => one.Score).ToString("0.0", CultureInfo.InvariantCulture),
         WithAll = scores.Count(one => one.Score >= one.Max),
         WithNone = scores.Count(one => one.Score == 0),
@@ -127,7 +127,7 @@ internal sealed class OverviewPage(Lab lab, IReadOnlyList<GradedSubmission> rows
         from result in _resultsThatRan
         from test in result.Tests.Index()
             // Skip optional scenarios whose code the student hasn't written.
-        where !test.Item.IsLeftOut
+        where !test.Item.IsUnwrittenOptional
         from failure in test.Item.Failures
         group (result.Submission, test.Index, test.Item.Name, failure.Reason) by FailureCause.MarkOf(failure) into sameCause
         let students = sameCause.DistinctBy(one => one.Submission).ToList()

@@ -48,7 +48,7 @@ internal sealed class StudentTable(
         var (work, result, folder) = (line.Work, line.Work?.Result, line.Work?.Submission.Name ?? "");
         StudentGrade[] scoredGrades = [.. line.Grades.Where(grade => grade.Score is not null)];
         // A grade has a Reason if the instructor should check it, for example because of a late penalty.
-        var calculationsToCheck = scoredGrades.Where(grade => grade.Reason is not null)
+        var calculationsToCheck = scoredGrades.Where(grade => grade.ReviewReason is not null)
             .Select(grade => grade.Arithmetic).Distinct();
         var testsByName = (result?.Tests ?? []).Index().ToLookup(test => test.Item.Name);
         return new
@@ -57,7 +57,7 @@ internal sealed class StudentTable(
             line.State,
             Section = line.Sections.FirstOrDefault(""),
             // Members of a team can have different scores. The line shows the highest, but matches the histogram bar of each member.
-            Points = scoredGrades.Max(grade => grade.Score) is { } score ? PointsText.Write(score) : "",
+            Points = scoredGrades.Max(grade => grade.Score) is { } score ? PointsText.Format(score) : "",
             Parts = _parts.Select(part => $"{result?.Tests.Where(test => test.Part == part).Sum(test => test.Score)}"),
             Share = string.Join(' ', scoredGrades.Select(ShareOf).Distinct()),
             DaysLate = work?.Lateness.Days ?? 0,
@@ -66,12 +66,12 @@ internal sealed class StudentTable(
             Failures = result is null ? "" : HtmlPage.Link(folder, FailuresPage.Name),
             // The column indexes of the scenarios that didn't pass; empty if the submission was refused, as when it doesn't compile.
             Fails = scenarios.Index()
-                .Where(column => result?.Refusal is null && testsByName[column.Item.Test.Name].Any(test => test.Item.IsOpen))
+                .Where(column => result?.Refusal is null && testsByName[column.Item.Test.Name].Any(test => test.Item.NeedsWork))
                 .Select(column => column.Index).ToArray(),
             Cells = scenarios.Select(scenario => CellOf(folder, scenario, testsByName[scenario.Test.Name].FirstOrDefault())),
             // Text such as "not started". Unless it is empty, it is shown instead of the cells.
-            Words = work is null ? Standing.Of(line.Grades[0]) : Standing.StateOf(work).Words,
-            Notes = work is null ? string.Concat(calculationsToCheck) : Standing.Of(work, state: "", calculationsToCheck),
+            Words = work is null ? StatusNotes.Describe(line.Grades[0]) : StatusNotes.StateOf(work).Words,
+            Notes = work is null ? string.Concat(calculationsToCheck) : StatusNotes.Describe(work, state: "", calculationsToCheck),
         };
     }
 
@@ -98,7 +98,7 @@ internal sealed class StudentTable(
 
         // The name by which the line can be filtered; empty for an ordinary result. A student without a submission may still have a score,
         // for example one that the instructor has set, but is filed under "no submission".
-        public string State => Work is not null ? Work.Question is null ? Standing.StateOf(Work).Name : GradeState.Unresolved
+        public string State => Work is not null ? Work.Question is null ? StatusNotes.StateOf(Work).Name : GradeState.Unresolved
             : Grades[0].State == GradeState.Graded ? GradeState.NoSubmission : Grades[0].State;
     }
 }
@@ -126,7 +126,7 @@ internal sealed record ScenarioColumn(TestResult Test, int Run, int Failed)
         .. results.SelectMany(result => result.Tests, (result, test) => (IsRun: result.Refusal is null, Test: test, Result: result))
             .GroupBy(one => one.Test.Name)
             .Select(same => new ScenarioColumn(
-                same.First().Test, same.Count(one => one.IsRun), same.Count(one => one.IsRun && one.Test.IsOpen))
+                same.First().Test, same.Count(one => one.IsRun), same.Count(one => one.IsRun && one.Test.NeedsWork))
             {
                 Title = TitleOf(same.Key, same.Select(one => one.Result)),
             })
@@ -145,6 +145,6 @@ internal sealed record ScenarioColumn(TestResult Test, int Run, int Failed)
 
         // Counts from 1. Returns 0 if the result has no hidden scenario of this name.
         int NumberIn(LabResult result) =>
-            result.Shown.Tests.Where(test => test.IsHidden).Select(test => test.Name).ToList().IndexOf(name) + 1;
+            result.WithoutUnwrittenOptional.Tests.Where(test => test.IsHidden).Select(test => test.Name).ToList().IndexOf(name) + 1;
     }
 }

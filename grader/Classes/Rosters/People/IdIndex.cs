@@ -45,7 +45,7 @@ internal sealed class IdIndex(IReadOnlyList<Person> people)
     // loose keys, except for long Canvas numbers, because a folder may be named after such a number.
     private static string[] LooseKeysOf(PersonId id)
     {
-        bool isLongCanvasNumber = id.Kind == IdKind.Canvas && !Names.IsShortNumber(id.Value);
+        bool isLongCanvasNumber = id.Kind == IdKind.Canvas && !NameText.IsShortNumber(id.Value);
         return id.IsOfPlatform && !isLongCanvasNumber ? [] : [CoreOf(id.Value), Key(id.Kind, CoreOf(id.Value))];
     }
 
@@ -78,17 +78,17 @@ internal sealed record IdHit(PersonId Id, int[] Rows, bool IsExact)
     /// <summary>Returns a reason why a matching row may belong to somebody else, as a clause for a message; null if there is
     /// none.</summary>
     /// <param name="likeness">How well the student's name agrees with the row's name.</param>
-    public string? DoubtAbout(Person student, Person row, Likeness likeness)
+    public string? DoubtAbout(Person student, Person row, NameSimilarity likeness)
     {
         // For a group's submission, Canvas may give the group's name with one member's number, so the names are expected to differ.
-        if (likeness == Likeness.Different && IsExact && Id.Kind == IdKind.Canvas && Names.IsOfGroup(student.Name))
+        if (likeness == NameSimilarity.Different && IsExact && Id.Kind == IdKind.Canvas && NameText.IsGroupName(student.Name))
             return null;
 
         if (NameSpeaksAgainst(likeness))
             return $"the {Id.KindInWords} matches, but the name differs";
 
         // Another id that differs raises a doubt, unless this id matches exactly and the name confirms it.
-        bool isConfirmedByName = IsExact && likeness >= Likeness.Within;
+        bool isConfirmedByName = IsExact && likeness >= NameSimilarity.Within;
         if (!isConfirmedByName && student.ConflictWith(row) is { } conflict)
             return $"the {conflict.KindInWords} differs";
 
@@ -98,17 +98,17 @@ internal sealed record IdHit(PersonId Id, int[] Rows, bool IsExact)
     // The weaker the id, the better the names must agree. Names that agree only partly, or are in different scripts, are enough for an
     // exact hit but not for a loose hit. Moodle's numbers are weak even when exact, because each assignment numbers its participants anew,
     // and a group may have the same number as a student.
-    private bool NameSpeaksAgainst(Likeness likeness) => likeness switch
+    private bool NameSpeaksAgainst(NameSimilarity likeness) => likeness switch
     {
-        Likeness.Different => true,
-        Likeness.Partly or Likeness.OtherScript => !IsExact || Id.Kind == IdKind.Moodle,
+        NameSimilarity.Different => true,
+        NameSimilarity.Partly or NameSimilarity.OtherScript => !IsExact || Id.Kind == IdKind.Moodle,
         _ => false,
     };
 
-    private string? DoubtAboutLooseHit(Person row, Likeness likeness)
+    private string? DoubtAboutLooseHit(Person row, NameSimilarity likeness)
     {
         // A short Canvas number may equal a row's id by chance, and here there is no name to confirm the match.
-        if (Id.Kind == IdKind.Canvas && likeness == Likeness.Unknown && Names.IsShortNumber(Id.Value))
+        if (Id.Kind == IdKind.Canvas && likeness == NameSimilarity.Unknown && NameText.IsShortNumber(Id.Value))
             return "only a short number matches";
 
         // A folder 'ana@other.example' loosely matches the row with 'ana@example.org', but may be another student's. ConflictWith catches

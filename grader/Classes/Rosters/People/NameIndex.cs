@@ -45,10 +45,10 @@ internal sealed class NameIndex
     }
 
     /// <summary>Finds the rows whose name contains all words of the given name, or vice versa, as with an omitted middle name.</summary>
-    public IEnumerable<int> SimilarRows(string name) => RowsSharingWord(name).Where(row => LikenessOf(name, row) >= Likeness.Within);
+    public IEnumerable<int> SimilarRows(string name) => RowsSharingWord(name).Where(row => LikenessOf(name, row) >= NameSimilarity.Within);
 
     /// <summary>Compares a name with a row's name. If the row's person has several names, returns the best result.</summary>
-    public Likeness LikenessOf(string name, int row) => NamesOf(_people[row]).Max(rowName => PersonNames.Compare(name, rowName));
+    public NameSimilarity LikenessOf(string name, int row) => NamesOf(_people[row]).Max(rowName => PersonNames.Compare(name, rowName));
 
     /// <summary>Whether a lowercase word, in any spelling, is one of the words of some row's name.</summary>
     public bool HasWord(string word) => PersonNames.Spellings(word).Any(_rowsByWord.Value.Contains);
@@ -71,7 +71,7 @@ internal sealed class NameIndex
     // In a name without spaces, such as 'riveraana', each prefix may be the first word.
     private static IEnumerable<string> PossibleWordsOf(string name)
     {
-        string[] words = Names.Words(name);
+        string[] words = NameText.Words(name);
         return words is [var joined] ? Enumerable.Range(1, joined.Length).Select(length => joined[..length]) : words;
     }
 
@@ -89,7 +89,7 @@ internal sealed class NameIndex
     {
         var entries =
             from row in Enumerable.Range(0, _people.Count)
-            from word in NamesOf(_people[row]).SelectMany(PersonNames.Spellings).SelectMany(Names.Words).Distinct()
+            from word in NamesOf(_people[row]).SelectMany(PersonNames.Spellings).SelectMany(NameText.Words).Distinct()
             select (Word: word, Row: row);
         return entries.ToLookup(entry => entry.Word, entry => entry.Row, StringComparer.OrdinalIgnoreCase);
     }

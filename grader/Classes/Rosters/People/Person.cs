@@ -25,7 +25,7 @@ internal sealed record Person(string Name, IReadOnlyList<PersonId> Ids)
 
     /// <summary>Creates a person from a text that may be either a name or an id, such as a folder's name. The text is used as
     /// both.</summary>
-    public static Person Called(string text) => new(text, [new(IdKind.Any, text)]);
+    public static Person FromNameOrId(string text) => new(text, [new(IdKind.Any, text)]);
 
     /// <summary>Returns the first id of a kind; null if there is none.</summary>
     public string? IdOf(IdKind kind) => Ids.FirstOrDefault(id => id.Kind == kind)?.Value;
@@ -38,7 +38,7 @@ internal sealed record Person(string Name, IReadOnlyList<PersonId> Ids)
 
     /// <summary>Returns this person with the ids and names that another source has for the same student. This person's name stays the main
     /// name, unless it is empty.</summary>
-    public Person With(Person other) => new(Name.Length > 0 ? Name : other.Name, [.. Ids, .. other.Ids])
+    public Person MergeWith(Person other) => new(Name.Length > 0 ? Name : other.Name, [.. Ids, .. other.Ids])
     {
         OtherNames = [.. OtherNames.Concat(other.OtherNames).Append(other.Name).Except([Name, ""])],
     };

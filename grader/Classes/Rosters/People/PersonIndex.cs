@@ -10,7 +10,7 @@ namespace Labs.Grader.Classes;
 /// <typeparam name="T">The type of the rows.</typeparam>
 internal sealed class PersonIndex<T>
 {
-    /// <summary>The value of <see cref="PersonMatch{T}.By"/> for a match by name alone.</summary>
+    /// <summary>The value of <see cref="PersonMatch{T}.MatchedBy"/> for a match by name alone.</summary>
     public const string ByName = "name";
 
     // Within this class and the two indexes, a row is an int: its position in both _rows and _people.
@@ -75,22 +75,22 @@ internal sealed class PersonIndex<T>
         // it is not expected to resemble the row's name. But if it has letters, it could still be the name of another student.
         bool nameIsTheId = person.Name == hit.Id.Value;
         if (nameIsTheId && !person.Name.Any(char.IsLetter))
-            return Match([row], by, hit.DoubtAbout(person, _people[row], Likeness.Unknown));
+            return Match([row], by, hit.DoubtAbout(person, _people[row], NameSimilarity.Unknown));
 
         var likeness = _names.LikenessOf(person.Name, row);
         int[] rivalRows = [.. RowsWithBetterName(person.Name, likeness, nameIsTheId)];
         if (rivalRows.Length > 0)
             return Match([row, .. rivalRows], by, $"the {by} belongs to one student, but the name is that of another");
 
-        string? doubt = hit.DoubtAbout(person, _people[row], nameIsTheId ? Likeness.Unknown : likeness);
-        return Match([row], by, doubt) with { RestsOnNumber = hits.Count == 1 && hit.Id.IsNumber && likeness == Likeness.Partly };
+        string? doubt = hit.DoubtAbout(person, _people[row], nameIsTheId ? NameSimilarity.Unknown : likeness);
+        return Match([row], by, doubt) with { RestsOnNumber = hits.Count == 1 && hit.Id.IsNumber && likeness == NameSimilarity.Partly };
     }
 
     // Finds the rows that the name fits better than it fits the row found by id, whose likeness is toBeat. If the name is really an id,
     // only rows with exactly the same letters in the same order count.
-    private IEnumerable<int> RowsWithBetterName(string name, Likeness toBeat, bool nameIsTheId)
+    private IEnumerable<int> RowsWithBetterName(string name, NameSimilarity toBeat, bool nameIsTheId)
     {
-        if (toBeat == Likeness.Same) return [];
+        if (toBeat == NameSimilarity.Same) return [];
         if (nameIsTheId) return _names.HitsOf(name).Where(hit => !hit.IsReordered).Select(hit => hit.Row);
         return _names.SimilarRows(name).Where(row => _names.LikenessOf(name, row) > toBeat);
     }
@@ -98,7 +98,8 @@ internal sealed class PersonIndex<T>
     private PersonMatch<T> FindByName(Person person, bool mayBeReordered)
     {
         // The index ignores word boundaries, so compare the words too: 'Li Nan' is not 'Lin An'. Then prefer rows with the same word order.
-        var hits = _names.HitsOf(person.Name).FindAll(hit => _names.LikenessOf(person.Name, hit.Row) is Likeness.Same or Likeness.Unknown);
+        var hits = _names.HitsOf(person.Name)
+            .FindAll(hit => _names.LikenessOf(person.Name, hit.Row) is NameSimilarity.Same or NameSimilarity.Unknown);
         if (!mayBeReordered && hits.Exists(hit => !hit.IsReordered))
             hits.RemoveAll(hit => hit.IsReordered);
 
@@ -121,9 +122,9 @@ internal sealed class PersonIndex<T>
 }
 
 /// <summary>The result of looking up a student in a table.</summary>
-/// <param name="Rows">The candidate rows: none if nothing fits, and several if the evidence is ambiguous or contradictory.</param>
-/// <param name="By">What matched, in words for messages, such as "login" or "name".</param>
-internal sealed record PersonMatch<T>(IReadOnlyList<T> Rows, string By)
+/// <param name="Candidates">The candidate rows: none if nothing fits, and several if the evidence is ambiguous or contradictory.</param>
+/// <param name="MatchedBy">What matched, in words for messages, such as "login" or "name".</param>
+internal sealed record PersonMatch<T>(IReadOnlyList<T> Candidates, string MatchedBy)
 {
     /// <summary>Why the match is only a guess, such as a different student number; null if nothing speaks against it.</summary>
     public string? Doubt { get; init; }
@@ -133,5 +134,5 @@ internal sealed record PersonMatch<T>(IReadOnlyList<T> Rows, string By)
 
     /// <summary>Whether exactly one row fits, without a doubt. A caller may still distrust the match if <see cref="RestsOnNumber"/> is
     /// set.</summary>
-    public bool IsCertain => Rows.Count == 1 && Doubt is null;
+    public bool IsCertain => Candidates.Count == 1 && Doubt is null;
 }

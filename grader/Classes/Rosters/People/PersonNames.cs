@@ -34,7 +34,7 @@ internal static class PersonNames
     /// <remarks>The first result keeps the written order, except that 'Rivera, Ana' is read as 'Ana Rivera'.</remarks>
     public static string[] Rotations(string name)
     {
-        string[] words = Names.Words(name.Split(',', '，') is [var family, var given] ? $"{given} {family}" : name);
+        string[] words = NameText.Words(name.Split(',', '，') is [var family, var given] ? $"{given} {family}" : name);
         return [.. Enumerable.Range(0, Math.Min(words.Length, WordsMax))
             .Select(first => string.Concat(words[first..].Concat(words[..first]))).Distinct()];
     }
@@ -53,14 +53,14 @@ internal static class PersonNames
 
     /// <summary>Compares two names by whole words, in any order. Every pair of spellings is tried, and the best result is
     /// returned.</summary>
-    public static Likeness Compare(string name, string otherName)
+    public static NameSimilarity Compare(string name, string otherName)
     {
-        if (!IsName(name) || !IsName(otherName)) return Likeness.Unknown;
-        if (name == otherName) return Likeness.Same;
+        if (!IsName(name) || !IsName(otherName)) return NameSimilarity.Unknown;
+        if (name == otherName) return NameSimilarity.Same;
         var best = Spellings(name)
-            .SelectMany(_ => Spellings(otherName), (first, second) => CompareWords(Names.Words(first), Names.Words(second)))
+            .SelectMany(_ => Spellings(otherName), (first, second) => CompareWords(NameText.Words(first), NameText.Words(second)))
             .Max();
-        return best == Likeness.Different && IsLatin(name) != IsLatin(otherName) ? Likeness.OtherScript : best;
+        return best == NameSimilarity.Different && IsLatin(name) != IsLatin(otherName) ? NameSimilarity.OtherScript : best;
     }
 
     // U+0308 is the combining diaeresis: decomposed text stores 'ü' as 'u' followed by this character.
@@ -81,7 +81,7 @@ internal static class PersonNames
     // One name may join words that the other separates, as 'Wang Xiaoming' does for 'Xiao Ming Wang'. So this tries to assemble the
     // 'joined' name from the words of the 'separate' name. The joined name is taken to be the one with fewer words or, if both have equally
     // many, the one with the longer first word.
-    private static Likeness CompareWords(string[] first, string[] second)
+    private static NameSimilarity CompareWords(string[] first, string[] second)
     {
         bool isSecondJoined = first.Length == second.Length ? first[0].Length < second[0].Length : second.Length < first.Length;
         var (joined, separate) = isSecondJoined ? (second, first) : (first, second);
@@ -89,13 +89,13 @@ internal static class PersonNames
 
         // If assembling leaves words over, such as a middle name, at least two words must have been used. One shared word proves little.
         int usedWords = CountWordsThatMakeUp(string.Join(' ', joined), words, usedMask: 0);
-        if (usedWords == words.Length) return Likeness.Same;
-        if (usedWords > 1) return Likeness.Within;
+        if (usedWords == words.Length) return NameSimilarity.Same;
+        if (usedWords > 1) return NameSimilarity.Within;
 
         bool shareWord = joined is [var withoutSpaces]
             ? JoinedNameSharesWord(withoutSpaces, words)
             : joined.Intersect(words).Any(word => word.Length > 1);
-        return shareWord ? Likeness.Partly : Likeness.Different;
+        return shareWord ? NameSimilarity.Partly : NameSimilarity.Different;
     }
 
     private static bool JoinedNameSharesWord(string joined, string[] words)
@@ -131,7 +131,7 @@ internal static class PersonNames
 
 /// <summary>How well two names agree, from worst to best. The order matters, because values are compared and their maximum is
 /// taken.</summary>
-internal enum Likeness
+internal enum NameSimilarity
 {
     /// <summary>They share no word.</summary>
     Different,

@@ -31,7 +31,7 @@ internal sealed partial class BlackboardSheet : GradeSheet
     {
         int? login = columns.IndexOf("Username", "Benutzername", "Nombre de usuario", "Nom d'utilisateur", "用户名");
         bool hasStandardOrder = login is null or 2 && !HasUniversityIds(0)
-            && !columns.Head.Cells.Take(4).Any(GradeHeading().IsMatch);
+            && !columns.HeaderRow.Cells.Take(4).Any(GradeHeading().IsMatch);
         _login = login ?? (hasStandardOrder ? 2 : -1);
         _lastName = columns.IndexOf("Last Name") ?? (hasStandardOrder && columns.IndexOf("First Name") is null ? 0 : null);
         _firstName = columns.IndexOf("First Name") ?? (_lastName == 0 && hasStandardOrder ? 1 : null);
@@ -43,7 +43,7 @@ internal sealed partial class BlackboardSheet : GradeSheet
     // A calculated total is not an assignment. Its heading has words before the points, as in '[Total Pts: up to 130 Score]'.
     public override IReadOnlyList<GradeColumn> Assignments =>
     [
-        .. from column in Columns.Head.Cells.Index()
+        .. from column in Columns.HeaderRow.Cells.Index()
            let heading = GradeHeading().Match(column.Item.Trim())
            where heading.Success && heading.Groups["total"].Length == 0
            select new GradeColumn(column.Index, heading.Value, heading.Groups["name"].Value, heading.Groups["id"].Value, PointsOf(heading)),
@@ -65,14 +65,14 @@ internal sealed partial class BlackboardSheet : GradeSheet
 
     /// <summary>Recognizes the file; null if it is not from Blackboard.</summary>
     public static GradeSheet? Find(Table table) =>
-        NamedColumns.Find(table, head => head.Head.Cells.Any(cell => GradeHeading().IsMatch(cell.Trim()))) is { } columns
+        NamedColumns.Find(table, head => head.HeaderRow.Cells.Any(cell => GradeHeading().IsMatch(cell.Trim()))) is { } columns
         && new BlackboardSheet(columns) is { _login: >= 0 } sheet
             ? sheet
             : null;
 
     public override bool IsStudent(TableRow row) => !string.IsNullOrWhiteSpace(row[_login]);
 
-    public override IEnumerable<int> Kept(GradeColumn assignment) =>
+    public override IEnumerable<int> ColumnsToImport(GradeColumn assignment) =>
         new[] { _lastName, _firstName, _login, _number, assignment.Index }.OfType<int>();
 
     public override void Check(string path, GradeColumn assignment)

@@ -22,7 +22,7 @@ internal sealed partial class BrightspaceSheet : GradeSheet
     private BrightspaceSheet(NamedColumns columns)
         : base(columns)
     {
-        int[] allColumns = [.. Enumerable.Range(0, columns.Head.Cells.Count)];
+        int[] allColumns = [.. Enumerable.Range(0, columns.HeaderRow.Cells.Count)];
         (int? Column, IdKind Kind)[] named =
             [(columns.IndexOf("OrgDefinedId"), IdKind.Number), (columns.IndexOf("Username"), IdKind.Login)];
         _ids = [.. named.Where(id => id.Column is not null).Select(id => (id.Column!.Value, id.Kind))];
@@ -39,7 +39,7 @@ internal sealed partial class BrightspaceSheet : GradeSheet
     // file, only the 'Points Grade' column can be imported. In a translated file, every column that states its maximum points is listed.
     public override IReadOnlyList<GradeColumn> Assignments =>
     [
-        .. from column in Columns.Head.Cells.Index()
+        .. from column in Columns.HeaderRow.Cells.Index()
            let heading = Assignment().Match(column.Item.Trim())
            where heading.Groups["english"].Success
                || (heading.Groups["points"].Success && Columns.IndexOf(EndOfLine) is null && !HasEnglishGradeHeading)
@@ -58,12 +58,13 @@ internal sealed partial class BrightspaceSheet : GradeSheet
 
     public override IReadOnlyList<string> ExactNames => ["OrgDefinedId", "Username", EndOfLine];
 
-    private bool HasEnglishGradeHeading => Columns.Head.Cells.Any(cell => cell.Contains(PointsGrade, StringComparison.OrdinalIgnoreCase));
+    private bool HasEnglishGradeHeading =>
+        Columns.HeaderRow.Cells.Any(cell => cell.Contains(PointsGrade, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Recognizes the file; null if it is not from Brightspace.</summary>
     public static GradeSheet? Find(Table table) =>
         NamedColumns.Find(table, head => head.IndexOf("OrgDefinedId", EndOfLine) is not null
-            || head.Head.Cells.Any(cell => Assignment().Match(cell.Trim()).Groups["points"].Success)) is { } columns
+            || head.HeaderRow.Cells.Any(cell => Assignment().Match(cell.Trim()).Groups["points"].Success)) is { } columns
         && new BrightspaceSheet(columns) is { _ids.Length: > 0 } sheet
             ? sheet
             : null;
@@ -73,7 +74,7 @@ internal sealed partial class BrightspaceSheet : GradeSheet
     public override bool IsStudent(TableRow row) =>
         _endOfLineColumn is not { } end || row[end].Trim() == "#" || row[_ids[0].Column].StartsWith('#');
 
-    public override IEnumerable<int> Kept(GradeColumn assignment) =>
+    public override IEnumerable<int> ColumnsToImport(GradeColumn assignment) =>
         _ids.Select(id => (int?)id.Column).Append(assignment.Index).Append(_endOfLineColumn).OfType<int>();
 
     // Splits a heading such as 'Raft Points Grade <Numeric MaxPoints:30>'. Everything after the name is optional, so any heading matches,

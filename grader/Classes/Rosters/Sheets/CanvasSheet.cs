@@ -41,14 +41,14 @@ internal sealed partial class CanvasSheet : GradeSheet
         // Find the row by its label. If the label was changed, take the first row that has a number and is above all rows with ids.
         _pointsRow = columns.Rows.FirstOrDefault(IsPointsPossible) ?? columns.Rows
             .TakeWhile(row => Indexes("ID", "SIS User ID", "SIS Login ID").All(column => string.IsNullOrWhiteSpace(row[column])))
-            .FirstOrDefault(row => row.Cells.Any(cell => PointsText.Read(cell) is not null));
+            .FirstOrDefault(row => row.Cells.Any(cell => PointsText.TryParse(cell) is not null));
     }
 
     public override string Platform => "Canvas";
 
     public override IReadOnlyList<GradeColumn> Assignments =>
     [
-        .. from column in Columns.Head.Cells.Index()
+        .. from column in Columns.HeaderRow.Cells.Index()
            let heading = AssignmentHeading().Match(column.Item.Trim())
            let possible = _pointsRow?[column.Index].Trim() ?? ""
            where heading.Success && !IsTotal(column.Item, column.Index)
@@ -68,7 +68,7 @@ internal sealed partial class CanvasSheet : GradeSheet
 
     // Write a byte order mark unless the export was a text file without one. But after the mark, Canvas recognizes its first column only if
     // that column is 'Student', so a file that begins with 'LastName' gets no mark.
-    public override bool HasMark => Columns.Table.Source?.HasMark != false && Columns.IndexOf("Student") is not null;
+    public override bool HasByteOrderMark => Columns.Table.Source?.HasMark != false && Columns.IndexOf("Student") is not null;
 
     public override IReadOnlyList<string> ExactNames => StudentColumns;
 
@@ -88,10 +88,10 @@ internal sealed partial class CanvasSheet : GradeSheet
 
     public override IdKind? KindOf(int column) => column == Columns.IndexOf("ID") ? IdKind.Canvas : null;
 
-    public override IEnumerable<int> Kept(GradeColumn assignment) => Indexes(StudentColumns).Append(assignment.Index);
+    public override IEnumerable<int> ColumnsToImport(GradeColumn assignment) => Indexes(StudentColumns).Append(assignment.Index);
 
     private static bool IsPointsPossible(TableRow row) =>
-        row.Cells.Any(cell => Typography.Plain(cell).Equals(PointsPossible, StringComparison.OrdinalIgnoreCase));
+        row.Cells.Any(cell => Typography.Normalize(cell).Equals(PointsPossible, StringComparison.OrdinalIgnoreCase));
 
     // A total has '(read only)' in place of its maximum points. Canvas translates that text, so look only for the parenthesis.
     private bool IsTotal(string heading, int column) => _pointsRow?[column].Trim() is ['(', ..]

@@ -7,13 +7,13 @@ namespace Labs.Grader.Classes;
 /// <param name="Heading">The whole heading, such as Canvas's 'Raft (4711)'.</param>
 /// <param name="Name">The assignment's name, such as 'Raft'.</param>
 /// <param name="Id">The assignment's number on the platform, such as '4711'; empty if the heading has none.</param>
-/// <param name="Possible">The assignment's maximum points, as written in the file; empty if the file doesn't give them.</param>
-internal sealed record GradeColumn(int Index, string Heading, string Name, string Id, string Possible)
+/// <param name="PointsPossible">The assignment's maximum points, as written in the file; empty if the file doesn't give them.</param>
+internal sealed record GradeColumn(int Index, string Heading, string Name, string Id, string PointsPossible)
 {
     /// <summary>Finds the column that had <paramref name="heading"/> in an earlier export; null if there is none.</summary>
     /// <remarks>The heading may have changed since, because the instructor can edit an assignment's maximum points or name. A renamed
     /// assignment is found only if it has a number.</remarks>
-    public static GradeColumn? Formerly(IReadOnlyList<GradeColumn> columns, string heading) =>
+    public static GradeColumn? FindByOldHeading(IReadOnlyList<GradeColumn> columns, string heading) =>
         columns.FirstOrDefault(column => PlainText.Line(column.Heading) == heading)
         ?? columns.FirstOrDefault(column => column.IsSameAssignmentAs(heading));
 

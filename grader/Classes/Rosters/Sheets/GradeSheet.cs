@@ -44,7 +44,7 @@ internal abstract class GradeSheet(NamedColumns columns)
     public virtual char Separator => ',';
 
     /// <summary>Whether the file to import begins with a byte order mark. It is always UTF-8.</summary>
-    public virtual bool HasMark => true;
+    public virtual bool HasByteOrderMark => true;
 
     /// <summary>Whether the platform refuses a score above the assignment's maximum points.</summary>
     public virtual bool IsCapped => false;
@@ -56,7 +56,7 @@ internal abstract class GradeSheet(NamedColumns columns)
     public virtual TableRow? SecondRow => null;
 
     /// <summary>Recognizes the export of any supported platform; returns null for any other table.</summary>
-    public static GradeSheet? Of(Table table) =>
+    public static GradeSheet? Recognize(Table table) =>
         BrightspaceSheet.Find(table) ?? BlackboardSheet.Find(table) ?? CanvasSheet.Find(table) ?? MoodleSheet.Find(table);
 
     /// <summary>Whether a score cell says that the student needn't do the assignment. This includes <see cref="IsUnassigned"/>.</summary>
@@ -75,8 +75,8 @@ internal abstract class GradeSheet(NamedColumns columns)
         // Moodle exports a worksheet for a single assignment, so the instructor has already chosen.
         if (chosen is null && this is MoodleSheet) return [.. Assignments];
         // If only part B is graded and there is an assignment 'Raft B', then 'Raft' may be for other work. Let the instructor choose.
-        if (chosen is null && Assignments.Any(column => labs.NamesOwnParts(column.Name))) return [];
-        return [.. Assignments.Where(column => column.IsCalled(chosen ?? labs.Own))];
+        if (chosen is null && Assignments.Any(column => labs.MentionsGradedParts(column.Name))) return [];
+        return [.. Assignments.Where(column => column.IsCalled(chosen ?? labs.GradedLab))];
     }
 
     /// <summary>Whether a row below the header can be a student's. The caller must still check that the row has an id.</summary>
@@ -86,11 +86,11 @@ internal abstract class GradeSheet(NamedColumns columns)
     public virtual IdKind? KindOf(int column) => null;
 
     /// <summary>Returns the export's columns that are copied to the file to import, in order.</summary>
-    public abstract IEnumerable<int> Kept(GradeColumn assignment);
+    public abstract IEnumerable<int> ColumnsToImport(GradeColumn assignment);
 
     /// <summary>Returns the reason why a student's score cell must not be overwritten, such as "Excused in Canvas"; null if it may
     /// be.</summary>
-    public virtual string? LockOf(TableRow row, GradeColumn assignment) =>
+    public virtual string? ReasonNotToOverwrite(TableRow row, GradeColumn assignment) =>
         IsUnassigned(row[assignment.Index]) ? $"Not assigned in {Platform} (N/A)"
         : IsExcused(row[assignment.Index]) ? $"Excused in {Platform}"
         : null;
@@ -105,11 +105,11 @@ internal abstract class GradeSheet(NamedColumns columns)
     protected IEnumerable<int> Indexes(params string[] names) => names.Select(name => Columns.IndexOf(name)).OfType<int>();
 
     /// <summary>Lists the columns that are not assignments and that pass a test, which gets the heading and the index.</summary>
-    protected IEnumerable<int> OtherColumns(Func<string, int, bool> test) => Columns.Head.Cells.Index()
+    protected IEnumerable<int> OtherColumns(Func<string, int, bool> test) => Columns.HeaderRow.Cells.Index()
         .Where(column => test(column.Item.Trim(), column.Index)).Select(column => column.Index)
         .Except(Assignments.Select(assignment => assignment.Index));
 
     /// <summary>Whether a column's heading says that it has logins, e-mail addresses or student numbers.</summary>
     protected bool HasUniversityIds(int column) => RosterColumns.Ids.Except([RosterField.Id])
-        .Any(field => RosterWords.Headings[field].Contains(Names.Letters(Columns.Head[column])));
+        .Any(field => RosterWords.Headings[field].Contains(NameText.LettersAndDigits(Columns.HeaderRow[column])));
 }

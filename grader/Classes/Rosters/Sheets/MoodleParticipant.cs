@@ -4,7 +4,7 @@ namespace Labs.Grader.Classes;
 /// <remarks>Moodle translates the word, as in <c>Teilnehmer/in501</c>, so only the number can serve as an id.</remarks>
 internal static class MoodleParticipant
 {
-    // In the form that Names.Letters returns: lowercase, without spaces and punctuation.
+    // In the form that NameText.LettersAndDigits returns: lowercase, without spaces and punctuation.
     private static readonly string[] Words =
     [
         "participant", "participante", "partecipante", "teilnehmerin", "teilnehmer", "deelnemer", "uczestnik", "deltagare", "deltaker",
@@ -12,7 +12,7 @@ internal static class MoodleParticipant
     ];
 
     /// <summary>Whether a text is Moodle's word for 'participant' in a known language.</summary>
-    public static bool IsWord(string text) => Words.Contains(Names.Letters(text));
+    public static bool IsWord(string text) => Words.Contains(NameText.LettersAndDigits(text));
 
     /// <summary>Returns the number at the end of a participant's label; null if the cell is not such a label.</summary>
     /// <param name="isAnyWord">Accepts any text before the number. Pass true only if the column is known to have such labels, because a

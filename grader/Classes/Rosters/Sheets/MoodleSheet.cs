@@ -58,7 +58,7 @@ internal sealed partial class MoodleSheet : GradeSheet
     {
         _idIndex = columns.IndexOf(IdHeadings) ?? 0;
         _studentRows = [.. columns.Rows.Where(row => Participant().IsMatch(row[_idIndex].Trim()))];
-        int[] all = [.. Enumerable.Range(0, columns.Head.Cells.Count)];
+        int[] all = [.. Enumerable.Range(0, columns.HeaderRow.Cells.Count)];
         // Under an unknown heading, the maximum is the last column with the same positive number for every student. It can't be the first
         // column, because the grade comes before it.
         _maximumIndex = columns.IndexOf(MaximumHeadings) ?? all.Skip(1).Where(HasSamePointsInAllRows).Cast<int?>().LastOrDefault();
@@ -69,7 +69,7 @@ internal sealed partial class MoodleSheet : GradeSheet
 
     // The only assignment is the 'Grade' column, whose heading has no assignment number.
     public override IReadOnlyList<GradeColumn> Assignments =>
-        GradeIndex is { } grade ? [new(grade, Columns.Head[grade], Columns.Head[grade], "", Maximum)] : [];
+        GradeIndex is { } grade ? [new(grade, Columns.HeaderRow[grade], Columns.HeaderRow[grade], "", Maximum)] : [];
 
     // The translations of 'Group' here supplement those in RosterWords.
     public override IEnumerable<(RosterField Field, int? Column)> Fields =>
@@ -140,16 +140,16 @@ internal sealed partial class MoodleSheet : GradeSheet
     // skipped.
     private int[] TimeColumns => field ??=
     [
-        .. from column in Columns.Head.Cells.Index()
+        .. from column in Columns.HeaderRow.Cells.Index()
            where column.Item.Trim() is [.., ')' or '）'] && !RosterWords.SuggestsExtension(column.Item)
-           where !RosterWords.Headings[RosterField.Group].Contains(Names.Letters(column.Item.Split('(', '（')[0]))
+           where !RosterWords.Headings[RosterField.Group].Contains(NameText.LettersAndDigits(column.Item.Split('(', '（')[0]))
            select column.Index,
     ];
 
     /// <summary>Returns the table as a Moodle worksheet; null if it is not certainly one.</summary>
     public static GradeSheet? Find(Table table)
     {
-        var columns = NamedColumns.Find(table, head => head.Head.Cells.Count(cell => cell.Trim().Length > 0) >= HeadingsMin);
+        var columns = NamedColumns.Find(table, head => head.HeaderRow.Cells.Count(cell => cell.Trim().Length > 0) >= HeadingsMin);
         if (columns is null || new MoodleSheet(columns) is not { _studentRows.Length: > 0, IsCertain: true } sheet) return null;
         return sheet.GradeTimeIndex is not null || columns.IndexOf(MaximumHeadings) is not null ? sheet : null;
     }
@@ -161,16 +161,16 @@ internal sealed partial class MoodleSheet : GradeSheet
     // Leave out the feedback comments, because importing them would overwrite newer comments in Moodle. They come after the grade's time,
     // so cutting the row there removes them in any language. If that time is missing, or the cut would lose the id or the grade, the
     // comments can be removed only by their heading.
-    public override IEnumerable<int> Kept(GradeColumn assignment)
+    public override IEnumerable<int> ColumnsToImport(GradeColumn assignment)
     {
-        int count = GradeTimeIndex is { } last && last > Math.Max(assignment.Index, _idIndex) ? last + 1 : Columns.Head.Cells.Count;
+        int count = GradeTimeIndex is { } last && last > Math.Max(assignment.Index, _idIndex) ? last + 1 : Columns.HeaderRow.Cells.Count;
         return Enumerable.Range(0, count).Where(column => column != Columns.IndexOf("Feedback comments", "Feedback als Kommentar"));
     }
 
-    public override string? LockOf(TableRow row, GradeColumn assignment) =>
+    public override string? ReasonNotToOverwrite(TableRow row, GradeColumn assignment) =>
         LockIndex is { } column && WordsForNo.Contains(row[column].Trim(), StringComparer.OrdinalIgnoreCase)
             ? "The grade is locked in Moodle"
-            : base.LockOf(row, assignment);
+            : base.ReasonNotToOverwrite(row, assignment);
 
     // An assignment that is not graded in points has no maximum.
     public override void Check(string path, GradeColumn assignment)
@@ -185,7 +185,7 @@ internal sealed partial class MoodleSheet : GradeSheet
     private bool HasKnownWordForParticipant() => MoodleParticipant.NumberIn(_studentRows[0][_idIndex].Trim()) is not null;
 
     private bool HasSamePointsInAllRows(int column) =>
-        _studentRows.Select(row => PointsText.Read(row[column])).Distinct().ToArray() is [> 0];
+        _studentRows.Select(row => PointsText.TryParse(row[column])).Distinct().ToArray() is [> 0];
 
     private bool HasAddressInAllRows(int column) => _studentRows.All(row => Address().IsMatch(row[column].Trim()));
 
@@ -193,7 +193,7 @@ internal sealed partial class MoodleSheet : GradeSheet
     // counts as a translation of 'Participant' only if two thirds of the rows share it.
     private bool HasParticipants()
     {
-        int withSameWord = _studentRows.CountBy(row => string.Concat(Names.Letters(row[_idIndex]).Where(char.IsLetter)))
+        int withSameWord = _studentRows.CountBy(row => string.Concat(NameText.LettersAndDigits(row[_idIndex]).Where(char.IsLetter)))
             .Max(word => word.Value);
         return !HasUniversityIds(_idIndex) && (HasKnownWordForParticipant() || withSameWord * 3 >= Columns.Rows.Count() * 2);
     }

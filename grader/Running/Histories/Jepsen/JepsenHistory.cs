@@ -84,11 +84,11 @@ internal sealed partial class JepsenHistory
         }
         catch (FormatException error)
         {
-            throw _text.Mistake(_reader.Line, error.Message);
+            throw _text.ErrorAt(_reader.Line, error.Message);
         }
         catch (InvalidOperationException)
         {
-            throw _text.Mistake(_reader.Line, "the name of a field is not valid text; save the file as UTF-8");
+            throw _text.ErrorAt(_reader.Line, "the name of a field is not valid text; save the file as UTF-8");
         }
     }
 

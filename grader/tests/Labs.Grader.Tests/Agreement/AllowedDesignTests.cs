@@ -38,7 +38,7 @@ public sealed class AllowedDesignTests
     [Test]
     public void A_proposer_with_long_pauses_gets_time_while_every_message_arrives_twice()
     {
-        var lab = Catalog.Open("paxos");
+        var lab = Catalog.LoadSuite("paxos");
         var variant = MutantBank.Open(Catalog, Catalog.LabOf("paxos")).CorrectVariants().Single(one => one.Name == "late-and-seldom");
         var subject = new MutantCompiler(lab, Catalog, checksBans: false).Load(variant);
 
@@ -52,7 +52,7 @@ public sealed class AllowedDesignTests
     {
         string page = string.Join(' ', File.ReadLines(Path.Combine(Catalog.LabsFolder, "eventual", "README.md")));
         string shortest = Regex.Match(page, @"every (\d+) to \d+ ms").Groups[1].Value;
-        var lab = Catalog.Open("eventual");
+        var lab = Catalog.LoadSuite("eventual");
         var variant = MutantBank.Open(Catalog, Catalog.LabOf("eventual")).CorrectVariants().Single(one => one.Name == "early-and-often");
         const string Call = "_node.Start(() => PullAsync(other));";
         var files = variant.Files.Select(file => SourceFile.OfText(file.Path, file.Text()
@@ -70,7 +70,7 @@ public sealed class AllowedDesignTests
     public void An_asynchronous_primary_may_stop_until_it_has_learned_a_view_that_its_backup_knows()
     {
         var plan = PlanFile.Read(PrimaryMissesAView);
-        var lab = Catalog.Open(plan.Lab);
+        var lab = Catalog.LoadSuite(plan.Lab);
         var variant = MutantBank.Open(Catalog, Catalog.LabOf(plan.Lab)).CorrectVariants().Single(one => one.Name == "early-and-often");
         var subject = new MutantCompiler(lab, Catalog, checksBans: false).Load(variant);
         var options = new TrialOptions { Schedule = plan.Attempt.Schedule, Servers = plan.Attempt.Servers };
@@ -130,7 +130,7 @@ public sealed class AllowedDesignTests
     [TestCase("Only_the_last_appends_can_be_lost", 0x6a8eb0438a152eeaUL)]
     public void Missing_pings_around_a_crash_cost_no_points(string scenario, ulong seed)
     {
-        var lab = Catalog.Open("primary-backup");
+        var lab = Catalog.LoadSuite("primary-backup");
         var sources = MutantBank.Open(Catalog, Catalog.LabOf("primary-backup")).Reference;
         var subject = LowerLabTests.LoadOn("primary-backup", "primary-backup", sources);
 
@@ -184,12 +184,12 @@ public sealed class AllowedDesignTests
 
     private static void AssertEditedReferencePasses(string lab, string edits, string scenario, ulong[] seeds)
     {
-        var sources = EditFile.Parse("edits", edits).Change(MutantBank.Open(Catalog, Catalog.LabOf(lab)).Reference, lab);
+        var sources = EditFile.Parse("edits", edits).ApplyTo(MutantBank.Open(Catalog, Catalog.LabOf(lab)).Reference, lab);
         var subject = LowerLabTests.LoadOn(lab, lab, sources);
 
         foreach (ulong seed in seeds)
         {
-            var result = TrialRunner.Run(Catalog.Open(lab).Suite.Find(scenario)!, subject, seed);
+            var result = TrialRunner.Run(Catalog.LoadSuite(lab).Suite.Find(scenario)!, subject, seed);
             Assert.That(result.Verdict, Is.EqualTo(Verdict.Passed), result.Run.Failure?.Violation.Text);
         }
     }

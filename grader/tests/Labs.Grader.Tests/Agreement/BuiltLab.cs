@@ -16,7 +16,7 @@ public sealed class BuiltLab
     private BuiltLab(string name)
     {
         Lab = Catalog.LabOf(name);
-        _suite = new(() => Catalog.Open(name).Suite);
+        _suite = new(() => Catalog.LoadSuite(name).Suite);
         _subject = new(() => Load(Solutions));
     }
 

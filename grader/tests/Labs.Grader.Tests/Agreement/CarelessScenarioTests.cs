@@ -105,7 +105,7 @@ public sealed class CarelessScenarioTests
             return new Proposal(
             >>>>>>>
             """;
-        var raft = EditFile.Parse("edits", AppliesAtOnce).Change(MutantBank.Open(Catalog, Catalog.LabOf("raft")).Reference, "raft");
+        var raft = EditFile.Parse("edits", AppliesAtOnce).ApplyTo(MutantBank.Open(Catalog, Catalog.LabOf("raft")).Reference, "raft");
 
         AssertPasses("kv-raft", "Nodes", LowerLabTests.LoadOn("kv-raft", "raft", raft), """
             cluster.World.AddGroup("server", 1, (node, _) =>
@@ -124,14 +124,14 @@ public sealed class CarelessScenarioTests
 
     private static void AssertPasses(string lab, string cluster, string steps)
     {
-        var suite = Catalog.Open(lab);
+        var suite = Catalog.LoadSuite(lab);
         var variant = MutantBank.Open(Catalog, suite.Suite.Lab).CorrectVariants().Single(one => one.Name == "checks-promises");
         AssertPasses(lab, cluster, new MutantCompiler(suite, Catalog, checksBans: false, suite.Suite.Lab.Models).Load(variant), steps);
     }
 
     private static void AssertPasses(string lab, string cluster, Subject subject, string steps)
     {
-        var suite = Catalog.Open(lab);
+        var suite = Catalog.LoadSuite(lab);
         string source = $$"""
             namespace {{suite.Suite.Lab.Assembly}}Lab.Tests.Careless;
 

@@ -40,12 +40,12 @@ public sealed class CrossTests
         string[] draw = (Environment.GetEnvironmentVariable("LABS_CROSS") ?? FixedDraw).Split(',');
         var bank = MutantBank.Open(Catalog, lab.Lab);
         var pairs = PairsOf(lab, bank);
-        var drawn = MutantSample.Of([.. pairs.Keys], int.Parse(draw[1], CultureInfo.InvariantCulture), key: draw[0]);
+        var drawn = MutantSample.Pick([.. pairs.Keys], int.Parse(draw[1], CultureInfo.InvariantCulture), key: draw[0]);
         var unknown = drawn.Except(KnownSurvivors.Find(bank.Folder, [.. pairs.Keys])).ToList();
         var applied = unknown.Select(pair => WithBug(lab, pair, pairs[pair])).OfType<Mutant>().ToList();
-        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, checksBans: false);
-        var compiled = compiler.Some(applied, CancellationToken.None);
-        var reference = compiler.Reference(bank);
+        var compiler = new MutantCompiler(Catalog.LoadSuite(lab.Name), Catalog, checksBans: false);
+        var compiled = compiler.CompileValid(applied, CancellationToken.None);
+        var reference = compiler.CompileReference(bank);
 
         var results = compiled.GroupBy(pair => pair.ShownIn!.Part).SelectMany(part => Run(lab, part.Key, [.. part], reference)).ToList();
 
@@ -64,7 +64,7 @@ public sealed class CrossTests
     {
         var variants = bank.CorrectVariants().Where(variant => !SkippedVariants.Contains(variant.Name)).ToList();
         var pairs =
-            from mutant in bank.All()
+            from mutant in bank.ReadMutants()
             let scenario = mutant.Share?.Scenario ?? mutant.ShownIn
             where mutant.Expect.Contains("safety") && scenario is not null && lab.Suite.Find(scenario) is { Points: > 0 }
             let edits = EditFile.Read(Path.Combine(bank.Folder, $"{mutant.Name}.mutant"))
@@ -77,7 +77,7 @@ public sealed class CrossTests
     {
         try
         {
-            return pair with { Files = edits.Change(pair.Files, lab.Name) };
+            return pair with { Files = edits.ApplyTo(pair.Files, lab.Name) };
         }
         catch (InputException)
         {

@@ -15,7 +15,7 @@ public sealed class EarlyReleaseTests
     public void The_message_has_the_time_of_the_wrong_release_even_if_another_one_began_later()
     {
         var catalog = new LabCatalog(BuiltLab.RootFolder);
-        var built = catalog.Open("kv-server");
+        var built = catalog.LoadSuite("kv-server");
         var bank = MutantBank.Open(catalog, built.Suite.Lab);
         var mutant = bank.Find(Path.GetFullPath("../checks/release-without-a-get-gives-up.mutant", bank.Folder));
         var subject = new MutantCompiler(built, catalog, checksBans: false).Load(mutant);

@@ -19,7 +19,7 @@ public sealed class ElectionTimerTests
     [TestCase("shard-kv", "The_first_group_serves_all_shards", 3)]
     public void Votes_that_split_again_and_again_cost_no_points(string lab, string name, int attempts)
     {
-        var scenario = Catalog.Open(lab).Suite.Find(name)!;
+        var scenario = Catalog.LoadSuite(lab).Suite.Find(name)!;
         var subject = LowerLabTests.LoadOn(lab, "raft", PollingRaft(text => text));
 
         var runs = Enumerable.Range(0, 10).Select(trial => TrialRunner.Run(scenario, subject, Seeds.Derive(1, name, trial)).Run).ToList();
@@ -33,7 +33,7 @@ public sealed class ElectionTimerTests
     [Test]
     public void Lost_votes_cost_no_points_with_long_timeouts()
     {
-        var scenario = Catalog.Open("raft").Suite.Find("A_server_that_was_down_gets_a_snapshot_on_an_unreliable_network")!;
+        var scenario = Catalog.LoadSuite("raft").Suite.Find("A_server_that_was_down_gets_a_snapshot_on_an_unreliable_network")!;
         var subject = LowerLabTests.LoadOn("raft", "raft", Variant("rare-heartbeats").Files);
 
         var run = TrialRunner.Run(scenario, subject, Seeds.Derive(0xeb327b7c46d1b95f, scenario.SeedName, 0)).Run;
@@ -46,7 +46,7 @@ public sealed class ElectionTimerTests
     [Test]
     public void Clients_under_faults_get_more_time_while_elections_fail()
     {
-        var scenario = Catalog.Open("kv-raft").Suite.Find("Clients_see_one_copy_through_all_faults")!;
+        var scenario = Catalog.LoadSuite("kv-raft").Suite.Find("Clients_see_one_copy_through_all_faults")!;
         var files = PollingRaft(text => text.Replace("TimeoutMax = 1950.", "TimeoutMax = 1920.", Exactly));
         var subject = LowerLabTests.LoadOn("kv-raft", "raft", files);
 
@@ -60,7 +60,7 @@ public sealed class ElectionTimerTests
     [Test]
     public void Followers_that_sleep_for_a_whole_timeout_may_keep_a_slow_leader()
     {
-        var scenario = Catalog.Open("raft").Suite.Find("Agreement_costs_few_messages")!;
+        var scenario = Catalog.LoadSuite("raft").Suite.Find("Agreement_costs_few_messages")!;
         var files = PollingRaft(text => text.Replace("_node.Delay(100.Milliseconds())", "_node.Delay(_electionTimeout)", Exactly));
         var subject = LowerLabTests.LoadOn("raft", "raft", files);
         var options = new TrialOptions { KeepTrace = true };
@@ -76,7 +76,7 @@ public sealed class ElectionTimerTests
     [TestCase("(50 * _node.Random.Next(3, 6))", new[] { 1UL, 2UL })]
     public void Timeouts_of_exactly_three_heartbeats_survive_the_short_cuts(string draw, ulong[] seeds)
     {
-        var scenario = Catalog.Open("raft").Suite.Find("Leaders_are_elected_on_an_unreliable_network")!;
+        var scenario = Catalog.LoadSuite("raft").Suite.Find("Leaders_are_elected_on_an_unreliable_network")!;
         var files = Edited("timeouts-of-the-paper", text => text.Replace("_node.Random.Next(150, 300)", draw, Exactly));
         var subject = LowerLabTests.LoadOn("raft", "raft", files);
 
@@ -89,7 +89,7 @@ public sealed class ElectionTimerTests
     [Test]
     public void Heartbeats_do_not_use_up_the_requests_for_commands_that_are_applied_late()
     {
-        var scenario = Catalog.Open("raft").Suite.Find("Agreement_costs_few_messages")!;
+        var scenario = Catalog.LoadSuite("raft").Suite.Find("Agreement_costs_few_messages")!;
         var files = Edited("applies-on-a-timer", text => text
             .Replace("Every(50.", "Every(850.", Exactly)
             .Replace("HeartbeatInterval = 100.", "HeartbeatInterval = 50.", Exactly)
@@ -104,7 +104,7 @@ public sealed class ElectionTimerTests
     [Test]
     public void Clients_that_rejoin_get_time_for_the_election_that_a_resigned_leader_causes()
     {
-        var scenario = Catalog.Open("kv-raft").Suite.Find("A_minority_completes_no_operation")!;
+        var scenario = Catalog.LoadSuite("kv-raft").Suite.Find("A_minority_completes_no_operation")!;
 
         var run = TrialRunner.Run(scenario, LowerLabTests.LoadOn("kv-raft", "raft", Variant("check-quorum").Files), 1).Run;
 

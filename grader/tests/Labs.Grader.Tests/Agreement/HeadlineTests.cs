@@ -25,7 +25,7 @@ public sealed class HeadlineTests
     [Test]
     public void Code_that_compares_the_times_of_two_servers_is_told_how_far_their_clocks_differ()
     {
-        var scenario = Catalog.Open("eventual").Suite.Find("A_later_put_replaces_an_earlier_one_everywhere")!;
+        var scenario = Catalog.LoadSuite("eventual").Suite.Find("A_later_put_replaces_an_earlier_one_everywhere")!;
         var subject = Load("eventual", "last-write-by-the-clock");
         var options = new TrialOptions { KeepTrace = true, KeepFields = true };
 
@@ -39,9 +39,10 @@ public sealed class HeadlineTests
     private static string? Headline(string lab, string mutant, string scenario, ulong seed)
     {
         var options = new TrialOptions { Probing = Probing.AfterFailure };
-        return TrialRunner.Run(Catalog.Open(lab).Suite.Find(scenario)!, Load(lab, mutant), seed, options).Run.Failure?.Reason;
+        return TrialRunner.Run(Catalog.LoadSuite(lab).Suite.Find(scenario)!, Load(lab, mutant), seed, options).Run.Failure?.Reason;
     }
 
     private static Subject Load(string lab, string mutant) =>
-        new MutantCompiler(Catalog.Open(lab), Catalog, checksBans: false).Load(MutantBank.Open(Catalog, Catalog.LabOf(lab)).Find(mutant));
+        new MutantCompiler(Catalog.LoadSuite(lab), Catalog, checksBans: false)
+            .Load(MutantBank.Open(Catalog, Catalog.LabOf(lab)).Find(mutant));
 }

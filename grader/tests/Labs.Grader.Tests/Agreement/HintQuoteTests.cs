@@ -31,7 +31,7 @@ public sealed class HintQuoteTests
 
     private static void AssertQuoted(string lab, Mutant mutant, string words)
     {
-        var built = Catalog.Open(lab);
+        var built = Catalog.LoadSuite(lab);
         var subject = new MutantCompiler(built, Catalog, checksBans: false, built.Suite.Lab.Models).Load(mutant);
         var scenarios = built.Suite.Scenarios.Where(scenario => scenario.Part == "A").OrderBy(scenario => scenario.Name != mutant.ShownIn);
         var reasons = scenarios.Select(scenario => FailureReport.Of(scenario, TrialRunner.Run(scenario, subject, seed: 1)).Headline);

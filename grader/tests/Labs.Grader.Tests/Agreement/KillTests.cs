@@ -28,11 +28,11 @@ public sealed class KillTests
     public void Each_listed_mutant_dies_in_the_same_way(BuiltLab lab)
     {
         var bank = MutantBank.Open(Catalog, lab.Lab);
-        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, checksBans: false);
+        var compiler = new MutantCompiler(Catalog.LoadSuite(lab.Name), Catalog, checksBans: false);
         var kills = KillsOf(lab);
         var mutants = kills.Select(kill => kill.Mutant).Distinct().Select(name => Find(bank, name));
         // These trials need none of the woven guards, and are faster without them.
-        var subjects = compiler.All([.. mutants], "mutant", CancellationToken.None)
+        var subjects = compiler.CompileAll([.. mutants], "mutant", CancellationToken.None)
             .ToDictionary(one => one.Mutant.Name, one => Subject.Load(one.Submission.Job.Images, weave: false));
 
         var repeated = kills.ConvertAll(kill => Repeat(lab, subjects[kill.Mutant], kill));

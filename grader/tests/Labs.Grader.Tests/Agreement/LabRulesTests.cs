@@ -13,11 +13,11 @@ public sealed class LabRulesTests
     {
         Assert.That(lab.Suite.Rules, Is.Not.Empty);
         Assert.That(new RuleTables(Path.Combine(Catalog.LabsFolder, lab.Name), lab.Suite).Problems(), Is.Empty);
-        Assert.That(new RuleEvidence(Catalog, Catalog.Open(lab.Name)).Problems(), Is.Empty);
+        Assert.That(new RuleEvidence(Catalog, Catalog.LoadSuite(lab.Name)).Problems(), Is.Empty);
     }
 
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
-    public void Every_check_belongs_to_a_rule(BuiltLab lab) => Assert.That(LooseChecks.In(Catalog.Open(lab.Name)), Is.Empty);
+    public void Every_check_belongs_to_a_rule(BuiltLab lab) => Assert.That(LooseChecks.FindIn(Catalog.LoadSuite(lab.Name)), Is.Empty);
 
     [Test]
     [Category("Thorough")]
@@ -26,8 +26,8 @@ public sealed class LabRulesTests
         var lab = BuiltLab.All.Single(one => one.Name == "broadcast");
         var partA = lab.Suite with { Scenarios = [lab.Suite.Scenarios[0]] };
 
-        var ofGrade = UnusedProperties.In(lab.Suite, () => lab.Subject, CancellationToken.None);
-        var ofPartA = UnusedProperties.In(partA, () => lab.Subject, CancellationToken.None);
+        var ofGrade = UnusedProperties.FindIn(lab.Suite, () => lab.Subject, CancellationToken.None);
+        var ofPartA = UnusedProperties.FindIn(partA, () => lab.Subject, CancellationToken.None);
 
         Assert.That(ofGrade, Is.Empty);
         Assert.That(ofPartA, Has.Some.Contain("causal-order never applied").And.None.Contain("validity"));

@@ -15,7 +15,7 @@ public sealed class LostWriteTests
     public void The_timeline_has_the_step_that_removed_the_lock_of_the_conflicts_key(string name, string step)
     {
         var catalog = new LabCatalog(BuiltLab.RootFolder);
-        var built = catalog.Open("shard-kv");
+        var built = catalog.LoadSuite("shard-kv");
         var mutant = MutantBank.Open(catalog, built.Suite.Lab).Find(name);
         var subject = new MutantCompiler(built, catalog, checksBans: false, built.Suite.Lab.Models).Load(mutant);
         var scenario = built.Suite.Find(mutant.ShownIn!)!;

@@ -50,7 +50,7 @@ public sealed class LowerLabTests
         var designs = SlowDesigns.Where(design => design.Lab == lower && design.Variants.Contains(variant)).ToList();
 
         var unexplained =
-            from scenario in Catalog.Open(lab).Suite.Scenarios
+            from scenario in Catalog.LoadSuite(lab).Suite.Scenarios
             where scenario.Points > 0
             from trial in Enumerable.Range(0, int.Parse(settings[1], CultureInfo.InvariantCulture))
             let seed = Seeds.Derive(Seeds.Parse(settings[0]), scenario.SeedName, trial)
@@ -64,7 +64,7 @@ public sealed class LowerLabTests
     /// <summary>Loads the references of a lab and of its lower labs, with other files for one of these.</summary>
     internal static Subject LoadOn(string lab, string lower, IReadOnlyList<SourceFile> files)
     {
-        var suite = Catalog.Open(lab);
+        var suite = Catalog.LoadSuite(lab);
         var images =
             from one in suite.Suite.Lab.BuildsOn.Prepend(lab).Select(Catalog.LabOf)
             let sources = one.Name == lower ? files : MutantBank.Open(Catalog, one).Reference

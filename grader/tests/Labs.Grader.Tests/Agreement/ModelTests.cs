@@ -48,9 +48,9 @@ public sealed class ModelTests
 
         var files = new LabSourceFiles(new LabCatalog(course.Path));
         UseModel("shard-kv");
-        Assert.That(files.WithNeeded("shard-kv"), Is.EquivalentTo(names), "kv-raft still runs on the student's Raft");
+        Assert.That(files.WithDependencies("shard-kv"), Is.EquivalentTo(names), "kv-raft still runs on the student's Raft");
         UseModel("kv-raft");
-        Assert.That(files.WithNeeded("shard-kv"), Is.EquivalentTo(names[1..]));
+        Assert.That(files.WithDependencies("shard-kv"), Is.EquivalentTo(names[1..]));
 
         // The suite that comes with a handout is used only if the handout's files have the same hash.
         string hash = SuiteInputs.HashOf(labs, "shard-kv");
@@ -74,9 +74,9 @@ public sealed class ModelTests
     [TestCase("snapshot-restored-only-at-the-start", "A_server_that_lags_behind_gets_a_snapshot")]
     public void The_model_of_Raft_does_what_the_contract_allows(string mutant, string name)
     {
-        var suite = Catalog.Open("kv-raft");
+        var suite = Catalog.LoadSuite("kv-raft");
         var compiler = new MutantCompiler(suite, Catalog, checksBans: false, ["raft"]);
-        var subject = compiler.Load(MutantBank.Open(Catalog, suite.Suite.Lab).All().Single(one => one.Name == mutant));
+        var subject = compiler.Load(MutantBank.Open(Catalog, suite.Suite.Lab).ReadMutants().Single(one => one.Name == mutant));
 
         var results = Enumerable.Range(1, 20).Select(seed => TrialRunner.Run(suite.Suite.Find(name)!, subject, (ulong)seed));
 
@@ -88,7 +88,7 @@ public sealed class ModelTests
     [Test]
     public void A_caller_that_is_overwritten_is_found_even_if_the_service_checks_its_leadership_every_millisecond()
     {
-        var suite = Catalog.Open("kv-raft");
+        var suite = Catalog.LoadSuite("kv-raft");
         var bank = MutantBank.Open(Catalog, suite.Suite.Lab);
         var mutant = bank.Find(Path.GetFullPath("../checks/caller-overwritten-between-quick-checks.mutant", bank.Folder));
         var subject = new MutantCompiler(suite, Catalog, checksBans: false, ["raft"]).Load(mutant);

@@ -17,7 +17,7 @@ public sealed class PriceTests
     [TestCase("primary-backup", "B", "clerk-expects-a-primary")]
     public void A_missed_edge_case_costs_at_most_a_quarter_of_its_part(string lab, string part, string mutant)
     {
-        var scenarios = Catalog.Open(lab).Suite.Scenarios.Where(scenario => scenario.Part == part).ToList();
+        var scenarios = Catalog.LoadSuite(lab).Suite.Scenarios.Where(scenario => scenario.Part == part).ToList();
         var subject = Load(lab, Find(lab, mutant));
 
         var failed = scenarios.Where(one => !one.IsSearch && TrialRunner.Run(one, subject, seed: 1).Verdict != Verdict.Passed).ToList();
@@ -32,7 +32,7 @@ public sealed class PriceTests
     public void A_backup_that_joins_one_view_later_fails_only_the_scenario_about_it()
     {
         var subject = Load("primary-backup", Find("primary-backup", "idle-server-taken-in-one-view-later"));
-        var scenarios = Catalog.Open("primary-backup").Suite.Scenarios.Where(scenario => scenario.Part == "A");
+        var scenarios = Catalog.LoadSuite("primary-backup").Suite.Scenarios.Where(scenario => scenario.Part == "A");
 
         var failed = scenarios.Where(scenario => TrialRunner.Run(scenario, subject, seed: 1).Verdict != Verdict.Passed);
 
@@ -43,7 +43,7 @@ public sealed class PriceTests
     public void A_timeout_in_SubmitAsync_costs_at_most_three_points()
     {
         var subject = Load("kv-raft", Find("kv-raft", "gives-up-waiting"));
-        var graded = Catalog.Open("kv-raft").Suite.Scenarios.Where(scenario => scenario.Points > 0);
+        var graded = Catalog.LoadSuite("kv-raft").Suite.Scenarios.Where(scenario => scenario.Points > 0);
 
         var failed = graded.Where(Fails).ToList();
 
@@ -57,7 +57,7 @@ public sealed class PriceTests
     [Test]
     public void A_join_without_its_configuration_fails_at_that_join()
     {
-        var scenario = Catalog.Open("shard-kv").Suite.Find("Duplicated_and_late_orders_undo_nothing")!;
+        var scenario = Catalog.LoadSuite("shard-kv").Suite.Find("Duplicated_and_late_orders_undo_nothing")!;
         var subject = Load("shard-kv", Find("shard-kv", "join-returns-before-it-is-stored"));
 
         var result = TrialRunner.Run(scenario, subject, seed: 1);
@@ -68,7 +68,7 @@ public sealed class PriceTests
     [Test]
     public void A_done_task_is_noticed_in_a_scenario_that_counts_no_tasks()
     {
-        var scenario = Catalog.Open("map-reduce").Suite.Find("The_job_continues_after_a_crash_of_all_workers")!;
+        var scenario = Catalog.LoadSuite("map-reduce").Suite.Find("The_job_continues_after_a_crash_of_all_workers")!;
         var subject = Load("map-reduce", Find("map-reduce", "late-task-stays-free-after-its-report"));
 
         var result = TrialRunner.Run(scenario, subject, seed: 1);
@@ -79,7 +79,7 @@ public sealed class PriceTests
     [Test]
     public void A_needless_election_is_explained_without_the_probe()
     {
-        var scenario = Catalog.Open("raft").Suite.Find("Logs_survive_restarts")!;
+        var scenario = Catalog.LoadSuite("raft").Suite.Find("Logs_survive_restarts")!;
         var mutant = Find("raft", "timer-reset-only-by-matching-entries");
         var files = mutant.Files.Select(file => SourceFile.OfText(
             file.Path, file.Text().Replace(".Role => _role", ".Role => throw new NotImplementedException()", StringComparison.Ordinal)));
@@ -91,8 +91,8 @@ public sealed class PriceTests
     }
 
     private static Mutant Find(string lab, string name) =>
-        MutantBank.Open(Catalog, Catalog.LabOf(lab)).All().Single(mutant => mutant.Name == name);
+        MutantBank.Open(Catalog, Catalog.LabOf(lab)).ReadMutants().Single(mutant => mutant.Name == name);
 
     private static Subject Load(string lab, Mutant mutant) =>
-        new MutantCompiler(Catalog.Open(lab), Catalog, checksBans: false).Load(mutant);
+        new MutantCompiler(Catalog.LoadSuite(lab), Catalog, checksBans: false).Load(mutant);
 }

@@ -51,7 +51,8 @@ public sealed class PrimerTests
         string source = $"using System.Threading.Channels;\n{string.Concat(examples)}\n{Driver}";
         SourceFile[] files = [new("Primer.cs", Encoding.UTF8.GetBytes(source))];
 
-        var compiled = CompilePipeline.Run(new MyTestsSources(new LabCatalog(BuiltLab.RootFolder).Open(lab.Name).Files, files).ToJob());
+        var compiled =
+            CompilePipeline.Run(new MyTestsSources(new LabCatalog(BuiltLab.RootFolder).LoadSuite(lab.Name).Files, files).ToJob());
 
         Assert.That(compiled.Violations.Concat(compiled.Warnings), Is.Empty);
         var result = TrialRunner.Run(new MyTests(compiled.Images[0], []).Load(lab.Suite).Scenarios.Single(), lab.Subject, seed: 1);

@@ -46,7 +46,7 @@ public sealed class ProbeHabitTests
     [Test]
     public void A_right_Paxos_gets_no_advice([ValueSource(nameof(Habits))] string habit)
     {
-        var scenarios = Catalog.Open("paxos").Suite.Scenarios.Where(scenario => scenario.Part == "A").ToList();
+        var scenarios = Catalog.LoadSuite("paxos").Suite.Scenarios.Where(scenario => scenario.Part == "A").ToList();
         var subject = Load("paxos", mutant: null, Ballots[habit]);
 
         Assert.That(scenarios.Select(scenario => scenario.Name), Does.Contain("A_single_server_decides"));
@@ -85,7 +85,7 @@ public sealed class ProbeHabitTests
     [Test]
     public void A_right_Raft_with_minus_one_for_none_gets_no_advice()
     {
-        var suite = Catalog.Open("raft").Suite;
+        var suite = Catalog.LoadSuite("raft").Suite;
         var firstOfEachPart = suite.Scenarios.GroupBy(scenario => scenario.Part).SelectMany(part => part.Take(2));
 
         Assert.That(Complaints(firstOfEachPart, Load("raft", mutant: null, RaftWithMinusOne)), Is.Empty);
@@ -94,7 +94,7 @@ public sealed class ProbeHabitTests
     [Test]
     public void The_report_of_a_wrong_Raft_is_the_same_with_minus_one_for_none()
     {
-        var scenario = Catalog.Open("raft").Suite.Find("An_entry_of_an_old_term_is_not_committed_by_counting_its_copies")!;
+        var scenario = Catalog.LoadSuite("raft").Suite.Find("An_entry_of_an_old_term_is_not_committed_by_counting_its_copies")!;
         Edit onlyEntriesHaveTerms = new(".TermAt(int index) => _log.TermAt(index);", ".TermAt(int index) => _log[index].Term;");
 
         Assert.That(Report([onlyEntriesHaveTerms, .. RaftWithMinusOne]), Does.Contain("as leader in term").And.EqualTo(Report([])));
@@ -113,7 +113,7 @@ public sealed class ProbeHabitTests
     public void Two_long_decisions_show_where_they_differ()
     {
         var subject = Load("paxos", "decision-is-cut-at-700-letters", []);
-        var scenario = Catalog.Open("paxos").Suite.Find("Search_in_one_instance")!;
+        var scenario = Catalog.LoadSuite("paxos").Suite.Find("Search_in_one_instance")!;
 
         var seeds = Enumerable.Range(0, scenario.Trials).Select(trial => Seeds.Derive(Seeds.OfLab("paxos"), scenario.SeedName, trial));
         var failures = seeds.Select(seed => TrialRunner.Run(scenario, subject, seed).Run.Failure);
@@ -134,7 +134,7 @@ public sealed class ProbeHabitTests
 
     private static List<string> Causes(string lab, string name, Subject subject)
     {
-        var scenario = Catalog.Open(lab).Suite.Find(name)!;
+        var scenario = Catalog.LoadSuite(lab).Suite.Find(name)!;
         var runs = Enumerable.Range(1, 10).Select(seed => TrialRunner.Run(scenario, subject, (ulong)seed, Probed).Run);
         return [.. runs.Where(run => run.Failure is not null).Select(run => run.Explanation?.Violation.Text ?? "no explanation")];
     }
@@ -151,7 +151,7 @@ public sealed class ProbeHabitTests
         }
 
         var edited = original with { Files = [.. texts.Select(file => SourceFile.OfText(file.Key, file.Value))] };
-        return new MutantCompiler(Catalog.Open(lab), Catalog, checksBans: false).Load(edited);
+        return new MutantCompiler(Catalog.LoadSuite(lab), Catalog, checksBans: false).Load(edited);
     }
 
     private sealed record Edit(string Old, string New);

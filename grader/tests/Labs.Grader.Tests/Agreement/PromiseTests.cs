@@ -74,7 +74,7 @@ public sealed class PromiseTests
     public void A_server_that_stops_acknowledging_pings_with_a_view_that_it_got()
     {
         ulong[] seeds = [0x36826ef77366d00b, 0xdc0390e277d73e54];
-        var suite = Catalog.Open("primary-backup");
+        var suite = Catalog.LoadSuite("primary-backup");
         var search = suite.Suite.Find("Search_in_views")!;
         var subject = new MutantCompiler(suite, Catalog, checksBans: false).Load(FillIn(VariantOf(suite, Checker), search));
 
@@ -88,15 +88,15 @@ public sealed class PromiseTests
 
     private static List<string> FailuresOfRaft(string edits, string scenario)
     {
-        var suite = Catalog.Open("raft");
-        var files = EditFile.Parse("edits", edits).Change(MutantBank.Open(Catalog, suite.Suite.Lab).Reference, "raft");
+        var suite = Catalog.LoadSuite("raft");
+        var files = EditFile.Parse("edits", edits).ApplyTo(MutantBank.Open(Catalog, suite.Suite.Lab).Reference, "raft");
         var subject = new MutantCompiler(suite, Catalog, checksBans: false).Load(new Mutant("edited", "", "", [], files));
         return [.. Failures("raft", suite.Suite.Find(scenario)!, subject, trials: 2)];
     }
 
     private static List<string> Failures(string lab, string name, Func<Scenario, int> trialsOf)
     {
-        var suite = Catalog.Open(lab);
+        var suite = Catalog.LoadSuite(lab);
         var variant = VariantOf(suite, name);
         var compiler = new MutantCompiler(suite, Catalog, checksBans: false, suite.Suite.Lab.Models);
         string source = string.Concat(variant.Files.Select(file => file.Text()));

@@ -29,7 +29,7 @@ public sealed class SavedPlanTests
         HashSet<string> all = [], read = [];
         foreach (var search in lab.Suite.Scenarios.Where(scenario => scenario.IsSearch))
         {
-            var check = new PlanCheck(search, lab.Subject);
+            var check = new PlanRoundTripCheck(search, lab.Subject);
 
             Assert.That(check.Run([.. Enumerable.Range(0, Plans).Select(i => Seeds.Derive(1, search.SeedName, i))]), Is.Null, search.Name);
             all.UnionWith(check.Unchecked);
@@ -46,7 +46,7 @@ public sealed class SavedPlanTests
     public void A_plan_that_draws_a_server_twice_can_be_saved()
     {
         var lab = BuiltLab.All.Single(one => one.Name == "paxos");
-        var check = new PlanCheck(lab.Suite.Find("Search_in_a_sequence")!, lab.Subject);
+        var check = new PlanRoundTripCheck(lab.Suite.Find("Search_in_a_sequence")!, lab.Subject);
 
         Assert.That(check.Run([0x00437f9fd4180b9d]), Is.Null);
     }

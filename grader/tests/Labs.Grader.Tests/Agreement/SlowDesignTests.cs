@@ -33,7 +33,7 @@ public sealed class SlowDesignTests
 
     private static void AssertPasses(string lab, Mutant design, string scenario, ulong[] seeds)
     {
-        var built = Catalog.Open(lab);
+        var built = Catalog.LoadSuite(lab);
         var subject = new MutantCompiler(built, Catalog, checksBans: false, built.Suite.Lab.Models).Load(design);
 
         foreach (ulong seed in seeds)

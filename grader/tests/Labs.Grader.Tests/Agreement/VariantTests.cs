@@ -21,10 +21,10 @@ public sealed class VariantTests
     public void Variants_and_a_sample_of_the_stubs_get_the_right_points(BuiltLab lab)
     {
         var bank = MutantBank.Open(Catalog, lab.Lab);
-        var stubs = MutantSample.Of([.. bank.VariantsOfAllKinds().Where(one => one.Stub is not null)], StubsOfEachLab, key: "gate");
-        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, checksBans: true);
+        var stubs = MutantSample.Pick([.. bank.VariantsOfAllKinds().Where(one => one.Stub is not null)], StubsOfEachLab, key: "gate");
+        var compiler = new MutantCompiler(Catalog.LoadSuite(lab.Name), Catalog, checksBans: true);
 
-        var solutions = compiler.All([.. bank.CorrectVariants(), .. stubs], "solution", CancellationToken.None);
+        var solutions = compiler.CompileAll([.. bank.CorrectVariants(), .. stubs], "solution", CancellationToken.None);
 
         Assert.That(solutions.SelectMany(one => one.Submission.Warnings.Select(warning => $"{one.Mutant.Name}: {warning}")), Is.Empty);
         var variants = solutions.Where(one => one.Mutant.Stub is null).ToList();
@@ -42,8 +42,8 @@ public sealed class VariantTests
     public void No_scenario_gives_points_to_a_vacuous_solution(BuiltLab lab)
     {
         var vacuous = MutantBank.Open(Catalog, lab.Lab).VariantsOfAllKinds().Where(one => one.IsVacuous);
-        var compiler = new MutantCompiler(Catalog.Open(lab.Name), Catalog, checksBans: true);
-        var solutions = compiler.All([.. vacuous], "solution", CancellationToken.None);
+        var compiler = new MutantCompiler(Catalog.LoadSuite(lab.Name), Catalog, checksBans: true);
+        var solutions = compiler.CompileAll([.. vacuous], "solution", CancellationToken.None);
 
         var results = solutions.Select((one, place) => Run(lab, one, InTurn(lab.Suite.Scenarios, place, solutions.Length), trials: 1));
 
@@ -73,8 +73,8 @@ public sealed class VariantTests
     {
         var lab = BuiltLab.All.Single(lab => lab.Name == "map-reduce");
         var variant = MutantBank.Open(Catalog, lab.Lab).CorrectVariants().Single(one => one.Name == "two-tasks-at-once");
-        var solution = new MutantCompiler(Catalog.Open(lab.Name), Catalog, checksBans: true)
-            .All([variant], "solution", CancellationToken.None).Single();
+        var solution = new MutantCompiler(Catalog.LoadSuite(lab.Name), Catalog, checksBans: true)
+            .CompileAll([variant], "solution", CancellationToken.None).Single();
         // The worker comes back so late that the ten seconds of its tasks end while it runs them again.
         var plan = PlanFile.Read("""
             format: labs-plan/1
@@ -110,8 +110,8 @@ public sealed class VariantTests
     private static void AssertPasses(string lab, string name, string scenario, ulong seed)
     {
         var variant = MutantBank.Open(Catalog, Catalog.LabOf(lab)).CorrectVariants().Single(one => one.Name == name);
-        var solution = new MutantCompiler(Catalog.Open(lab), Catalog, checksBans: true)
-            .All([variant], "solution", CancellationToken.None).Single();
+        var solution = new MutantCompiler(Catalog.LoadSuite(lab), Catalog, checksBans: true)
+            .CompileAll([variant], "solution", CancellationToken.None).Single();
 
         var result = new TrialExecutor(solution.Submission.Job).Answer(new TrialRequest(scenario, 0, seed)).Result!;
 

@@ -17,8 +17,8 @@ public sealed class AutograderSecretTests
     {
         _ = new SuiteCopy(new LabCatalog(LabsProcess.Root), "echo", isForStudents: true).Build;
         _course = new ScratchFolder();
-        var paths = HandoutFolder.FilesIn(Path.Combine(LabsProcess.Root, "labs/echo")).Where(path => !path.Split('/').Contains("obj"));
-        HandoutFolder.Write(_course.Path, [.. paths.Select(path => new FileTree(LabsProcess.Root).Read($"labs/echo/{path}"))]);
+        var paths = FileSetWriter.FilesIn(Path.Combine(LabsProcess.Root, "labs/echo")).Where(path => !path.Split('/').Contains("obj"));
+        FileSetWriter.Write(_course.Path, [.. paths.Select(path => new FileTree(LabsProcess.Root).Read($"labs/echo/{path}"))]);
         _course.Write("labs/echo/README.md", "# Echo\n");
         _course.Write("secret.txt", Secret);
     }
@@ -57,7 +57,7 @@ public sealed class AutograderSecretTests
     {
         HandOut("students", "--gradescope", "bundles", "--seed-secret", "secret.txt");
 
-        string[] given = [.. HandoutFolder.FilesIn($"{_course.Path}/students").Select(path => _course.Read($"students/{path}"))];
+        string[] given = [.. FileSetWriter.FilesIn($"{_course.Path}/students").Select(path => _course.Read($"students/{path}"))];
         Assert.That(given, Is.Not.Empty.And.None.Contains(Secret));
         Assert.That(HandOut("refused", "--seed-secret", "secret.txt"), Does.Contain("add --gradescope DIR"));
         Assert.That(HandOut("refused", "--gradescope", "refused/bundles"), Does.Contain("would get the secret of the seeds, because "));

@@ -181,7 +181,7 @@ public sealed class CutPagesTests
     {
         var suites = Catalog.Labs().ToDictionary(
             lab => lab, lab => Without(lab, [.. Catalog.LabOf(lab).Parts.TakeLast(dropped).Select(part => part.Name)]));
-        var files = new FileTree(Catalog.Course).Walk("labs", path => path.EndsWith(".md", StringComparison.Ordinal));
+        var files = new FileTree(Catalog.Course).ReadMatching("labs", path => path.EndsWith(".md", StringComparison.Ordinal));
 
         var pages = HandoutPages.Cut(files, suites.ToDictionary(suite => suite.Key, suite => new LabPages(suite.Value, hasHints)))
             .ToDictionary(page => page.Path, page => page.Text());
@@ -223,11 +223,11 @@ public sealed class CutPagesTests
         var built = Without("kv-server", "C");
         var file = SourceFile.OfText("lab.json", LabFileWithout("kv-server", "C"));
 
-        var forStudents = Load("kv-server", StudentsLabFile.Of(file, built.Suite, []).Text()).Suite;
+        var forStudents = Load("kv-server", StudentsLabFile.Create(file, built.Suite, []).Text()).Suite;
 
         Assert.That(built.Suite.Scenarios.Select(scenario => scenario.Part).Distinct(), Is.EqualTo(["A", "B"]));
         Assert.That(forStudents.Scenarios.Select(scenario => scenario.Names), Is.EqualTo(built.Suite.Scenarios.Select(one => one.Names)));
-        Assert.That(StudentsLabFile.Of(file, built.Suite, []).Text(), Does.Not.Contain("lock_"));
+        Assert.That(StudentsLabFile.Create(file, built.Suite, []).Text(), Does.Not.Contain("lock_"));
     }
 
     [TestCase("kv-server", "C", "")]
@@ -270,7 +270,7 @@ public sealed class CutPagesTests
     {
         using var folder = new ScratchFolder();
         folder.Write(Lab.FileName, labFile);
-        var built = Catalog.Open(lab);
+        var built = Catalog.LoadSuite(lab);
         return built with { Suite = BuiltSuite.Load(built.Files with { Lab = Path.Combine(folder.Path, Lab.FileName) }) };
     }
 }

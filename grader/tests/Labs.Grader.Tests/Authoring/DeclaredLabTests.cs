@@ -40,7 +40,7 @@ internal sealed class DeclaredLabTests(string lab, string parts, string easyMuta
     [OneTimeSetUp]
     public void Declare()
     {
-        _own = Catalog.Open(lab);
+        _own = Catalog.LoadSuite(lab);
         (_bank, _below) = (MutantBank.Open(Catalog, _own.Suite.Lab), LoadedSubmission.CompileBelow(_own, Catalog));
         Type[] framework = [typeof(Suite), typeof(Framework.INode), typeof(Simulation.World), typeof(Checking.Operation)];
         var compilation = CSharpCompilation.Create(
@@ -71,7 +71,7 @@ internal sealed class DeclaredLabTests(string lab, string parts, string easyMuta
     [Test]
     public void Its_search_finds_most_safety_mutants()
     {
-        var mutants = _bank.All().Where(mutant => LongSeed is null ? mutant.Name == easyMutant : IsOfService(mutant)).ToList();
+        var mutants = _bank.ReadMutants().Where(mutant => LongSeed is null ? mutant.Name == easyMutant : IsOfService(mutant)).ToList();
 
         var survivors = mutants.FindAll(Survives);
 

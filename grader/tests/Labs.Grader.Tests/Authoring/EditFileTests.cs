@@ -37,8 +37,8 @@ public sealed class EditFileTests
         SourceFile[] solution = [new("lab/src/a.cs", Encoding.Latin1.GetBytes(Source))];
         var edits = EditFile.Parse(Name, "file: a.cs\n<<<<<<<\na < 1\n=======\na < 2\n>>>>>>>");
 
-        Assert.That(edits.Change(solution, "lab")[0].Text(), Does.StartWith("// Caf\uFFFD\n"));
-        Assert.That(GeneratedMutants.Of(solution)[0].Files[0].Text(), Does.StartWith("// Caf\uFFFD\n"));
+        Assert.That(edits.ApplyTo(solution, "lab")[0].Text(), Does.StartWith("// Caf\uFFFD\n"));
+        Assert.That(GeneratedMutants.Generate(solution)[0].Files[0].Text(), Does.StartWith("// Caf\uFFFD\n"));
     }
 
     [Test]
@@ -67,7 +67,7 @@ public sealed class EditFileTests
         {
             try
             {
-                Assert.That(EditFile.Parse(Name, TextDecoder.Decode(content).Text).Change(solution, "lab"), Is.Not.Empty);
+                Assert.That(EditFile.Parse(Name, TextDecoder.Decode(content).Text).ApplyTo(solution, "lab"), Is.Not.Empty);
                 changed++;
             }
             catch (InputException error)

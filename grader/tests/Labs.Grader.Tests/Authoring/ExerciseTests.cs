@@ -98,7 +98,7 @@ public sealed class ExerciseTests
             new("Added.cs", Encoding.UTF8.GetBytes(source)),
         ];
 
-        var compiled = CompilePipeline.Run(new MyTestsSources(new LabCatalog(Root).Open(name).Files, files).ToJob());
+        var compiled = CompilePipeline.Run(new MyTestsSources(new LabCatalog(Root).LoadSuite(name).Files, files).ToJob());
 
         Assert.That(compiled.Violations.Concat(compiled.Warnings), Is.Empty);
         return [.. new MyTests(compiled.Images[0], []).Load(lab.Suite).Scenarios.Select(scenario => ResultOf(lab, scenario))];

@@ -8,7 +8,7 @@ namespace Labs.Grader.Tests;
 public sealed class FirstCommandTests
 {
     private static readonly LabCatalog Catalog = new(BuiltLab.RootFolder);
-    private static readonly SourceFile LabsPage = Kit.Files.Read("labs/README.md");
+    private static readonly SourceFile LabsPage = BundledFiles.Files.Read("labs/README.md");
 
     [TestCase("broadcast,kv-server", "kv-server")]
     [TestCase("kv-raft,raft", "raft")]
@@ -23,7 +23,7 @@ public sealed class FirstCommandTests
     [Test]
     public void The_front_page_names_the_first_lab()
     {
-        var template = Kit.Files.ContentOf(Kit.Students).Single(file => file.Path == "README.md");
+        var template = BundledFiles.Files.ReadFolder(BundledFiles.StudentsFolder).Single(file => file.Path == "README.md");
 
         Assert.That(CommandFor("kv-raft,raft").WriteInto(template).Text(), Does.Contain("    ./lab grade raft --part A --trials 1"));
     }
@@ -35,8 +35,8 @@ public sealed class FirstCommandTests
         const string Refusal = "README.md, line 1: the text is not valid UTF-8; save the file as UTF-8";
 
         Assert.That(() => CommandFor("raft").WriteInto(page), Throws.TypeOf<InputException>().With.Message.EqualTo(Refusal));
-        Assert.That(() => PageLinks.Without(page, isLeftOut: _ => true), Throws.TypeOf<InputException>().With.Message.EqualTo(Refusal));
-        Assert.That(PageLinks.Without(page, isLeftOut: _ => false), Is.SameAs(page));
+        Assert.That(() => PageLinks.RemoveLinks(page, isLeftOut: _ => true), Throws.TypeOf<InputException>().With.Message.EqualTo(Refusal));
+        Assert.That(PageLinks.RemoveLinks(page, isLeftOut: _ => false), Is.SameAs(page));
     }
 
     [Test]

@@ -29,7 +29,7 @@ public sealed class HandoutSlipTests
             .Select(path => Path.GetRelativePath(LabsProcess.Root, path))
             .Where(path => !path.Split(Path.DirectorySeparatorChar).Contains("obj"))
             .Where(path => Path.GetExtension(path) != ".dll" || Path.GetFileName(path).StartsWith("Labs.", StringComparison.Ordinal));
-        HandoutFolder.Write(_course.Path, [.. files.Select(new FileTree(LabsProcess.Root).Read)]);
+        FileSetWriter.Write(_course.Path, [.. files.Select(new FileTree(LabsProcess.Root).Read)]);
         _course.Write("solutions-own/README.md", "");
         _course.Write("labs/echo/README.md", "# Echo\n");
         _course.Write(Page, "# Vault\n\nDouble it.\n\n<details>\n\nMultiply by two.\n\n</details>\n");
@@ -62,7 +62,7 @@ public sealed class HandoutSlipTests
 
         HandOut("first", "--gradescope", "bundles");
 
-        var files = ((string[])["first", "bundles/vault"]).SelectMany(folder => new FileTree(_course.Path).Walk(folder, _ => true));
+        var files = ((string[])["first", "bundles/vault"]).SelectMany(folder => new FileTree(_course.Path).ReadMatching(folder, _ => true));
         // Scripts have a command of the same name.
         var naming = files.Where(file => ((string[])["`echo`", "echo/", "\"echo\"", "Labs.Echo", "final exam"]).Any(file.Text().Contains));
         Assert.That(naming.Select(file => file.Path), Is.Empty);

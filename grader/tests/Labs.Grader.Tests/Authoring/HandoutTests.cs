@@ -71,7 +71,7 @@ public sealed class HandoutTests
 
         var dates = ((string[])["1.3.0-h0123456789", "1.3.0-h012345678a", "1.3.0"]).Select(version =>
         {
-            using var archive = new ZipArchive(new MemoryStream(package.Write(version).Content));
+            using var archive = new ZipArchive(new MemoryStream(package.ToFile(version).Content));
             return archive.GetEntry("lib/Any.dll")!.LastWriteTime.DateTime;
         });
 
@@ -195,7 +195,7 @@ public sealed class HandoutTests
         File.WriteAllText(path, current.Replace("-->\n| rule | what must hold |", "-->\n\n| rule   | what must hold |\n| old | Old. |"));
         var files = new CourseFiles(course);
 
-        Assert.That(files.Of(["kv-server"]).Single(file => file.Path == Page).Text(), Is.EqualTo(current));
+        Assert.That(files.Collect(["kv-server"]).Single(file => file.Path == Page).Text(), Is.EqualTo(current));
         Assert.That(files.Warnings.Single(), Does.Contain("labs rules kv-server --write"));
         File.WriteAllText(path, current.Replace("<!-- rules: B -->", ""));
         Assert.That(Refusal(course), Does.StartWith($"{Page} has a table of rules without a line"));
@@ -228,7 +228,7 @@ public sealed class HandoutTests
         theirs.Write(source, "// my work");
 
         Assert.That(
-            () => HandoutFolder.Write(theirs.Path, [.. _files.Select(file => new SourceFile(file.Key, file.Value))]),
+            () => FileSetWriter.Write(theirs.Path, [.. _files.Select(file => new SourceFile(file.Key, file.Value))]),
             Throws.TypeOf<InputException>().With.Message.Contains($"contains {source}, which is not part of this handout"));
         Assert.That(Read(theirs.Path).Keys, Is.EqualTo([source]));
         Assert.That(theirs.Read(source), Is.EqualTo("// my work"));
@@ -241,9 +241,9 @@ public sealed class HandoutTests
         var course = Copy("leak");
         string skeleton = _files.Keys.First(path => Regex.IsMatch(path, @"^labs/kv-server/src/.+\.cs$"));
         string solved = string.Join('\n', Enumerable.Range(0, 6).Select(i => $"        var secret{i} = ComputeTheSolution(number: {i});"));
-        HandoutFolder.Write(course.Root, [SourceFile.OfText("solutions-any/Solved.cs", solved)], isAlone: false);
+        FileSetWriter.Write(course.Root, [SourceFile.OfText("solutions-any/Solved.cs", solved)], isAlone: false);
 
-        Assert.That(new CourseFiles(course).Of(["kv-server"]), Is.Not.Empty);
+        Assert.That(new CourseFiles(course).Collect(["kv-server"]), Is.Not.Empty);
         File.AppendAllText(Path.Combine(course.Root, skeleton), solved);
         Assert.That(Refusal(course), Is.EqualTo($"{skeleton} contains 6 statements of a reference solution; restore the skeleton"));
     }
@@ -270,7 +270,7 @@ public sealed class HandoutTests
             File.WriteAllText(file, File.ReadAllText(file).ReplaceLineEndings("\r\n"));
         File.WriteAllText(Path.Combine(lab, "src", "Mine.cs"), "// mine");
 
-        var suite = course.Open("kv-server");
+        var suite = course.LoadSuite("kv-server");
 
         // On Windows, commands load a copy of the handout's build.
         Assert.That(suite.Files.Assembly, Does.StartWith(Path.Combine(course.Root, OperatingSystem.IsWindows() ? ".labs" : "course")));
@@ -283,7 +283,7 @@ public sealed class HandoutTests
     public void An_example_that_does_not_compile_is_not_handed_out()
     {
         var course = Copy("example");
-        HandoutFolder.Write(course.Root, [SourceFile.OfText("labs/kv-server/my-tests/Old.cs", "class Old : Removed;")], isAlone: false);
+        FileSetWriter.Write(course.Root, [SourceFile.OfText("labs/kv-server/my-tests/Old.cs", "class Old : Removed;")], isAlone: false);
 
         var outcome = Run(course.Root, "stale", "--feed", "https://feed.example/index.json");
 
@@ -304,8 +304,8 @@ public sealed class HandoutTests
 
         // The instructor has the part's section, and only the suite knows which scenarios belong to it.
         File.WriteAllLines(path, lines.Where(line => !line.Contains("\"name\": \"C\"")));
-        var listed = DroppedParts.LabWithout(course, "kv-server").Scenarios.Select(scenario => scenario.Name);
-        var files = new CourseFiles(course).Of(["kv-server"]).ToDictionary(file => file.Path, file => file.Text());
+        var listed = DroppedParts.ReadLab(course, "kv-server").Scenarios.Select(scenario => scenario.Name);
+        var files = new CourseFiles(course).Collect(["kv-server"]).ToDictionary(file => file.Path, file => file.Text());
         Assert.That(listed, Does.Contain("Search_in_resends").And.No.Member("Search_in_locks"));
         Assert.That(files["labs/kv-server/lab.json"], Does.Contain("Search_in_resends").And.Not.Contain("Search_in_locks"));
         Assert.That(files["labs/kv-server/README.md"], Does.Contain("## Part B").And.Not.Contain("Part C"));
@@ -321,7 +321,7 @@ public sealed class HandoutTests
         foreach (string name in (string[])["kept", "cut", "stray"]) File.WriteAllText($"{lab}/{name}.png", name);
         var files = new CourseFiles(course);
 
-        var paths = files.Of(["kv-server"]).Select(file => Path.GetFileName(file.Path));
+        var paths = files.Collect(["kv-server"]).Select(file => Path.GetFileName(file.Path));
 
         Assert.That(paths, Does.Contain("kept.png").And.No.Member("cut.png"));
         Assert.That(files.Warnings.Where(warning => warning.Contains(".png")), Has.One.Items.And.All.Contain("stray.png"));
@@ -336,10 +336,10 @@ public sealed class HandoutTests
     {
         var course = Copy(Path.GetRandomFileName());
         Directory.Delete(Path.Combine(course.LabsFolder, "kv-server", "my-tests"), recursive: true);
-        HandoutFolder.Write(course.Root, [SourceFile.OfText(path, text)], isAlone: false);
+        FileSetWriter.Write(course.Root, [SourceFile.OfText(path, text)], isAlone: false);
         if (beganAsHandout) File.WriteAllBytes(Path.Combine(course.Root, "handout.json"), _files["handout.json"]);
 
-        var files = new HandoutFiles(course, new CourseFiles(course), Feed.Named("https://feed.example/index.json", packages: null))
+        var files = new HandoutFiles(course, new CourseFiles(course), Feed.External("https://feed.example/index.json", packages: null))
             .ForStudents(["kv-server"]).Where(file => file.Path.EndsWith("AGENTS.md", StringComparison.Ordinal));
 
         Assert.That(
@@ -353,13 +353,13 @@ public sealed class HandoutTests
         var course = Copy("later");
         File.WriteAllText(Path.Combine(course.Root, CourseLayout.Version), "99.0.0-h0123456789\n");
 
-        Assert.That(() => course.Open("kv-server"), Throws.TypeOf<InputException>().With.Message.Contains("needs Labs 99.0.0"));
+        Assert.That(() => course.LoadSuite("kv-server"), Throws.TypeOf<InputException>().With.Message.Contains("needs Labs 99.0.0"));
     }
 
     [Test]
     public void A_handout_of_some_labs_has_nothing_of_the_others()
     {
-        var files = new CourseFiles(new LabCatalog(Repository)).Of(["kv-server"]);
+        var files = new CourseFiles(new LabCatalog(Repository)).Collect(["kv-server"]);
         using var tool = new ZipArchive(new MemoryStream([.. PiecesOfTool().SelectMany(piece => piece)]));
 
         // An instructor's clone also has labs/course.json.
@@ -385,7 +385,7 @@ public sealed class HandoutTests
     [Test]
     public void A_handout_with_a_named_feed_contains_no_packages()
     {
-        var files = CourseSetup.Files(Feed.Named("https://feed.example/a&b/index.json", packages: null), Repository)
+        var files = CourseSetup.Files(Feed.External("https://feed.example/a&b/index.json", packages: null), Repository)
             .ToDictionary(file => file.Path);
 
         Assert.That(files.Keys, Has.None.EndsWith(".nupkg"));
@@ -398,7 +398,7 @@ public sealed class HandoutTests
     [TestCase("no-such-folder", "lacks Labs.Checking")]
     public void A_feed_that_would_not_work_is_refused(string source, string message)
     {
-        Assert.That(() => Feed.Named(source, packages: null), Throws.TypeOf<InputException>().With.Message.Contains(message));
+        Assert.That(() => Feed.External(source, packages: null), Throws.TypeOf<InputException>().With.Message.Contains(message));
     }
 
     [Test]
@@ -432,7 +432,7 @@ public sealed class HandoutTests
     {
         string root = Path.Combine(_folder.Path, "bin", name);
         var files = _files.Where(file => file.Key == CourseLayout.Version || file.Key.Contains("/kv-server/", StringComparison.Ordinal));
-        HandoutFolder.Write(root, [.. files.Select(file => new SourceFile(file.Key, file.Value))]);
+        FileSetWriter.Write(root, [.. files.Select(file => new SourceFile(file.Key, file.Value))]);
         return new LabCatalog(root);
     }
 
@@ -440,7 +440,7 @@ public sealed class HandoutTests
         _files.Where(file => file.Key.StartsWith("course/packages/Labs.Tool.nupkg.", StringComparison.Ordinal)).Select(file => file.Value);
 
     private static string Refusal(LabCatalog course) =>
-        Assert.Throws<InputException>(() => new CourseFiles(course).Of(["kv-server"]))!.Message;
+        Assert.Throws<InputException>(() => new CourseFiles(course).Collect(["kv-server"]))!.Message;
 
     private static IEnumerable<string> Solutions() => Directory.EnumerateDirectories(Repository, "solutions-*")
         .SelectMany(folder => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories))

@@ -44,7 +44,7 @@ public sealed class HiddenHandoutTests
     [Test]
     public void Gradescope_gets_the_hidden_scenarios_with_their_built_suite()
     {
-        var found = new CourseFiles(Course).Of(["vault"], isForStudents: false).SelectMany(SecretsIn).ToList();
+        var found = new CourseFiles(Course).Collect(["vault"], isForStudents: false).SelectMany(SecretsIn).ToList();
 
         Assert.That(found, Does.Contain("labs/vault/tests/Hidden/seventy-seven.plan: 5EC2E7").And.Contain("labs/vault/lab.json: Thirteen_is"));
         Assert.That(found, Does.Contain("course/suites/vault/Labs.Vault.Tests.dll: a sentence in a hidden scenario"));
@@ -81,7 +81,7 @@ public sealed class HiddenHandoutTests
         var hidden = new SuiteCopy(Course, "vault", isForStudents: true).Withheld;
 
         Assert.That(
-            () => HiddenLeak.Refuse([new SourceFile(path, Encoding.UTF8.GetBytes(text))], hidden, labsShowing: _ => []),
+            () => HiddenNameCheck.Check([new SourceFile(path, Encoding.UTF8.GetBytes(text))], hidden, labsShowing: _ => []),
             Throws.TypeOf<InputException>().With.Message.StartsWith($"{place}students would see"));
     }
 
@@ -92,7 +92,7 @@ public sealed class HiddenHandoutTests
         var hidden = new SuiteCopy(Course, "vault", isForStudents: true).Withheld;
 
         IReadOnlyList<string> HandOut(string text) =>
-            HiddenLeak.Refuse([SourceFile.OfText("labs/other/README.md", text)], hidden, name => name == Shared ? ["other"] : []);
+            HiddenNameCheck.Check([SourceFile.OfText("labs/other/README.md", text)], hidden, name => name == Shared ? ["other"] : []);
 
         Assert.That(HandOut(Shared), Is.Empty);
         Assert.That(() => HandOut("seventy-seven"), Throws.TypeOf<InputException>().With.Message.Contains("would see 'seventy-seven'"));

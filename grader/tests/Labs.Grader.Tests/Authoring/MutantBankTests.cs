@@ -15,10 +15,10 @@ public sealed class MutantBankTests
     [TestCaseSource(nameof(Banks))]
     public void Every_mutant_changes_its_reference_and_names_a_scenario(string lab)
     {
-        var suite = Catalog.Open(lab).Suite;
+        var suite = Catalog.LoadSuite(lab).Suite;
         var bank = MutantBank.Open(Catalog, suite.Lab);
 
-        var mutants = bank.WithAdvice();
+        var mutants = bank.ReadMutantsAndAdvice();
 
         Assert.That(mutants, Is.Not.Empty);
         Assert.That(mutants.SelectMany(mutant => mutant.Warnings), Is.Empty);
@@ -37,11 +37,11 @@ public sealed class MutantBankTests
     {
         Mutant[] bank = [.. Enumerable.Range(10, 20).Select(number => new Mutant($"m{number}", "", "", [], []))];
 
-        var samples = Enumerable.Range(0, 100).Select(key => MutantSample.Of(bank, 3, $"{key}")).ToList();
+        var samples = Enumerable.Range(0, 100).Select(key => MutantSample.Pick(bank, 3, $"{key}")).ToList();
 
         Assert.That(samples.Select(sample => sample.Count), Is.All.EqualTo(3));
         Assert.That(samples.SelectMany(sample => sample).Distinct().Count(), Is.EqualTo(bank.Length));
-        Assert.That(MutantSample.Of(bank, 3, "0"), Is.EqualTo(samples[0]));
-        Assert.That(MutantSample.Of(bank, 99, "0"), Is.EqualTo(bank));
+        Assert.That(MutantSample.Pick(bank, 3, "0"), Is.EqualTo(samples[0]));
+        Assert.That(MutantSample.Pick(bank, 99, "0"), Is.EqualTo(bank));
     }
 }

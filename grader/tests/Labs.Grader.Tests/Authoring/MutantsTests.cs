@@ -63,9 +63,9 @@ public sealed class MutantsTests
     public void A_trial_that_the_reference_fails_too_kills_no_mutant()
     {
         var catalog = new LabCatalog(Path.Combine(BuiltLab.RootFolder, "grader", "tests"));
-        var suite = catalog.Open("echo");
-        var bank = MutantBank.Open(catalog, suite.Suite.Lab).All();
-        var mutants = new MutantCompiler(suite, catalog, checksBans: false).All(bank, "mutant", CancellationToken.None);
+        var suite = catalog.LoadSuite("echo");
+        var bank = MutantBank.Open(catalog, suite.Suite.Lab).ReadMutants();
+        var mutants = new MutantCompiler(suite, catalog, checksBans: false).CompileAll(bank, "mutant", CancellationToken.None);
         var plan = new MutantPlan(suite.Suite.Scenarios, BaseSeed: 1, Trials: 1, StopsAtDeath: false, Best: null);
         var runner = new MutantRunner(suite.Suite.Lab, plan, jobs: 1, WorkerLimits.Default);
         List<MutantResult> reported = [];
@@ -95,7 +95,7 @@ public sealed class MutantsTests
     public void A_mutant_runs_first_in_the_scenario_that_shows_its_bug()
     {
         using var folder = new ScratchFolder();
-        string last = new LabCatalog(LabsProcess.Root).Open("echo").Suite.Scenarios[^1].Name;
+        string last = new LabCatalog(LabsProcess.Root).LoadSuite("echo").Suite.Scenarios[^1].Name;
         folder.Write("no.mutant", $"{Header}shows: {last}: it says nothing\n{Edit.Replace("_heard > 1", "false")}");
 
         var outcome = LabsProcess.RunIn(folder.Path, "mutants", "echo", "--mutant", "no.mutant", "--until-dead", "--jobs", "1");

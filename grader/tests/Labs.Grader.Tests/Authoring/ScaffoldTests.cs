@@ -42,7 +42,7 @@ internal sealed class ScaffoldTests
     [Test]
     public void The_authors_guide_shows_the_declaration_of_a_new_lab()
     {
-        string shown = Regex.Match(Kit.Files.Read("framework/LAB-AUTHORS.md").Text(), "(?<=```csharp)[^`]*").Value;
+        string shown = Regex.Match(BundledFiles.Files.Read("framework/LAB-AUTHORS.md").Text(), "(?<=```csharp)[^`]*").Value;
         string written = Files(_root.Path)["labs/keeper/tests/KeeperService.cs"].Replace("Keeper", "Auction", StringComparison.Ordinal);
 
         Assert.That(shown, Is.Not.Empty);
@@ -52,11 +52,12 @@ internal sealed class ScaffoldTests
     [Test]
     public void The_guide_links_only_to_files_that_a_new_course_has()
     {
-        string guides = string.Concat(Kit.AuthorsGuides().Select(guide => guide.Text()));
+        string guides = string.Concat(BundledFiles.AuthorsGuides().Select(guide => guide.Text()));
         var linked = Regex.Matches(guides, @"\]\(([^)#]+)[^)]*\)")
             .Select(link => Path.GetRelativePath("/course", Path.Combine("/course/framework", link.Groups[1].Value)).Replace('\\', '/'));
 
-        Assert.That(linked.Distinct(), Is.Not.Empty.And.SubsetOf(Kit.Documents().Concat(Kit.AuthorsGuides()).Select(file => file.Path)));
+        Assert.That(linked.Distinct(),
+            Is.Not.Empty.And.SubsetOf(BundledFiles.Documents().Concat(BundledFiles.AuthorsGuides()).Select(file => file.Path)));
     }
 
     [Test]

@@ -44,6 +44,6 @@ public sealed class SecondHandoutTests
     {
         if (written is not null) _course.Write($"mine/{written}", "// work");
 
-        return EarlierHandout.In(Mine)!.MayEqual(["a"]);
+        return EarlierHandout.FindIn(Mine)!.MayEqual(["a"]);
     }
 }

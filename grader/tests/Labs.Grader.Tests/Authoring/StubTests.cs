@@ -107,7 +107,7 @@ public sealed class StubTests
     {
         var stub = new Stub("lazy.variant", "A", fails.Length == 0 ? [] : [fails], Passes: []);
 
-        var demands = stub.DemandsIn(new LabCatalog(LabsProcess.Root).Open("vault").Suite);
+        var demands = stub.DemandsIn(new LabCatalog(LabsProcess.Root).LoadSuite("vault").Suite);
 
         Assert.That(demands.MustLose, Is.EquivalentTo([lost]));
         Assert.That(demands.OthersOfPart, Is.SubsetOf(["Search_in_numbers"]));

@@ -12,7 +12,7 @@ public sealed class SurvivorListTests
     public void The_lists_of_a_lab_name_only_mutants_of_its_reference_and_each_only_once(BuiltLab lab)
     {
         var bank = MutantBank.Open(new LabCatalog(BuiltLab.RootFolder), lab.Lab);
-        var generated = GeneratedMutants.Of(bank.Reference);
+        var generated = GeneratedMutants.Generate(bank.Reference);
 
         var listed = SurvivorList.All.SelectMany(list => list.Find(bank.Folder, generated));
 

@@ -47,10 +47,10 @@ public sealed class UnstatedTimeLimitTests
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
     public void Each_call_in_a_labs_scenarios_is_understood(BuiltLab lab)
     {
-        var suite = Catalog.Open(lab.Name);
-        var hidden = suite.Sources.Select(file => file.Path.Contains("Scenarios.cs") ? file.In("tests/Hidden") : file);
+        var suite = Catalog.LoadSuite(lab.Name);
+        var hidden = suite.Sources.Select(file => file.Path.Contains("Scenarios.cs") ? file.UnderFolder("tests/Hidden") : file);
 
-        Assert.That(UnstatedTimeLimits.InHidden(suite with { Sources = [.. hidden] }), Has.None.Contains("can't tell"));
+        Assert.That(UnstatedTimeLimits.FindInHidden(suite with { Sources = [.. hidden] }), Has.None.Contains("can't tell"));
     }
 
     private static IEnumerable<string> ProblemsOf(string lab, string code, string settings = "")
@@ -63,7 +63,7 @@ public sealed class UnstatedTimeLimitTests
             "map-reduce" => "JobCluster",
             _ => "EventualCluster",
         };
-        var suite = Catalog.Open(lab);
+        var suite = Catalog.LoadSuite(lab);
         string rules = suite.Sources.Single(file => file.Path == "tests/Rules.cs").Text();
         var own = SourceFile.OfText("tests/Hidden/Own.cs", $$"""
             {{Regex.Match(rules, "namespace .*;")}}
@@ -72,6 +72,6 @@ public sealed class UnstatedTimeLimitTests
                 {{code}}
             } }
             """);
-        return UnstatedTimeLimits.InHidden(suite with { Sources = [.. suite.Sources, own] });
+        return UnstatedTimeLimits.FindInHidden(suite with { Sources = [.. suite.Sources, own] });
     }
 }

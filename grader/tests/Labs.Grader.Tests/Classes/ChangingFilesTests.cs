@@ -83,12 +83,12 @@ public sealed class ChangingFilesTests
         using var echo = ClassOf("ana", "ben");
         CloneTests.Run(echo.PathOf("class/ana"), "git init -q && git add . && git -c user.name=a -c user.email=a commit -qm work");
         var catalog = new LabCatalog(LabsProcess.Root);
-        var settings = new ImportSettings().For(catalog, catalog.LabOf("echo"), []);
-        var listing = ClassFolder.List(echo.PathOf("class"), new ResultsLayout(echo.PathOf("out")), settings);
+        var settings = new ImportSettings().WithLab(catalog, catalog.LabOf("echo"), []);
+        var listing = SubmissionLister.List(echo.PathOf("class"), new ResultsLayout(echo.PathOf("out")), settings);
 
         CloneTests.Run(echo.PathOf("class"), change);
 
-        Assert.That(listing.Submissions[0].First.Git!.Value, Is.SameAs(CloneState.Changed));
+        Assert.That(listing.Submissions[0].DefaultVersion.Git!.Value, Is.SameAs(CloneState.Changed));
     }
 
     [Test]
@@ -96,7 +96,7 @@ public sealed class ChangingFilesTests
     public void A_full_disk_is_named()
     {
         var error = Assert.Throws<GraderException>(
-            () => ResultsLayout.Change("a can't be written", () => File.WriteAllText("/dev/full", "a")));
+            () => ResultsLayout.RunFileChange("a can't be written", () => File.WriteAllText("/dev/full", "a")));
 
         Assert.That(error.Message, Does.StartWith("a can't be written: the disk is full ").And.EndWith("try again with --resume"));
     }

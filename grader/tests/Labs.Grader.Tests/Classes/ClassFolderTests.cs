@@ -44,7 +44,7 @@ public sealed class ClassFolderTests
     {
         new ResultsFolder(At("class/old")).Open("echo suite 1 framework 1", resume: false);
 
-        var (students, ignored, _, _, _) = ClassFolder.List(At("class"), new ResultsFolder(At("new")).Layout);
+        var (students, ignored, _, _, _) = SubmissionLister.List(At("class"), new ResultsFolder(At("new")).Layout);
 
         Assert.That(students.Select(student => student.Name), Is.EqualTo(new[] { "alice" }));
         Assert.That(ignored, Is.EqualTo(new[] { new LeftOut("old", "it contains the results of another batch") }));
@@ -86,17 +86,18 @@ public sealed class ClassFolderTests
         Directory.CreateDirectory(At("canvas"));
         foreach (string file in files) _folder.Write($"canvas/{file}", file);
 
-        var listing = ClassFolder.List(At("canvas"), new ResultsFolder(At("out")).Layout);
-        listing.Unpacker.Write();
+        var listing = SubmissionLister.List(At("canvas"), new ResultsFolder(At("out")).Layout);
+        listing.Unpacker.WriteCopies();
 
-        var found = listing.Submissions.Select(student => $"{student.Name} {Relative(_folder.Path, student.First.Path)}");
+        var found = listing.Submissions.Select(student => $"{student.Name} {Relative(_folder.Path, student.DefaultVersion.Path)}");
         Assert.That(found, Is.EqualTo(new[]
         {
             "anon_x1Yz canvas/LATE_anon_x1Yz_2213_lab.zip", "lo_van_12 out/submissions/lo_van_12", "rivera_13 out/submissions/rivera_13",
             "öbergbo_11 canvas/öbergbo_11_2310_lab-1.zip",
         }));
         Assert.That(_folder.Read("out/submissions/lo_van_12/Theirs.cs"), Is.EqualTo("lo_van_LATE_12_2211_Theirs.cs"));
-        Assert.That(listing.Submissions[2].First.Refusal, Is.EqualTo("the submission has only a text or a link; submit a zip archive"));
+        Assert.That(listing.Submissions[2].DefaultVersion.Refusal,
+            Is.EqualTo("the submission has only a text or a link; submit a zip archive"));
     }
 
     [Test]
@@ -105,7 +106,7 @@ public sealed class ClassFolderTests
         Directory.CreateDirectory(At("canvas"));
         foreach (string member in (string[])["arivera_11", "bo_12"]) _folder.Write($"canvas/{member}_2210_lab.zip", "");
 
-        var listing = ClassFolder.List(At("canvas"), new ResultsFolder(At("out")).Layout);
+        var listing = SubmissionLister.List(At("canvas"), new ResultsFolder(At("out")).Layout);
 
         Assert.That(listing.Submissions.Select(student => student.Name), Is.EqualTo(new[] { "arivera_11", "bo_12" }));
     }
@@ -117,7 +118,7 @@ public sealed class ClassFolderTests
         Directory.CreateDirectory(At("mail"));
         foreach (string name in names) _folder.Write($"mail/{name}.zip", "");
 
-        var listing = ClassFolder.List(At("mail"), new ResultsFolder(At("out")).Layout);
+        var listing = SubmissionLister.List(At("mail"), new ResultsFolder(At("out")).Layout);
 
         Assert.That(listing.Submissions.Select(student => student.Name), Is.EquivalentTo(names));
     }
@@ -130,7 +131,7 @@ public sealed class ClassFolderTests
             File.Delete(At("export.zip"));
             using (var zip = ZipFile.Open(At("export.zip"), ZipArchiveMode.Create))
                 foreach (string name in (string[])[$"arivera_11_2210_{file}", "bo_12_2211_lab.zip"]) zip.CreateEntry(name);
-            ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout).Unpacker.Write();
+            SubmissionLister.List(At("export.zip"), new ResultsFolder(At("out")).Layout).Unpacker.WriteCopies();
         }
 
         string[] copies = Directory.GetFiles(At("out/submissions"), "*", SearchOption.AllDirectories);
@@ -150,7 +151,7 @@ public sealed class ClassFolderTests
 
         _folder.Write("download/roster.csv", "login,name\n");
 
-        var listing = ClassFolder.List(At("download"), results.Layout);
+        var listing = SubmissionLister.List(At("download"), results.Layout);
 
         Assert.That(listing.Submissions.Select(student => student.Name), Is.EqualTo(new[] { "arivera_11", "bo_12" }));
     }
@@ -163,7 +164,7 @@ public sealed class ClassFolderTests
         using (var zip = ZipFile.Open(At("download/export.zip"), ZipArchiveMode.Create))
             foreach (string name in (string[])[first, second]) zip.CreateEntry(name);
 
-        Assert.That(ClassFolder.List(At("download"), new ResultsFolder(At("out")).Layout).Submissions, Has.Exactly(2).Items);
+        Assert.That(SubmissionLister.List(At("download"), new ResultsFolder(At("out")).Layout).Submissions, Has.Exactly(2).Items);
     }
 
     [Test]
@@ -172,7 +173,7 @@ public sealed class ClassFolderTests
         foreach (string name in (string[])["submission_7", "submission_8"]) Directory.CreateDirectory(At($"export/export/{name}"));
         _folder.Write("export/export/submission_metadata.yml", "");
 
-        Assert.That(ClassFolder.List(At("export"), new ResultsFolder(At("out")).Layout).Submissions, Has.Exactly(2).Items);
+        Assert.That(SubmissionLister.List(At("export"), new ResultsFolder(At("out")).Layout).Submissions, Has.Exactly(2).Items);
     }
 
     [Test]
@@ -189,10 +190,10 @@ public sealed class ClassFolderTests
                 """);
         }
 
-        var submissions = ClassFolder.List(At("export"), new ResultsFolder(At("out")).Layout).Submissions;
+        var submissions = SubmissionLister.List(At("export"), new ResultsFolder(At("out")).Layout).Submissions;
 
         Assert.That(
-            submissions.Select(one => (one.Name, one.First.At?.Clock.Day)),
+            submissions.Select(one => (one.Name, one.DefaultVersion.At?.Clock.Day)),
             Is.EqualTo(new[] { ("ana@example.org", (int?)7), ("bo@example.org", 8) }));
     }
 
@@ -202,10 +203,10 @@ public sealed class ClassFolderTests
         using (var zip = ZipFile.Open(At("export.zip"), ZipArchiveMode.Create))
             foreach (string name in (string[])["ana/report.pdf", "bo.zip"]) zip.CreateEntry(name);
 
-        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
-        listing.Unpacker.Write();
+        var listing = SubmissionLister.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
+        listing.Unpacker.WriteCopies();
 
-        Assert.That(listing.Submissions.Select(student => Path.Exists(student.First.Path)), Is.EqualTo(new[] { true, true }));
+        Assert.That(listing.Submissions.Select(student => Path.Exists(student.DefaultVersion.Path)), Is.EqualTo(new[] { true, true }));
     }
 
     [Test]
@@ -223,9 +224,9 @@ public sealed class ClassFolderTests
         byte[] bytes = File.ReadAllBytes(At("export.zip"));
         bytes[bytes.AsSpan().LastIndexOf("PK\u0003\u0004"u8)] = 0;
         File.WriteAllBytes(At("export.zip"), bytes);
-        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
+        var listing = SubmissionLister.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
 
-        Assert.That(() => listing.Unpacker.Write(), Throws.TypeOf<InputException>().With.Message.StartsWith("bo/Theirs.cs "));
+        Assert.That(() => listing.Unpacker.WriteCopies(), Throws.TypeOf<InputException>().With.Message.StartsWith("bo/Theirs.cs "));
     }
 
     [Test]
@@ -239,7 +240,7 @@ public sealed class ClassFolderTests
             large.Write(new byte[Bytes]);
         }
 
-        ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout).Unpacker.Write();
+        SubmissionLister.List(At("export.zip"), new ResultsFolder(At("out")).Layout).Unpacker.WriteCopies();
 
         Assert.That(new FileInfo(At("out/submissions/arivera_11/lab.zip")).Length, Is.EqualTo(Bytes));
     }
@@ -250,7 +251,7 @@ public sealed class ClassFolderTests
         string[] folders = ["Ana_7_assignsubmission_file", "Ana_7_assignsubmission_onlinetext", "Bo_8_assignsubmission_onlinetext"];
         foreach (string folder in folders) Directory.CreateDirectory(At($"moodle/{folder}"));
 
-        var listing = ClassFolder.List(At("moodle"), new ResultsFolder(At("out")).Layout);
+        var listing = SubmissionLister.List(At("moodle"), new ResultsFolder(At("out")).Layout);
 
         Assert.That(listing.Submissions.Select(student => student.Name), Is.EqualTo(new[] { folders[0], folders[2] }));
     }
@@ -286,13 +287,13 @@ public sealed class ClassFolderTests
             }
         }
 
-        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
-        listing.Unpacker.Write();
+        var listing = SubmissionLister.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
+        listing.Unpacker.WriteCopies();
 
         Assert.That(listing.Submissions.Select(student => student.Name), Is.EqualTo(["arivera@example.org", "submission_8"]));
         Assert.That(listing.Submissions[0].Authors.Select(author => author.IdOf(IdKind.Email)), Is.EqualTo(new[] { "arivera@example.org", "bo@example.org" }));
-        Assert.That(listing.Submissions[0].First.At!.ToString(), Is.EqualTo("2026-10-15 23:59 -07:00"));
-        Assert.That(File.ReadAllText(Path.Combine(listing.Submissions[1].First.Path, "src/Theirs.cs")), Is.EqualTo("others"));
+        Assert.That(listing.Submissions[0].DefaultVersion.At!.ToString(), Is.EqualTo("2026-10-15 23:59 -07:00"));
+        Assert.That(File.ReadAllText(Path.Combine(listing.Submissions[1].DefaultVersion.Path, "src/Theirs.cs")), Is.EqualTo("others"));
     }
 
     [Test]
@@ -305,10 +306,10 @@ public sealed class ClassFolderTests
         BitConverter.TryWriteBytes(bytes.AsSpan(bytes.AsSpan().IndexOf("PK\u0001\u0002"u8) + 24), 500 * 1024 * 1024);
         File.WriteAllBytes(At("export.zip"), bytes);
 
-        var listing = ClassFolder.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
-        listing.Unpacker.Write();
+        var listing = SubmissionLister.List(At("export.zip"), new ResultsFolder(At("out")).Layout);
+        listing.Unpacker.WriteCopies();
 
-        Assert.That(listing.Submissions.Select(student => student.First.Refusal), Is.EqualTo(
+        Assert.That(listing.Submissions.Select(student => student.DefaultVersion.Refusal), Is.EqualTo(
             new[] { "the submission has 500 MB, but the limit is 256 MB; submit only the lab's sources", null }));
         Assert.That(
             Directory.GetFiles(At("out"), "*", SearchOption.AllDirectories), Is.EqualTo(new[] { At("out/submissions/bo/Theirs.cs") }));
@@ -321,10 +322,10 @@ public sealed class ClassFolderTests
         using var imported = new ImportedClass();
 
         var import = imported.Read(["ana/A.cs", name.Replace("LONG", new string('长', 100), StringComparison.Ordinal), "bo/A.cs"]);
-        import.Listing.Unpacker.Write();
+        import.Listing.Unpacker.WriteCopies();
 
-        Assert.That(import.Submissions[0].First.Refusal, Does.EndWith(refusal));
-        Assert.That(File.Exists(Path.Combine(import.Submissions[1].First.Path, "A.cs")));
+        Assert.That(import.Submissions[0].DefaultVersion.Refusal, Does.EndWith(refusal));
+        Assert.That(File.Exists(Path.Combine(import.Submissions[1].DefaultVersion.Path, "A.cs")));
     }
 
     [Test]
@@ -336,9 +337,10 @@ public sealed class ClassFolderTests
 
         var layout = new ResultsFolder(At("out")).Layout;
 
-        var listing = ClassFolder.List(At("export.zip"), layout, new ImportSettings { Encoding = Encodings.Named("gbk") });
+        var listing = SubmissionLister.List(At("export.zip"), layout, new ImportSettings { Encoding = Encodings.Named("gbk") });
 
-        Assert.That(() => ClassFolder.List(At("export.zip"), layout), Throws.TypeOf<InputException>().With.Message.Contains("--encoding"));
+        Assert.That(() => SubmissionLister.List(At("export.zip"), layout),
+            Throws.TypeOf<InputException>().With.Message.Contains("--encoding"));
         Assert.That(listing.Submissions.Select(student => student.Name), Is.EquivalentTo(names));
         Assert.That(listing.Fact, Does.Contain(", with names in GBK"));
     }
@@ -352,8 +354,8 @@ public sealed class ClassFolderTests
         Directory.CreateDirectory(At($"old/{stem}"));
         _folder.Write($"old/{stem}/result.json", "{}");
 
-        Assert.That(ClassFolder.List(At("export"), new ResultsFolder(At("old")).Layout).Submissions.Single().Name, Is.EqualTo(stem));
-        Assert.That(ClassFolder.List(At("export"), new ResultsFolder(At("new")).Layout).Submissions.Single().Name, Is.EqualTo(name));
+        Assert.That(SubmissionLister.List(At("export"), new ResultsFolder(At("old")).Layout).Submissions.Single().Name, Is.EqualTo(stem));
+        Assert.That(SubmissionLister.List(At("export"), new ResultsFolder(At("new")).Layout).Submissions.Single().Name, Is.EqualTo(name));
     }
 
     private static string Relative(string folder, string path) => Path.GetRelativePath(folder, path).Replace('\\', '/');
@@ -361,5 +363,5 @@ public sealed class ClassFolderTests
     private string At(string path) => Path.Combine(_folder.Path, path.Replace('/', Path.DirectorySeparatorChar));
 
     private IEnumerable<string> Students(ResultsFolder results) =>
-        ClassFolder.List(At("class"), results.Layout).Submissions.Select(student => student.Name);
+        SubmissionLister.List(At("class"), results.Layout).Submissions.Select(student => student.Name);
 }

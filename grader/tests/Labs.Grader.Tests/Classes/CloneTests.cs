@@ -27,9 +27,9 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, Commits);
 
-        var (_, at) = Clone.HeadOf(folder.Path, new([$"labs/{lab}/src"], []), files: []);
+        var (_, at) = Clone.ReadHeadState(folder.Path, new([$"labs/{lab}/src"], []), files: []);
 
-        Assert.That(Moment.Write(at!.Value), Is.EqualTo(time));
+        Assert.That(Moment.Format(at!.Value), Is.EqualTo(time));
     }
 
     [TestCase("first", "03", "The branch origin/master has later work on this lab, from 2026-10-03 08:00 +02:00, which is not graded.")]
@@ -45,7 +45,7 @@ public sealed class CloneTests
             git update-ref refs/remotes/origin/master HEAD && git checkout --quiet main && git pack-refs --all
             """);
 
-        var state = Clone.HeadOf(folder.Path, new([day == "01" ? "labs/second/src" : "labs/first/src"], []), files: []);
+        var state = Clone.ReadHeadState(folder.Path, new([day == "01" ? "labs/second/src" : "labs/first/src"], []), files: []);
 
         Assert.That(state.Note, Is.EqualTo(note));
     }
@@ -65,7 +65,7 @@ public sealed class CloneTests
             git checkout --quiet main && commit more 04 && commit first 05
             """);
 
-        var state = Clone.HeadOf(folder.Path, new(["labs/first/src"], []), files: []);
+        var state = Clone.ReadHeadState(folder.Path, new(["labs/first/src"], []), files: []);
 
         Assert.That(state.LaterBranch, Is.EqualTo(later));
     }
@@ -78,9 +78,9 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, $"{Commits}\n{command}");
 
-        var (_, at) = Clone.HeadOf(Path.Combine(folder.Path, "other"), new(["labs/second/src"], []), files: []);
+        var (_, at) = Clone.ReadHeadState(Path.Combine(folder.Path, "other"), new(["labs/second/src"], []), files: []);
 
-        Assert.That(Moment.Write(at!.Value), Is.EqualTo("2026-10-02 08:00 +02:00"));
+        Assert.That(Moment.Format(at!.Value), Is.EqualTo("2026-10-02 08:00 +02:00"));
     }
 
     [TestCase("first\n", "2026-10-01 08:00 +02:00")]
@@ -92,9 +92,10 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, Commits);
 
-        var (_, at) = Clone.HeadOf(folder.Path, new(["labs/first/src"], []), [new("first/src/Lab.cs", Encoding.UTF8.GetBytes(graded))]);
+        var (_,
+            at) = Clone.ReadHeadState(folder.Path, new(["labs/first/src"], []), [new("first/src/Lab.cs", Encoding.UTF8.GetBytes(graded))]);
 
-        Assert.That(at is null ? null : Moment.Write(at.Value), Is.EqualTo(time));
+        Assert.That(at is null ? null : Moment.Format(at.Value), Is.EqualTo(time));
     }
 
     [Test]
@@ -103,9 +104,9 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, $"{Commits}\nmv labs/first labs/third");
 
-        var (_, at) = Clone.HeadOf(folder.Path, new(["labs/third/src"], []), [new("third/src/Lab.cs", "first\n"u8.ToArray())]);
+        var (_, at) = Clone.ReadHeadState(folder.Path, new(["labs/third/src"], []), [new("third/src/Lab.cs", "first\n"u8.ToArray())]);
 
-        Assert.That(Moment.Write(at!.Value), Is.EqualTo("2026-10-02 08:00 +02:00"));
+        Assert.That(Moment.Format(at!.Value), Is.EqualTo("2026-10-02 08:00 +02:00"));
     }
 
     [TestCase("rm labs/first/src/Lab.cs", null)]
@@ -117,9 +118,9 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, $"{Commits}\n{change}");
 
-        var (_, at) = Clone.HeadOf(folder.Path, new(["labs/first/src"], []), files: []);
+        var (_, at) = Clone.ReadHeadState(folder.Path, new(["labs/first/src"], []), files: []);
 
-        Assert.That(at is null ? null : Moment.Write(at.Value), Is.EqualTo(time));
+        Assert.That(at is null ? null : Moment.Format(at.Value), Is.EqualTo(time));
     }
 
     [Test]
@@ -134,7 +135,7 @@ public sealed class CloneTests
             rm labs/first/src/Lab.cs
             """);
 
-        var (_, at) = Clone.HeadOf(folder.Path, new(["labs/first/src"], []), files: []);
+        var (_, at) = Clone.ReadHeadState(folder.Path, new(["labs/first/src"], []), files: []);
 
         Assert.That(at, Is.Null);
     }
@@ -147,7 +148,7 @@ public sealed class CloneTests
         using var folder = new ScratchFolder();
         Run(folder.Path, command);
 
-        var state = Clone.HeadOf(folder.Path, new(["labs/first/src"], []), files: []);
+        var state = Clone.ReadHeadState(folder.Path, new(["labs/first/src"], []), files: []);
 
         Assert.That(state.At, Is.Null);
         Assert.That(state.Note, Does.EndWith("so its time is unknown."));
@@ -171,9 +172,9 @@ public sealed class CloneTests
         var work = new SourceInspector(catalog, catalog.LabOf("echo"), []).Inspect("ana", () => HandedInFiles.Open(folder.Path))
             .Single(version => version.FileNames.Contains("Work.cs"));
 
-        var (_, at) = Clone.HeadOf(folder.Path, work.Paths, work.Files);
+        var (_, at) = Clone.ReadHeadState(folder.Path, work.Paths, work.Files);
 
-        Assert.That(Moment.Write(at!.Value), Does.StartWith($"2026-10-{day} "));
+        Assert.That(Moment.Format(at!.Value), Does.StartWith($"2026-10-{day} "));
     }
 
     /// <summary>Runs a script in a folder.</summary>

@@ -32,7 +32,7 @@ public sealed class CopiesTests
     [Test]
     public void Solutions_of_different_labs_share_little_code()
     {
-        var pairs = SimilarPair.Among(Solutions);
+        var pairs = SimilarPair.RankPairs(Solutions);
 
         Assert.That(pairs.Select(pair => pair.Percent), Is.All.LessThan(40));
     }
@@ -41,7 +41,7 @@ public sealed class CopiesTests
     public void Code_that_was_handed_out_does_not_count_as_copied()
     {
         var solution = Solutions[0];
-        var known = Fingerprints.AllOf(solution.Files);
+        var known = Fingerprints.HashAllPieces(solution.Files);
 
         Assert.That(new Fingerprints(solution.Files, known).Count, Is.Zero);
     }
@@ -134,5 +134,5 @@ public sealed class CopiesTests
     private static ComparedSubmission Compared(string name, IReadOnlyList<SourceFile> files) =>
         new(name, name, files, new Fingerprints(files, NoFingerprints));
 
-    private static SimilarPair Compare(ComparedSubmission one, ComparedSubmission other) => SimilarPair.Among([one, other]).Single();
+    private static SimilarPair Compare(ComparedSubmission one, ComparedSubmission other) => SimilarPair.RankPairs([one, other]).Single();
 }

@@ -25,7 +25,7 @@ public sealed class CourseRulesTests
     [Test]
     public void All_forms_of_a_report_have_the_final_points_in_the_heading()
     {
-        var report = new StudentReport(SampleResult.Of("abc", points: 10)) { FinalPoints = "24 of 30 points", Terms = ["<b>"] };
+        var report = new StudentReport(SampleResult.Of("abc", points: 10)) { FinalPoints = "24 of 30 points", PolicyNotes = ["<b>"] };
 
         string[] files = [.. new Action<Stream, StudentReport>[] { TextFile.Write, MarkdownFile.Write, HtmlFile.Write }.Select(write =>
         {
@@ -48,7 +48,7 @@ public sealed class CourseRulesTests
         string deadline, string submitted, string adjustment, string score)
     {
         var uploads = new CanvasPlatform().Read([new("ana_LATE_11_2210_lab.zip", "", IsFolder: false)], new ImportSettings());
-        var late = Ana with { Candidates = [Ana.First with { Uploads = [.. uploads] }] };
+        var late = Ana with { Candidates = [Ana.DefaultVersion with { Uploads = [.. uploads] }] };
 
         var sample = new SampleGradebook([Member("ana", submitted)], [late], deadline, adjustment);
 
@@ -131,17 +131,17 @@ public sealed class CourseRulesTests
     [Test]
     public void A_score_that_is_set_counts_although_the_grader_failed() => Assert.That(
         new SampleGradebook([Member("ana")], [Ana], adjustments: "ana,,25,Read by hand.")
-            .Rules.Apply(Ana, null, absence: GradeState.Failed).FinalScore,
+            .Rules.ComputeGrades(Ana, null, absence: GradeState.Failed).FinalScore,
         Is.EqualTo(25));
 
     [TestCase("abc", true)]
     [TestCase("a", false)]
     public void Two_times_are_a_question_only_if_they_give_this_work_different_scores(string passed, bool isAsked)
     {
-        var twice = Ana with { Candidates = [Ana.First with { At = Moment.Parse("2026-10-16 10:00") }] };
+        var twice = Ana with { Candidates = [Ana.DefaultVersion with { At = Moment.Parse("2026-10-16 10:00") }] };
         var sample = new SampleGradebook([Member("ana", "2026-10-17 10:00")], [twice], "2026-10-15 23:59 UTC, 10 points a day");
 
-        Assert.That(sample.Rules.Apply(twice, SampleResult.Of(passed, points: 10)).Question is not null, Is.EqualTo(isAsked));
+        Assert.That(sample.Rules.ComputeGrades(twice, SampleResult.Of(passed, points: 10)).Question is not null, Is.EqualTo(isAsked));
     }
 
     [Test]
@@ -152,7 +152,7 @@ public sealed class CourseRulesTests
             Member("ana", "2026-10-17 10:00"), Member("ben", "2026-10-15 10:00", "Reds"), Member("cy", group: "Reds"), Member("di"), Member("eve"),
             Member("flo", "2026-10-16 10:00") with { Extensions = [new(TimeSpan.FromDays(1))] },
             Member("gus", "2026-10-15 10:00") with { Extensions = [new(TimeSpan.FromDays(1))] },
-            Member("hal", "2026-10-15 10:00") with { IsUnsent = true }, Member("ida") with { IsExcused = true },
+            Member("hal", "2026-10-15 10:00") with { IsDraft = true }, Member("ida") with { IsExcused = true },
         ];
         var sample = new SampleGradebook(members, [Ana, Work("ben"), Work("flo"), Work("gus"), Work("hal")], Due);
 
@@ -179,9 +179,9 @@ public sealed class CourseRulesTests
         var sample = new SampleGradebook([Member("ana"), Member("ben")], [Ana, Work("ben")]);
         var result = sample.Rows[0].Result!;
         result = result with { Tests = [.. result.Tests.Select(test => test with { Inconclusive = 1 })] };
-        GradedSubmission[] rows = [sample.Rules.Apply(Ana, result), sample.Rows[1]];
+        GradedSubmission[] rows = [sample.Rules.ComputeGrades(Ana, result), sample.Rows[1]];
 
-        string page = new OverviewPage(AnyLab, rows, [], sample.Rules).Write();
+        string page = new OverviewPage(AnyLab, rows, [], sample.Rules).Render();
 
         Assert.That(new Checklist(rows, []).Lines(), Has.One.StartsWith("  3 trials were not checked: ANA (3). "));
         Assert.That(page, Does.Contain("<p>3 trials were not checked: ANA (3). ").And.Contain("\"note\">3 trials were not checked"));
@@ -207,7 +207,7 @@ public sealed class CourseRulesTests
     {
         var sample = new SampleGradebook([Member("ana", group: "Reds"), Member("ben", group: "Reds")], [Ana, Work(other)]);
 
-        var row = sample.Rules.Apply(Ana, SampleResult.Of("", points: 10));
+        var row = sample.Rules.ComputeGrades(Ana, SampleResult.Of("", points: 10));
 
         Assert.That((row.FinalScore, row.Question?.Problem), Is.EqualTo(((decimal?)null, problem)));
         Assert.That(sample.Rows[0].FinalScore, Is.EqualTo(other == "reds" ? null : 30));
@@ -234,7 +234,7 @@ public sealed class CourseRulesTests
         var old = SampleResult.Of("b", points: 7);
         old = old with { Submission = "ben", Framework = "1.0.0", Tests = [old.Tests[1], old.Tests[0] with { Name = "gone" }] };
 
-        string page = Page(sample, [sample.Rows[0], sample.Rules.Apply(sample.Rows[1].Submission, old)]);
+        string page = Page(sample, [sample.Rows[0], sample.Rules.ComputeGrades(sample.Rows[1].Submission, old)]);
 
         Assert.That(page, Does.Contain("<td class=\"map\"><i></i><i></i><i></i><i class=\"x\"></i>"));
         Assert.That(page, Does.Match("<td>1.0.0<td class=\"map\"><i class=\"x\"></i><i></i><i class=\"x\"></i><a [^>]*href=\"ben/failures.html#s2\""));
@@ -256,5 +256,5 @@ public sealed class CourseRulesTests
     }
 
     private static string Page(SampleGradebook sample, IReadOnlyList<GradedSubmission>? rows = null) =>
-        new OverviewPage(AnyLab, rows ?? sample.Rows, sample.Rules.GradesWithoutSubmission(maxScore: 30), sample.Rules).Write();
+        new OverviewPage(AnyLab, rows ?? sample.Rows, sample.Rules.GradesWithoutSubmission(maxScore: 30), sample.Rules).Render();
 }

@@ -33,9 +33,9 @@ public sealed class DeadlineTests
     {
         var deadline = Deadline.Read(Due + terms) with { ExtraDays = extraDays };
 
-        var at = Moment.Parse(handedIn).In(deadline.Zone);
+        var at = Moment.Parse(handedIn).ToInstant(deadline.Zone);
 
-        Assert.That((deadline.DaysLate(at), deadline.ScoreOf(85, at)), Is.EqualTo((days, (decimal)score)));
+        Assert.That((deadline.DaysLate(at), deadline.ScoreAfterPenalty(85, at)), Is.EqualTo((days, (decimal)score)));
     }
 
     [Test]
@@ -43,9 +43,9 @@ public sealed class DeadlineTests
     {
         var deadline = Deadline.Read($"{Due}, 10 points a day, 1 free day").WithLateDays(2);
 
-        var fourthDay = Moment.Parse("2026-10-19 12:00").In(deadline.Zone);
+        var fourthDay = Moment.Parse("2026-10-19 12:00").ToInstant(deadline.Zone);
 
-        Assert.That(deadline.ScoreOf(85, fourthDay), Is.EqualTo(75));
+        Assert.That(deadline.ScoreAfterPenalty(85, fourthDay), Is.EqualTo(75));
     }
 
     [TestCase("10% a day", 0)]
@@ -54,7 +54,7 @@ public sealed class DeadlineTests
     {
         var deadline = Deadline.Read($"{Due}, {penalty}");
 
-        var at = Moment.Parse("2026-10-16 09:00").In(deadline.Zone);
+        var at = Moment.Parse("2026-10-16 09:00").ToInstant(deadline.Zone);
 
         Assert.That(deadline.LatePeriodOf(at), Is.EqualTo(new LatePeriod(1, hour)));
     }
@@ -64,7 +64,7 @@ public sealed class DeadlineTests
     [TestCase("2026-10-24 23:59 +02:00", "2026-10-25 23:59 +01:00", 2)]
     [TestCase("2026-03-28 23:59 Europe/Berlin", "2026-03-30 00:59 +02:00", 1)]
     public void A_late_day_follows_the_clocks_of_a_named_zone_but_never_has_less_than_24_hours(string due, string handedIn, int days) =>
-        Assert.That(Deadline.Read(due).DaysLate(Moment.Parse(handedIn).In(DateTimeZone.Utc)), Is.EqualTo(days));
+        Assert.That(Deadline.Read(due).DaysLate(Moment.Parse(handedIn).ToInstant(DateTimeZone.Utc)), Is.EqualTo(days));
 
     [TestCase("2026-10-15, 18:00, 10% a day", "2026-10-15 18:00", 10)]
     [TestCase("Oct 15, 2026 11:59pm, 12.5% a day", "2026-10-15 23:59", 12.5)]
@@ -85,9 +85,9 @@ public sealed class DeadlineTests
     [TestCase("2026-10-01", "2026-10-15 23:59", 0)]
     public void An_extension_moves_the_deadline_but_never_to_an_earlier_time(string extension, string handedIn, int days)
     {
-        var deadline = Deadline.Read(Due).With([Extension.Parse(extension)]);
+        var deadline = Deadline.Read(Due).WithExtensions([Extension.Parse(extension)]);
 
-        Assert.That(deadline.DaysLate(Moment.Parse(handedIn).In(deadline.Zone)), Is.EqualTo(days));
+        Assert.That(deadline.DaysLate(Moment.Parse(handedIn).ToInstant(deadline.Zone)), Is.EqualTo(days));
     }
 
     [TestCase("", false)]
@@ -110,7 +110,7 @@ public sealed class DeadlineTests
     [Test]
     public void An_extension_of_whole_days_follows_the_clocks()
     {
-        var deadline = Deadline.Read("2026-10-24 23:59 Europe/Berlin").With([Extension.Parse("1")]);
+        var deadline = Deadline.Read("2026-10-24 23:59 Europe/Berlin").WithExtensions([Extension.Parse("1")]);
 
         Assert.That(deadline.End, Is.EqualTo(new DateTimeOffset(2026, 10, 25, 23, 59, 0, TimeSpan.FromHours(1))));
     }
@@ -129,8 +129,8 @@ public sealed class DeadlineTests
         {
             var ((rule, freeDays), score, extraDays, seconds) = sample;
             var deadline = Deadline.Read(rule).WithLateDays(freeDays) with { ExtraDays = extraDays };
-            var first = deadline.Due.In(deadline.Zone).AddDays(extraDays).AddSeconds(-seconds);
-            decimal[] scores = [.. Enumerable.Range(0, 300).Select(step => deadline.ScoreOf(score, first.AddMinutes(step * 37)))];
+            var first = deadline.Due.ToInstant(deadline.Zone).AddDays(extraDays).AddSeconds(-seconds);
+            decimal[] scores = [.. Enumerable.Range(0, 300).Select(step => deadline.ScoreAfterPenalty(score, first.AddMinutes(step * 37)))];
             Assert.That(scores.Zip(scores.Skip(1)).All(pair => pair.Second <= pair.First && pair.Second >= 0), Is.True, rule);
             Assert.That(scores[0], Is.EqualTo(score), rule);
         });

@@ -54,10 +54,10 @@ internal sealed partial class EchoClass : IDisposable
     public LabResult GradeStudent(CompilerClient compiler, string name, string results)
     {
         var catalog = new LabCatalog(LabsProcess.Root);
-        var suite = catalog.Open("echo");
+        var suite = catalog.LoadSuite("echo");
         var course = new SubmissionChoice(catalog, Given: null, WithReference: []);
         var folder = new ResultsFolder(PathOf(results));
-        var listing = ClassFolder.List(PathOf("class"), folder.Layout, new ImportSettings().For(catalog, suite.Suite.Lab, []));
+        var listing = SubmissionLister.List(PathOf("class"), folder.Layout, new ImportSettings().WithLab(catalog, suite.Suite.Lab, []));
         var options = new BatchOptions
         {
             Suite = suite,
@@ -72,7 +72,7 @@ internal sealed partial class EchoClass : IDisposable
             Limits = WorkerLimits.Default,
         };
         var rules = new CourseRules(new Authorship(Roster.None, []), deadline: null) { MaxScore = 0 };
-        var request = new BatchRequest(options, rules, new KeptResults(options, folder));
+        var request = new BatchRequest(options, rules, new ResultReusePolicy(options, folder));
         var grading = new SubmissionGrading(request, folder, new VersionGrader(request, folder, compiler));
         return grading.Run(listing.Submissions.Single(one => one.Name == name), out _, CancellationToken.None);
     }

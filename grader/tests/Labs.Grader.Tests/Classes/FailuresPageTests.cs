@@ -19,7 +19,7 @@ public sealed class FailuresPageTests
     {
         var result = SampleResult.Of(passed: "");
         var tests = result.Tests.Zip(reasonsOfScenarios, (test, reasons) => test with { Failures = [.. reasons.Select(FailureWith)] });
-        return FailuresPage.Write(new StudentReport(result with { Tests = [.. tests] }), new Dictionary<string, string>(), replay: null);
+        return FailuresPage.Render(new StudentReport(result with { Tests = [.. tests] }), new Dictionary<string, string>(), replay: null);
     }
 
     private static TrialFailure FailureWith(string reason) => new() { Trial = 0, Seed = 1, Kind = "safety", Reason = reason, Replay = "" };

@@ -30,7 +30,7 @@ internal sealed class ImportedClass : IDisposable
     public static MatchingTable TableOf(ClassImport import)
     {
         var rules = new CourseRules(import.Authorship, deadline: null) { MaxScore = 30 };
-        return new(import, [.. import.Submissions.Select(submission => rules.Apply(submission, countedResult: null))]);
+        return new(import, [.. import.Submissions.Select(submission => rules.ComputeGrades(submission, countedResult: null))]);
     }
 
     /// <summary>Lists what the instructor is told to check.</summary>
@@ -38,7 +38,7 @@ internal sealed class ImportedClass : IDisposable
     {
         var rules = new CourseRules(import.Authorship, deadline: null) { MaxScore = 30 };
         return new ImportReport(
-            import, rules, [.. import.Submissions.Select(submission => rules.Apply(submission, countedResult: null))]).Warnings();
+            import, rules, [.. import.Submissions.Select(submission => rules.ComputeGrades(submission, countedResult: null))]).Warnings();
     }
 
     /// <summary>Says for each student which submission counts and when it was handed in, or why none does.</summary>
@@ -61,7 +61,7 @@ internal sealed class ImportedClass : IDisposable
         var settings = new ImportSettings
         {
             Lab = "raft",
-            Roster = GradeFile is null ? roster : roster.With(RosterOf("grades.csv", GradeFile)),
+            Roster = GradeFile is null ? roster : roster.MergeWith(RosterOf("grades.csv", GradeFile)),
             Decisions = Classes.Decisions.Read(PathOf("out")),
             Platform = Classes.Platform.All.SingleOrDefault(platform => platform.Name == Platform),
         };

@@ -12,7 +12,7 @@ public sealed class LatenessTests
     [TestCase(2, 100)]
     [TestCase(3, 100)]
     public void A_students_late_days_add_to_the_free_days_of_the_lab(int lateDays, int score) =>
-        Assert.That(LatenessOf(Attempt(day: 18)).ScoreOf(100, lateDays), Is.EqualTo(score));
+        Assert.That(LatenessOf(Attempt(day: 18)).ScoreAfterPenalty(100, lateDays), Is.EqualTo(score));
 
     // The late attempt keeps 48 of its 60 points.
     [TestCase(47, true)]
@@ -22,10 +22,11 @@ public sealed class LatenessTests
         var late = Attempt(day: 18);
         var punctual = Attempt(day: 15) with { AttemptsAgo = 1 };
         var results = new VersionResults(maxScore: 100, one => SampleResult.Of("a", one.AttemptsAgo == 0 ? 60 : punctualScore));
-        var versions = new VersionFinder(new ClassSubmission("ana", [late, punctual]), teamCopies: [], LatenessOf, results, SeenWork.None)
+        var versions =
+            new VersionFinder(new ClassSubmission("ana", [late, punctual]), teamCopies: [], LatenessOf, results, VersionRounds.None)
             .Find(replaced: [], AttemptPolicy.Ask);
 
-        var counted = VersionChoice.GradeAndChoose(versions, AttemptPolicy.Best, lateDays: 0).Counted.Open();
+        var counted = VersionChoice.GradeAndChoose(versions, AttemptPolicy.Best, lateDays: 0).Counted.LoadSources();
 
         Assert.That(counted.Label, Is.EqualTo(lateCounts ? late.Label : punctual.Label));
     }

@@ -23,7 +23,8 @@ public sealed class ManualTableTests
         Assert.That(roster.Members.Select(one => (one.Login, one.Extensions.Count)), Is.EqualTo(new[] { (alice, 0), (bob, 1) }));
         Assert.That(roster.Facts.Single(), Does.EndWith("Ignored: 'Extension (kv-server)'."));
         Assert.That(Decisions.Read(folder.Path).All.Select(one => one.StudentCell), Is.EquivalentTo(new[] { alice, "ignore", "" }));
-        Assert.That(AdjustmentFile.In(folder.Path).Rows.Select(one => one.Student), Is.EqualTo(new[] { alice, "Team 7", bob, "cy", "" }));
+        Assert.That(AdjustmentFile.ReadFromFolder(folder.Path).Rows.Select(one => one.Student),
+            Is.EqualTo(new[] { alice, "Team 7", bob, "cy", "" }));
 
         void Copy(string page, string start, string file) => folder.Write(
             file, Example(page, start).Replace("alice", alice, StringComparison.Ordinal).Replace("bob", bob, StringComparison.Ordinal));

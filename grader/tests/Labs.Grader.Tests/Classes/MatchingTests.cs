@@ -57,7 +57,7 @@ public sealed class MatchingTests
 
         var import = imported.Read([$"{folder}.zip"]);
 
-        Assert.That(Recipient.All(import.Authorship, AdjustmentFile.None).Select(one => one.Submission), Is.All.Null);
+        Assert.That(GradeRecipient.All(import.Authorship, AdjustmentFile.None).Select(one => one.Submission), Is.All.Null);
         Assert.That(import.Authorship.QuestionAbout(import.Submissions[0].Name)?.Problem, Is.EqualTo(problem));
     }
 
@@ -124,7 +124,8 @@ public sealed class MatchingTests
     public void Without_a_roster_submissions_of_several_authors_are_reported()
     {
         ClassSubmission[] students =
-            [SampleGradebook.Work("ana") with { Authors = [Person.Called("ana"), Person.Called("bo")] }, SampleGradebook.Work("cleo")];
+            [SampleGradebook.Work("ana") with { Authors = [Person.FromNameOrId("ana"), Person.FromNameOrId("bo")] },
+                SampleGradebook.Work("cleo")];
 
         var authorship = new Authorship(Roster.None, students);
 
@@ -132,17 +133,17 @@ public sealed class MatchingTests
         Assert.That(authorship.Questions, Is.Empty);
     }
 
-    [TestCase("Li Wei", "kleinjulia", Likeness.Different)]
-    [TestCase("Li Wei", "liuyang", Likeness.Different)]
-    [TestCase("Li Nan", "Lin An", Likeness.Different)]
-    [TestCase("Xiao Ming Wang", "Wang Xiaoming", Likeness.Same)]
-    [TestCase("An He", "Anna Herz", Likeness.Different)]
-    [TestCase("Ana Rivera", "riveracarlos", Likeness.Partly)]
-    [TestCase("Bob Smith", "Smith, Robert", Likeness.Partly)]
-    [TestCase("Ana María Rivera", "riveraana", Likeness.Within)]
-    [TestCase("Jürgen Müller", "MUELLER, Juergen", Likeness.Same)]
-    [TestCase("Li Wei", "weili", Likeness.Same)]
-    [TestCase("李伟", "liwei", Likeness.OtherScript)]
+    [TestCase("Li Wei", "kleinjulia", NameSimilarity.Different)]
+    [TestCase("Li Wei", "liuyang", NameSimilarity.Different)]
+    [TestCase("Li Nan", "Lin An", NameSimilarity.Different)]
+    [TestCase("Xiao Ming Wang", "Wang Xiaoming", NameSimilarity.Same)]
+    [TestCase("An He", "Anna Herz", NameSimilarity.Different)]
+    [TestCase("Ana Rivera", "riveracarlos", NameSimilarity.Partly)]
+    [TestCase("Bob Smith", "Smith, Robert", NameSimilarity.Partly)]
+    [TestCase("Ana María Rivera", "riveraana", NameSimilarity.Within)]
+    [TestCase("Jürgen Müller", "MUELLER, Juergen", NameSimilarity.Same)]
+    [TestCase("Li Wei", "weili", NameSimilarity.Same)]
+    [TestCase("李伟", "liwei", NameSimilarity.OtherScript)]
     public void Names_agree_by_whole_words(string one, string other, object likeness) =>
         Assert.That(new[] { PersonNames.Compare(one, other), PersonNames.Compare(other, one) }, Is.All.EqualTo(likeness));
 

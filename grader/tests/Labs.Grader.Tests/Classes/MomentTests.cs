@@ -74,7 +74,7 @@ public sealed class MomentTests
     [TestCase("10/17/2026", "2026-10-11 23:59")]
     [TestCase("2026-10-17", null)]
     public void Another_date_of_the_column_settles_the_order_of_day_and_month(string other, string? moment) =>
-        Assert.That(Moment.TryParse("10/11/2026", Moment.OrderOf(["10/11/2026", other, ""]))?.ToString(), Is.EqualTo(moment));
+        Assert.That(Moment.TryParse("10/11/2026", Moment.InferDateOrder(["10/11/2026", other, ""]))?.ToString(), Is.EqualTo(moment));
 
     [Test]
     public void A_time_that_was_written_is_read_back()

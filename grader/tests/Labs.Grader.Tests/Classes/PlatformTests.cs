@@ -69,7 +69,7 @@ public sealed class PlatformTests
 
         var import = imported.Read(["team_1_123_456_lab.zip"]);
 
-        Assert.That(Recipient.All(import.Authorship, AdjustmentFile.None).Where(one => one.Submission is not null)
+        Assert.That(GradeRecipient.All(import.Authorship, AdjustmentFile.None).Where(one => one.Submission is not null)
             .Select(one => one.Person.IdOf(IdKind.Canvas)), Is.EqualTo(new[] { "11", "123" }));
     }
 
@@ -98,7 +98,7 @@ public sealed class PlatformTests
             import = imported.Read([]);
         }
 
-        Assert.That(import.Submissions.Single().First.Entries, Has.Exactly(graded).Items);
+        Assert.That(import.Submissions.Single().DefaultVersion.Entries, Has.Exactly(graded).Items);
         Assert.That(import.Submissions[0].Candidates, Has.Exactly(3 - graded).Items);
     }
 
@@ -108,11 +108,12 @@ public sealed class PlatformTests
         using var imported = new ImportedClass { Roster = Names };
 
         var import = imported.Read(["Ben Beta_72_assignsubmission_file_A.cs", "Ben Beta_72_assignsubmission_file_B_1.cs", "Ben Beta_72_assignsubmission_onlinetext_onlinetext.html"]);
-        import.Listing.Unpacker.Write();
+        import.Listing.Unpacker.WriteCopies();
 
         Assert.That(ImportedClass.Outcomes(import), Is.EqualTo("s01: no submission | s02: Ben Beta_72_assignsubmission_file"));
         Assert.That(
-            Directory.GetFiles(import.Submissions[0].First.Path).Select(Path.GetFileName), Is.EquivalentTo(new[] { "A.cs", "B_1.cs" }));
+            Directory.GetFiles(import.Submissions[0].DefaultVersion.Path).Select(Path.GetFileName),
+            Is.EquivalentTo(new[] { "A.cs", "B_1.cs" }));
     }
 
     [TestCase("Wei Alpha_72", "s02 2026-10-17 09:00")]

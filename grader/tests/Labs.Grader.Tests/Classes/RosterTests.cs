@@ -129,7 +129,7 @@ public sealed class RosterTests
     [Test]
     public void A_grade_file_adds_its_ids_and_students_to_the_roster()
     {
-        var roster = Read("github_username,name\nari99,Ana Rivera\n").With(Read("Student,ID,SIS Login ID\n\"Rivera, Ana\",11,ana\n\"Lo, Cleo\",12,cleo\n"));
+        var roster = Read("github_username,name\nari99,Ana Rivera\n").MergeWith(Read("Student,ID,SIS Login ID\n\"Rivera, Ana\",11,ana\n\"Lo, Cleo\",12,cleo\n"));
 
         Assert.That(
             roster.Members.Select(member => (member.Login, member.Person.IdOf(IdKind.Canvas), member.IsEnrolled)),
@@ -141,7 +141,7 @@ public sealed class RosterTests
     {
         var gradeFile = Read("Student,ID,SIS Login ID\nAna Rivera,11,other\nAna Rivera,12,ana\n");
 
-        var roster = Read("login,name\nana,Ana Rivera\n").With(gradeFile);
+        var roster = Read("login,name\nana,Ana Rivera\n").MergeWith(gradeFile);
 
         Assert.That(
             roster.Members.Select(member => (member.Login, member.Person.IdOf(IdKind.Canvas), member.IsEnrolled)),
@@ -154,7 +154,7 @@ public sealed class RosterTests
         var roster = Read("name,sid,email\nAna Rivera,4006831,ana@example.org\n");
         var rules = new CourseRules(new Authorship(roster, []), deadline: null) { MaxScore = 30 };
 
-        string gradebook = Gradebook.Write([], rules.GradesWithoutSubmission());
+        string gradebook = Gradebook.ToCsv([], rules.GradesWithoutSubmission());
 
         Assert.That(gradebook, Does.Contain(",\"4006831\",\"ana\",\"Ana Rivera\",\"ana@example.org\","));
     }

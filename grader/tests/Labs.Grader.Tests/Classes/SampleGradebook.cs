@@ -19,7 +19,8 @@ internal sealed class SampleGradebook
             Rubric = new Rubric([(["a"], 10), (["b", "former_b"], 10), (["c"], 10)], file),
         };
         Rows =
-            [.. submissions.Select(student => Rules.Apply(student, SampleResult.Of("abc", points: 10) with { Submission = student.Name }))];
+            [.. submissions.Select(student =>
+                Rules.ComputeGrades(student, SampleResult.Of("abc", points: 10) with { Submission = student.Name }))];
     }
 
     public CourseRules Rules { get; }
@@ -27,7 +28,7 @@ internal sealed class SampleGradebook
     public IReadOnlyList<GradedSubmission> Rows { get; }
 
     /// <summary>The content of <c>gradebook.csv</c>.</summary>
-    public string Text => Gradebook.Write(Rows, Rules.GradesWithoutSubmission());
+    public string Text => Gradebook.ToCsv(Rows, Rules.GradesWithoutSubmission());
 
     /// <summary>Makes a student of the roster.</summary>
     public static RosterStudent Member(string login, string submitted = "", string group = "") =>
@@ -50,7 +51,7 @@ internal sealed class SampleGradebook
     /// <summary>Returns the heading and the terms of a submission's report.</summary>
     public string[] Report(int row)
     {
-        var terms = new ReportTerms(Rules, Rows[row], Rows[row].Result!);
+        var terms = new ScoreExplanation(Rules, Rows[row], Rows[row].Result!);
         return [terms.Heading, .. terms.Sentences()];
     }
 }

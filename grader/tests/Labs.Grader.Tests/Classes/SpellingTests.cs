@@ -106,7 +106,7 @@ public sealed class SpellingTests
         using var folder = new ScratchFolder();
         folder.Write("adjustments.csv", table);
 
-        Assert.That(() => AdjustmentFile.In(folder.Path), Throws.TypeOf<InputException>().With.Message.Contains(message));
+        Assert.That(() => AdjustmentFile.ReadFromFolder(folder.Path), Throws.TypeOf<InputException>().With.Message.Contains(message));
     }
 
     [Test]
@@ -174,7 +174,7 @@ public sealed class SpellingTests
         Seeded.Check(Gen.Select(zones, commas, Gen.OneOf("", "-", "−", "–"), Gen.Int[1, 60], Gen.OneOf('.', ','), units), sample =>
         {
             var (zone, comma, sign, quarters, mark, unit) = sample;
-            string amount = PointsText.Write(quarters / 4m);
+            string amount = PointsText.Format(quarters / 4m);
             string meant = Deadline.Read($"2026-10-15 23:59{zone}, {amount}{unit}").ToString();
             string text = $"2026-10-15 23:59{zone}{comma}{sign}{amount.Replace('.', mark)}{unit}";
 

@@ -19,7 +19,7 @@ public sealed class TruthTests
     private static readonly Lab Echo = Catalog.LabOf("echo");
     private static readonly LabNames CourseLabs = new("echo", Catalog.Labs());
     private static readonly Deadline Due = Deadline.Read(TrueClass.Deadline);
-    private static readonly ImportSettings Settings = new ImportSettings().For(Catalog, Echo, withReference: []);
+    private static readonly ImportSettings Settings = new ImportSettings().WithLab(Catalog, Echo, withReference: []);
 
     private static IEnumerable<int> Seeds => (Environment.GetEnvironmentVariable("LABS_CLASSES") ?? "1,336").Split(',') is var range
         ? Enumerable.Range(int.Parse(range[0], CultureInfo.InvariantCulture), int.Parse(range[1], CultureInfo.InvariantCulture))
@@ -36,7 +36,7 @@ public sealed class TruthTests
 
             Assert.That(questions, Is.Empty, $"seed {seed}, {truth}");
             Assert.That(grades.Select(grade => grade.Score), Is.EqualTo(truth.Students.Select(one => one.Score)), $"seed {seed}, {truth}");
-            Assert.That(grades.Select(grade => grade.Reason is null), Is.EqualTo(truth.Students.Select(one => one.IsPlain)), $"seed {seed}, {truth}");
+            Assert.That(grades.Select(grade => grade.ReviewReason is null), Is.EqualTo(truth.Students.Select(one => one.IsPlain)), $"seed {seed}, {truth}");
         }
     }
 
@@ -58,14 +58,14 @@ public sealed class TruthTests
                 if (grade.State is GradeState.Unresolved or GradeState.NotGraded)
                 {
                     open++;
-                    Assert.That((grade.Score, grade.Reason), Is.EqualTo(((decimal?)null, Reasons.Open)), where);
+                    Assert.That((grade.Score, grade.ReviewReason), Is.EqualTo(((decimal?)null, ReviewReasons.Open)), where);
                     Assert.That(questions.Length > 0 || (grade.State == GradeState.NotGraded && truth.HasUngraded), where);
                 }
                 else if (grade.Score != student.Score)
                 {
                     unseen++;
                     Assert.That(student.HasSecret, $"{grade.Arithmetic} instead of {student.Score} for {where}");
-                    Assert.That(grade.Reason, Is.Not.Null, where);
+                    Assert.That(grade.ReviewReason, Is.Not.Null, where);
                 }
             }
         }
@@ -85,20 +85,20 @@ public sealed class TruthTests
         if (truth.EarlierFiles.Count > 0)
         {
             var (earlier, itsRules) = Read(DownloadOf("earlier", truth.EarlierFiles));
-            var earlierRows = earlier.Submissions.Select(one => itsRules.Apply(one, countedResult: null));
+            var earlierRows = earlier.Submissions.Select(one => itsRules.ComputeGrades(one, countedResult: null));
             if (new TimeBindingsWriter(itsRules.TimeBindings).ToCsv(earlierRows) is { } times) folder.Write(ResultsLayout.Times, times);
         }
 
         var (import, rules) = Read(PathOf("class"));
-        import.Listing.Unpacker.Write();
+        import.Listing.Unpacker.WriteCopies();
         var rows = import.Submissions.Select(one => import.Authorship.StudentsOf(one).Any(IsNotGraded)
-            ? rules.Apply(one, countedResult: null, absence: GradeState.NotGraded)
-            : rules.Apply(one, ResultOf(rules.GradeAndChoose(one, ResultOf).Counted.Open()), ResultOf)).ToList();
+            ? rules.ComputeGrades(one, countedResult: null, absence: GradeState.NotGraded)
+            : rules.ComputeGrades(one, ResultOf(rules.GradeAndChoose(one, ResultOf).Counted.LoadSources()), ResultOf)).ToList();
         var byPlace = rows.SelectMany(row => row.Grades).Concat(rules.GradesWithoutSubmission())
             .ToDictionary(grade => grade.Recipient.Member!.Place);
         StudentGrade[] grades = [.. roster.Members.Select(member => byPlace[member.Place])];
         if (truth.HasUngraded || truth.Assignments.Length > 0 || truth.Students.Any(one => one.IsExcused))
-            CheckUpload(truth, folder, Gradebook.Write(rows, rules.GradesWithoutSubmission()), grades);
+            CheckUpload(truth, folder, Gradebook.ToCsv(rows, rules.GradesWithoutSubmission()), grades);
         return (grades, [.. rules.Questions(rows).Select(question => question.Problem)]);
 
         bool IsNotGraded(RosterStudent member) =>
@@ -136,7 +136,8 @@ public sealed class TruthTests
             var settings = Settings with { Roster = RosterFile.Read($"{folder.Path}/roster.csv", options), HasTeams = hasTeams };
             var import = ClassImport.Read(download, new ResultsLayout(Path.Combine(folder.Path, "out")), settings);
             var rules = new CourseRules(import.Authorship, Due) { MaxScore = 30 };
-            var rows = new Lazy<IReadOnlyList<GradedSubmission>>(() => [.. import.Submissions.Select(one => rules.Apply(one, null))]);
+            var rows =
+                new Lazy<IReadOnlyList<GradedSubmission>>(() => [.. import.Submissions.Select(one => rules.ComputeGrades(one, null))]);
             var missing = new MissingOptions(settings, rules, rows) { GivenDeadline = null, Results = folder.Path }.Find();
             if (missing.Count == 0) return settings;
 
@@ -162,7 +163,7 @@ public sealed class TruthTests
 
     private static LabResult Run(SubmittedVersion version)
     {
-        var files = version.IsOtherCommit ? version.Files : new SubmissionLocator(Catalog, Echo, ["echo"]).Read(version.Path).Files;
+        var files = version.IsCommitNotCheckedOut ? version.Files : new SubmissionLocator(Catalog, Echo, ["echo"]).Read(version.Path).Files;
         Assert.That(SourceHash.Of(files), Is.EqualTo(version.Hash));
         string passes = Encoding.UTF8.GetString(files[0].Content).Split(' ') is ["//", "passes", var names, _] ? names : "";
         return SampleResult.Of(passes, points: 10) with { SubmissionHash = version.Hash };
@@ -207,10 +208,10 @@ public sealed class TruthTests
         {
             string? right = missing.Member.Email == $"{student.Login}@uni.example" ? null
                 : student.IsExcused || (student.Id == 12 && own is not null) ? "70/70"
-                : grade.Reason == Reasons.Open ? null
-                : $"{PointsText.Write(70 + (grade.Score ?? 0))}/100";
+                : grade.ReviewReason == ReviewReasons.Open ? null
+                : $"{PointsText.Format(70 + (grade.Score ?? 0))}/100";
             var total = totals.GetValueOrDefault($"{student.Login}@uni.example");
-            string? found = total is null ? null : $"{PointsText.Write(total.Score)}/{PointsText.Write(total.MaxScore)}";
+            string? found = total is null ? null : $"{PointsText.Format(total.Score)}/{PointsText.Format(total.MaxScore)}";
             Assert.That(found, Is.EqualTo(right), $"{student.Name} in {truth}");
         }
     }

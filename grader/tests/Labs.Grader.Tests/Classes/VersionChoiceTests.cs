@@ -100,7 +100,7 @@ public sealed class VersionChoiceTests
         var versions = new VersionList(Of("u"), [.. Of("d").Reverse()]) { LaterOnBranches = Of("b"), AllCommits = Of("dcbo") };
         if (chosen is not null)
         {
-            var answer = new Answer(chosen, versions, version => string.CompareOrdinal(NameOf(version)[1..], "15") > 0);
+            var answer = new InstructorAnswer(chosen, versions, version => string.CompareOrdinal(NameOf(version)[1..], "15") > 0);
             versions = new VersionList([all.Single(one => NameOf(one) == chosen)], CompetingCommits: [])
             {
                 TriesParents = false,
@@ -115,7 +115,7 @@ public sealed class VersionChoiceTests
         WorkVersion[] Of(string kinds) => [.. all.Where(version => kinds.Contains(NameOf(version)[0], StringComparison.Ordinal))];
     }
 
-    private static string NameOf(WorkVersion version) => version.Open().Label;
+    private static string NameOf(WorkVersion version) => version.LoadSources().Label;
 
     private static WorkVersion VersionOf(string name, string outcome, List<WorkVersion> all, VersionResults results)
     {
@@ -124,10 +124,10 @@ public sealed class VersionChoiceTests
         {
             At = Moment.Parse($"2026-10-{name[1..]} 12:00"),
             AttemptsAgo = name[0] == 'u' ? index : 0,
-            IsOtherCommit = name[0] != 'u',
+            IsCommitNotCheckedOut = name[0] != 'u',
             IsUnchanged = outcome == "skeleton",
         };
-        var snapshot = new Snapshot(GitCommit.Missing, Doubt: null, Branch: name[0] is 'b' or 'o' ? name[..1] : null);
+        var snapshot = new Snapshot(GitCommit.Missing, AlternativeTime: null, Branch: name[0] is 'b' or 'o' ? name[..1] : null);
         return new WorkVersion(new Lateness("ana", submitted, authors: [], team: [], Due, TimeBindings.None), () => submitted, results)
         {
             Git = new CloneState(name, At: null) { Snapshot = snapshot },

@@ -26,7 +26,7 @@ public sealed class LabPathTests
     [Test]
     public void Several_patterns_select_each_scenario_once_and_in_the_order_of_the_suite()
     {
-        var suite = new LabCatalog(LabsProcess.Root).Open("echo").Suite;
+        var suite = new LabCatalog(LabsProcess.Root).LoadSuite("echo").Suite;
 
         Assert.That(ScenarioChoice.Choose(suite, parts: null, "It_comes*", "It says*", "*hears"), Is.EqualTo(suite.Scenarios));
     }

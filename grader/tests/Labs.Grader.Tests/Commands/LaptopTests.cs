@@ -41,7 +41,7 @@ public sealed class LaptopTests
         const int Narrow = 40;
         using var screen = new StringWriter { NewLine = "\n" };
         var console = TestConsole.On(new Window(screen, Narrow));
-        var suite = new LabCatalog(LabsProcess.Root).Open("echo").Suite;
+        var suite = new LabCatalog(LabsProcess.Root).LoadSuite("echo").Suite;
 
         new ListReport(console).Print(suite);
 
@@ -71,8 +71,8 @@ public sealed class LaptopTests
         folder.Write("kit/.gitignore", "");
         AddLitter(folder.Path);
 
-        Assert.That(new FileTree(folder.Path).ContentOf("kit").Select(file => file.Path), Is.EqualTo((string[])[".gitignore", "a.cs"]));
-        Assert.That(HandoutFolder.FilesIn(folder.Path), Is.EquivalentTo((string[])["kit/.gitignore", "kit/a.cs"]));
+        Assert.That(new FileTree(folder.Path).ReadFolder("kit").Select(file => file.Path), Is.EqualTo((string[])[".gitignore", "a.cs"]));
+        Assert.That(FileSetWriter.FilesIn(folder.Path), Is.EquivalentTo((string[])["kit/.gitignore", "kit/a.cs"]));
     }
 
     [Test]

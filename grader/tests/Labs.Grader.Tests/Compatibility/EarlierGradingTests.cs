@@ -137,7 +137,7 @@ public sealed class EarlierGradingTests
     [Test]
     public void A_former_name_selects_its_scenario()
     {
-        var suite = new LabCatalog(Releases.Root).Open("kv-server").Suite;
+        var suite = new LabCatalog(Releases.Root).LoadSuite("kv-server").Suite;
 
         var chosen = ScenarioChoice.Choose(suite, parts: null, Renamed);
 
@@ -148,7 +148,7 @@ public sealed class EarlierGradingTests
     public void A_renamed_scenario_keeps_its_seeds()
     {
         using var folder = new ScratchFolder();
-        var built = new LabCatalog(LabsProcess.Root).Open("echo");
+        var built = new LabCatalog(LabsProcess.Root).LoadSuite("echo");
         folder.Write("secret", Secret);
         folder.Write("lab.json", File.ReadAllText(built.Files.Lab)
             .Replace("hears\",", "hears\", \"formerNames\": [\"First\", \"Second\"],", StringComparison.Ordinal));

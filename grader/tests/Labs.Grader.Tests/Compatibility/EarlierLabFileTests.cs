@@ -22,7 +22,7 @@ public sealed class EarlierLabFileTests
         Assert.That(labs, Is.Not.Empty);
         foreach (string lab in labs)
         {
-            var built = Catalog.Open(lab);
+            var built = Catalog.LoadSuite(lab);
             var known = built.Suite.Scenarios.Where(scenario => scenario.Names.Intersect(offered[$"lab {lab}"]).Any()).ToList();
             var parts = known.Select(scenario => new { name = scenario.Part, title = "A part" }).Distinct();
             var scenarios = known.Select(scenario => new { name = scenario.Name, points = 1, trials = 1 });

@@ -28,7 +28,7 @@ internal sealed partial class PromisedSurface
     public PromisedSurface()
     {
         var catalog = new LabCatalog(Releases.Root);
-        _suites = [.. catalog.Labs().Select(catalog.Open)];
+        _suites = [.. catalog.Labs().Select(catalog.LoadSuite)];
         var contracts = _suites.SelectMany(suite => suite.Files.Contracts).DistinctBy(Path.GetFileName);
         _contracts = [.. contracts.Select(AssemblyLoadContext.Default.LoadFromAssemblyPath)];
         var projects = Directory.EnumerateDirectories(At("framework"), "Labs*");
@@ -67,7 +67,7 @@ internal sealed partial class PromisedSurface
         HashSet<string> used =
         [
             .. _contracts.Append(typeof(Framework.INode).Assembly).SelectMany(api => api.GetExportedTypes()).Select(NameOf),
-            .. _suites.SelectMany(suite => SuiteFit.NamesUsedBy(suite.Files)).Select(name => PlainName(name.Type)),
+            .. _suites.SelectMany(suite => SuiteCompatibility.SymbolsUsedBy(suite.Files)).Select(name => PlainName(name.Type)),
             .. publicTypes.Select(NameOf).Except(hidden).Where(IsShown),
             // The build adds labs/DebugEntry.cs to a suite, except for grading.
             NameOf(typeof(Testing.DebugEntryAttribute)),

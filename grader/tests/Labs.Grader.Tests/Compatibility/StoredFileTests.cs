@@ -121,7 +121,7 @@ public sealed class StoredFileTests
         using var folder = new ScratchFolder();
         ZipFile.ExtractToDirectory(Releases.PathOf("1.4.0", "student.zip"), folder.Path);
 
-        Assert.That(new ShownTrials(folder.Path).Last()?.Models, Is.EqualTo(["echo"]));
+        Assert.That(new ShownTrialStore(folder.Path).Last()?.Models, Is.EqualTo(["echo"]));
     }
 
     [Test]
@@ -157,7 +157,7 @@ public sealed class StoredFileTests
         Directory.CreateDirectory($"{folder.Path}/.labs");
         File.Copy(Releases.PathOf("1.5.0", "last-handout.txt"), $"{folder.Path}/.labs/last-handout.txt");
 
-        var news = new HandoutReport(new LabCatalog(folder.Path), new CourseSettings()).RecordNews(["kv-server", "raft"], []);
+        var news = new HandoutReport(new LabCatalog(folder.Path), new CourseSettings()).RecordDisclosures(["kv-server", "raft"], []);
 
         Assert.That(news, Is.EqualTo(["the lab raft"]));
     }

@@ -74,7 +74,7 @@ public sealed class StoredPartsTests
         using var folder = new ScratchFolder();
         folder.Write($".labs/kv-raft/{Scenario}.trial.json", File.ReadAllText(Releases.PathOf(Release, "trial.json")));
 
-        var trial = new ShownTrials(folder.Path).ToDebug("kv-raft", Scenario)?.Trial;
+        var trial = new ShownTrialStore(folder.Path).FindTrialToDebug("kv-raft", Scenario)?.Trial;
 
         Assert.That((trial?.Submission, trial?.References.Single()), Is.EqualTo(("ada", "raft")));
     }
@@ -82,7 +82,7 @@ public sealed class StoredPartsTests
     private static (Suite Suite, Mutant Mutant) Open(string file)
     {
         var catalog = new LabCatalog(LabsProcess.Root);
-        var suite = catalog.Open("echo").Suite;
+        var suite = catalog.LoadSuite("echo").Suite;
         return (suite, MutantBank.Open(catalog, suite.Lab).Find(Releases.PathOf(Release, file)));
     }
 }

@@ -42,9 +42,9 @@ public sealed class StoredStudentFilesTests
     [Test]
     public void A_debugger_starts_in_the_shrunk_run_at_its_event()
     {
-        var shown = new ShownTrials(_course.Root);
+        var shown = new ShownTrialStore(_course.Root);
 
-        var (trial, stop) = shown.ToDebug("keeper", Scenario)!.Value;
+        var (trial, stop) = shown.FindTrialToDebug("keeper", Scenario)!.Value;
 
         Assert.That((shown.Last()?.Scenario, stop), Is.EqualTo((Scenario, 3)));
         Assert.That((trial.Attempt.Seed, trial.TraceHash, trial.ShrunkFrom), Is.EqualTo((Seed, TraceHash, TraceHash)));
@@ -57,7 +57,7 @@ public sealed class StoredStudentFilesTests
     {
         File.Delete(_course.PathOf($".labs/keeper/{Scenario}.shrunk.trial.json"));
 
-        var trial = new ShownTrials(_course.Root).ToDebug("keeper", Scenario)?.Trial;
+        var trial = new ShownTrialStore(_course.Root).FindTrialToDebug("keeper", Scenario)?.Trial;
 
         Assert.That((trial?.Attempt.Seed, trial?.TraceHash, trial?.LastEvent), Is.EqualTo((Seed, TraceHash, 10)));
     }

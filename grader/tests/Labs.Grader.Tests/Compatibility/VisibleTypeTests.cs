@@ -27,7 +27,7 @@ public sealed class VisibleTypeTests
         // The compiler and the build add these.
         string[] added = ["LogMessage", "DebugEntryAttribute", "StartHereAttribute"];
         var hidden = PublicTypes.Where(type => IsHidden(type) && !added.Contains(type.Name)).Select(type => type.FullName).ToList();
-        using var suite = ModuleDefinition.ReadModule(new SuiteBuild(new LabCatalog(Releases.Root), lab.Name).Find().Assembly);
+        using var suite = ModuleDefinition.ReadModule(new SuiteBuild(new LabCatalog(Releases.Root), lab.Name).FindOrBuild().Assembly);
 
         var used = suite.GetTypeReferences().Select(type => type.FullName);
 

@@ -15,7 +15,7 @@ public sealed class AdviceTests
     private const string VotedTwice = "server 0 voted twice in term 2; see labs/toy/README.md#votes";
 
     private static readonly Rule Soon = Rule.Progress("soon", "A", "An answer comes soon.", path: "/labs/toy/tests/Rules.cs");
-    private static readonly BuiltSuite Vault = new LabCatalog(LabsProcess.Root).Open("vault");
+    private static readonly BuiltSuite Vault = new LabCatalog(LabsProcess.Root).LoadSuite("vault");
     private static readonly Scenario[] Scenarios = [.. Vault.Suite.Scenarios.Where(scenario => scenario.Plan is null)];
 
     [Test]
@@ -88,8 +88,8 @@ public sealed class AdviceTests
 
     private static string[] LinesOf(params TestResult[] tests) =>
     [
-        .. from block in new StoredAdvice(Vault.Suite with { Rules = [Soon] }, (_, trial) => (ulong)trial).In(tests)
-           from line in block.With((_, seed) => $"replay {seed}")
+        .. from block in new AdviceFormatter(Vault.Suite with { Rules = [Soon] }, (_, trial) => (ulong)trial).BlocksFor(tests)
+           from line in block.WithReplayCommand((_, seed) => $"replay {seed}")
            select line.ToString(),
     ];
 
@@ -119,7 +119,7 @@ public sealed class AdviceTests
             SuiteHash = "",
         };
         var settings = new Settings { Suite = Vault, Scenarios = Scenarios, BaseSeed = 1, Limits = WorkerLimits.Default };
-        return StudentReports.Of(result, settings, references: []);
+        return StudentReports.Create(result, settings, references: []);
     }
 
     private static TestResult Passed(string? advice, int scenario = 0) => new()

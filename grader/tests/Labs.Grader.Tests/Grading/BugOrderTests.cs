@@ -25,7 +25,7 @@ public sealed class BugOrderTests
     [Test]
     public void Each_report_has_the_parts_then_the_bugs_in_order_and_then_the_scenarios()
     {
-        var report = StudentReports.Of(Result(Mixed), Echo);
+        var report = StudentReports.Create(Result(Mixed), Echo);
 
         string[] texts =
         [
@@ -54,7 +54,7 @@ public sealed class BugOrderTests
         var file = JsonNode.Parse(Json(result))!;
         file["tests"]![0]!["failures"]![0]!["evidence"] = new JsonObject { ["timeline"] = "  1 s  server 0  votes twice" };
 
-        var report = StudentReports.Of(ResultReader.Read(Encoding.UTF8.GetBytes(file.ToJsonString())), Echo);
+        var report = StudentReports.Create(ResultReader.Read(Encoding.UTF8.GetBytes(file.ToJsonString())), Echo);
 
         Assert.That(Text(TextFile.Write, report), Does.Match(@"Start here: Search in votes .*\n.*no leader\n.*votes twice\n"));
     }
@@ -78,16 +78,16 @@ public sealed class BugOrderTests
     {
         var result = Result([.. Mixed, .. "abcd".Select(letter => Lost($"More_{letter}", "D", $"rule {letter} is broken"))]);
 
-        Assert.That(BugOrder.ToShow(result).Keys, Is.EquivalentTo([1, 3, 0, 5, 6]));
-        Assert.That(BugOrder.ToShow(result)[1].Trial, Is.EqualTo(1), "the shortest trial");
-        Assert.That(BugOrder.ToShow(result with { Shard = "1/2" }).Keys, Is.EquivalentTo([0, 1, 2, 3, 5, 6, 7, 8]));
+        Assert.That(BugOrder.FailuresToTrace(result).Keys, Is.EquivalentTo([1, 3, 0, 5, 6]));
+        Assert.That(BugOrder.FailuresToTrace(result)[1].Trial, Is.EqualTo(1), "the shortest trial");
+        Assert.That(BugOrder.FailuresToTrace(result with { Shard = "1/2" }).Keys, Is.EquivalentTo([0, 1, 2, 3, 5, 6, 7, 8]));
     }
 
     [Test]
     public void A_failure_within_the_tolerance_is_not_the_place_to_start()
     {
         var tolerated = Lost("Slow", "A", "no leader") with { Verdict = TestVerdict.Passed, Score = 1, Passed = 99 };
-        var report = StudentReports.Of(Result(tolerated), Echo);
+        var report = StudentReports.Create(Result(tolerated), Echo);
         using var annotations = new StringWriter();
 
         Annotations.Write(annotations, report, "labs");
@@ -112,7 +112,7 @@ public sealed class BugOrderTests
         Assert.That(output, Does.Not.Contain("First failure"));
     }
 
-    private static string PlainReport(LabResult result) => Text(TextFile.Write, StudentReports.Of(result, Echo));
+    private static string PlainReport(LabResult result) => Text(TextFile.Write, StudentReports.Create(result, Echo));
 
     private static string Json(LabResult result) => Text((stream, _) => ResultFile.Write(stream, result), new StudentReport(result));
 

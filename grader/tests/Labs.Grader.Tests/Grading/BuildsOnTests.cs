@@ -81,7 +81,7 @@ public sealed class BuildsOnTests
 
         var catalog = new LabCatalog(root.Path);
         var choice = new SubmissionChoice(catalog, Path.Combine(root.Path, "theirs"), WithReference: ["echo"]);
-        var builder = new CompileJobBuilder(choice, "relay", new LabCatalog(LabsProcess.Root).Open("relay").Files.Contracts);
+        var builder = new CompileJobBuilder(choice, "relay", new LabCatalog(LabsProcess.Root).LoadSuite("relay").Files.Contracts);
 
         Assert.That(
             () => choice.CheckReferences(catalog.LabOf("relay")),

@@ -25,7 +25,7 @@ public sealed class DebugTests
         Assert.That(course.Run("debug").Output, Does.Contain("the shrunk run").And.Contain(".labs/keeper/Search_in_crashes.shrunk.html\n"));
 
         // The number is from the picture that the grade has just named.
-        int number = new ShownTrials(course.Root).Last()!.LastEvent;
+        int number = new ShownTrialStore(course.Root).Last()!.LastEvent;
         Assert.That(
             course.Run("debug", "--event", $"{number}").Output,
             Does.Contain("the trial with seed").And.Contain($"Search_in_crashes.html\n  stop     before event {number}, "));
@@ -138,12 +138,12 @@ public sealed class DebugTests
     public void The_last_failure_keeps_its_lower_labs_unless_the_command_names_others(string? model, string references, string models)
     {
         using var folder = new ScratchFolder();
-        var trials = new ShownTrials(folder.Path);
+        var trials = new ShownTrialStore(folder.Path);
         var shown = new ShownTrial("upper", "It_works", new Attempt(1, 3, Schedule.Everything), 7) { References = ["lower"] };
-        trials.StartWith(trials.Keep(shown));
+        trials.MarkAsLatest(trials.Save(shown));
         var given = new SubmissionChoice(new LabCatalog(folder.Path), null, []) { WithModel = model is null ? null : [model] };
 
-        var choice = given.OnCodeOf(trials.Last(), _ => { });
+        var choice = given.WithDefaultsFrom(trials.Last(), _ => { });
 
         Assert.That(string.Concat(choice.WithReference), Is.EqualTo(references));
         Assert.That(string.Concat(choice.WithModel!), Is.EqualTo(models));

@@ -7,12 +7,12 @@ namespace Labs.Grader.Tests;
 /// <summary>Checks who gets the blame if a shrunk run can't be repeated.</summary>
 public sealed class DivergenceTests
 {
-    private static readonly Finding Found = Finding.Of(new Attempt(1, 3, Schedule.Everything), Run(hash: 1));
+    private static readonly FailingRun Found = FailingRun.Of(new Attempt(1, 3, Schedule.Everything), Run(hash: 1));
 
     [Test]
     public void Equal_runs_need_no_repetition()
     {
-        Assert.That(Divergence.IsOfSubmission(Found, Run(hash: 1), _ => throw new InvalidOperationException()), Is.False);
+        Assert.That(Divergence.IsNondeterministic(Found, Run(hash: 1), _ => throw new InvalidOperationException()), Is.False);
     }
 
     [Test]
@@ -20,7 +20,7 @@ public sealed class DivergenceTests
     {
         ulong hash = 2;
 
-        Assert.That(Divergence.IsOfSubmission(Found, Run(hash: 2), _ => Run(hash++)), Is.True);
+        Assert.That(Divergence.IsNondeterministic(Found, Run(hash: 2), _ => Run(hash++)), Is.True);
     }
 
     [Test]
@@ -29,7 +29,7 @@ public sealed class DivergenceTests
         var unread = Run(hash: 2) with { Run = Run(hash: 2).Run with { Search = new SearchNotes { WrongStep = 7 } } };
 
         Assert.That(
-            () => Divergence.IsOfSubmission(Found, unread, attempt => attempt.Schedule.Keys is null ? Found.Result : unread),
+            () => Divergence.IsNondeterministic(Found, unread, attempt => attempt.Schedule.Keys is null ? Found.Result : unread),
             Throws.TypeOf<GraderException>().With.Message.Contains("step 7 of its plan").And.Message.Contains("not in your code"));
     }
 

@@ -75,7 +75,7 @@ public sealed class ExactLineTests
     public void An_exception_that_is_planted_in_a_reference_solution_has_its_line(string lab, string scenario)
     {
         var catalog = new LabCatalog(Installation.Folder);
-        var suite = catalog.Open(lab);
+        var suite = catalog.LoadSuite(lab);
         var random = new Random(1);
         var files = SubmissionLocator.ReadSolution(catalog, suite.Suite.Lab).Files.Select(file => WithTraps(file, random));
         var compiled = RoslynCompiler.CompileLab(suite.Suite.Lab, [.. files, SourceFile.OfText("Trap.cs", Trap)], suite.Files.Contracts);

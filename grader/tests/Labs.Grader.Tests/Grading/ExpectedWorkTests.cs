@@ -16,6 +16,6 @@ public sealed class ExpectedWorkTests
     {
         var lab = new LabCatalog(LabsProcess.Root).LabOf("echo") with { TrialCost = TimeSpan.FromMilliseconds(1) * milliseconds };
 
-        return ExpectedWork.IsLong(lab, trials);
+        return WorkerWarmUp.PaysOff(lab, trials);
     }
 }

@@ -109,10 +109,10 @@ public sealed class HiddenScenarioTests
     [Test]
     public void A_hidden_check_must_belong_to_a_rule_of_the_handout()
     {
-        var suite = new LabCatalog(LabsProcess.Root).Open("vault");
+        var suite = new LabCatalog(LabsProcess.Root).LoadSuite("vault");
         var own = SourceFile.OfText("tests/Hidden/Own.cs", "var rule = Rule.Safety(\"own\", \"A\", \"Never.\");");
 
-        var problems = LooseChecks.InHidden(suite with { Sources = [.. suite.Sources, own] });
+        var problems = LooseChecks.FindInHidden(suite with { Sources = [.. suite.Sources, own] });
 
         Assert.That(problems.Select(problem => problem.Split(';')[0]), Is.EqualTo(
         [

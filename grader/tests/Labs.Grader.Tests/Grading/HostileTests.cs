@@ -280,7 +280,7 @@ public sealed class HostileTests
     private static TrialTable RunTrials(EchoSubmission submission, int trials, WorkerLimits limits)
     {
         var catalog = new LabCatalog(LabsProcess.Root);
-        var suite = catalog.Open("echo");
+        var suite = catalog.LoadSuite("echo");
         var files = new SubmissionLocator(catalog, suite.Suite.Lab).Read(submission.PathOf("")).Files;
         var job = LoadedSubmission.Compile(suite, "theirs", files, below: []).Job;
         var requests = Enumerable.Range(0, trials).Select(trial => new TrialRequest(suite.Suite.Scenarios[0].Name, trial, (ulong)trial));

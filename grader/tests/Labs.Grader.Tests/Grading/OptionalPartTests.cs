@@ -47,7 +47,7 @@ public sealed class OptionalPartTests
     {
         using var folder = new ScratchFolder();
         var catalog = new LabCatalog(LabsProcess.Root);
-        var built = catalog.Open("relay");
+        var built = catalog.LoadSuite("relay");
         var files = built.Files with { Lab = Path.Combine(folder.Path, "lab.json") };
         File.WriteAllText(files.Lab, $$"""
             {

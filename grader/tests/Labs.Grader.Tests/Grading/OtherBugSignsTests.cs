@@ -14,23 +14,23 @@ public sealed class OtherBugSignsTests
 
     [Test]
     public void A_shrunk_run_without_the_faults_of_the_trial_gets_a_warning() => Assert.That(
-        OtherBugSigns.Of(With(Crash), With("delay echo/0 #1", "order", "operation 1"), null, null),
+        OtherBugSigns.WarningLinesFor(With(Crash), With("delay echo/0 #1", "order", "operation 1"), null, null),
         Is.EqualTo([Faultless, Advice, ""]));
 
     [Test]
     public void A_shrunk_run_that_is_stuck_at_another_line_gets_a_warning() => Assert.That(
-        OtherBugSigns.Of(With(Crash), With(Crash), Through(10, 63), Through(10, 70)),
+        OtherBugSigns.WarningLinesFor(With(Crash), With(Crash), Through(10, 63), Through(10, 70)),
         Is.EqualTo(["The trial was stuck at another line, Paxos.cs:63: It waits.", Advice, ""]));
 
     [Test]
     public void A_shrunk_run_that_keeps_a_fault_and_the_line_gets_no_warning() =>
-        Assert.That(OtherBugSigns.Of(With(Crash, "crash echo/1 #1"), With(Crash), Through(10, 63), Through(63, 70)), Is.Empty);
+        Assert.That(OtherBugSigns.WarningLinesFor(With(Crash, "crash echo/1 #1"), With(Crash), Through(10, 63), Through(63, 70)), Is.Empty);
 
     [Test]
     public void A_trial_without_faults_has_none_to_lose() =>
-        Assert.That(OtherBugSigns.Of(With("delay echo/0 #1"), With(), null, null), Is.Empty);
+        Assert.That(OtherBugSigns.WarningLinesFor(With("delay echo/0 #1"), With(), null, null), Is.Empty);
 
-    private static Finding With(params string[] keys) => new(
+    private static FailingRun With(params string[] keys) => new(
         new Attempt(1, 3, new Schedule(keys)), TrialResult.WithoutRun(1, new Failure(FailureKind.Liveness, "late", TimeSpan.Zero, "")));
 
     private static Stall Through(params int[] lines)

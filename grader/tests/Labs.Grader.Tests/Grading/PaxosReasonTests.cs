@@ -13,7 +13,7 @@ public sealed class PaxosReasonTests
     [Test]
     public void A_wrong_Min_is_named_and_no_forgotten_instance_is_called_unknown()
     {
-        var lab = Catalog.Open("paxos");
+        var lab = Catalog.LoadSuite("paxos");
         var mutant = MutantBank.Open(Catalog, lab.Suite.Lab).Find("min-is-done-itself");
         var subject = new MutantCompiler(lab, Catalog, checksBans: false).Load(mutant);
 

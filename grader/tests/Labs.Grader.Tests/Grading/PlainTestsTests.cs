@@ -253,7 +253,7 @@ public sealed class PlainTestsTests
     // The project my-tests without its files.
     private CSharpCompilation Empty()
     {
-        var suite = new LabCatalog(_course.Root).Open("keeper");
+        var suite = new LabCatalog(_course.Root).LoadSuite("keeper");
         string own = suite.Suite.Lab.Assembly;
         var friend = SourceFile.OfText("Friend.cs", $"[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"{own}.MyTests\")]");
         var classes = RoslynCompiler.Compile(own, [friend, SourceFile.OfText("Own.cs", OwnClasses)], [typeof(INode).Assembly.Location]);

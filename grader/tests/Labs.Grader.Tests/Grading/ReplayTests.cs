@@ -75,7 +75,7 @@ public sealed class ReplayTests
             new(TimeSpan.Zero, "server/0", "exit", "") { Id = 4, Type = "Submit" },
         ];
 
-        Assert.That(new EventLines(servers, last: null).Of(trace).Count(), Is.EqualTo(lines));
+        Assert.That(new EventLines(servers, last: null).Format(trace).Count(), Is.EqualTo(lines));
     }
 
     [Test]
@@ -87,7 +87,7 @@ public sealed class ReplayTests
             new(TimeSpan.Zero, "client/0", "log", "asks") { Id = 2 },
         ];
 
-        Assert.That(new EventLines("0", last: null).Of(trace).Single(), Does.Contain("server/0"));
+        Assert.That(new EventLines("0", last: null).Format(trace).Single(), Does.Contain("server/0"));
     }
 
     [Test]
@@ -100,7 +100,7 @@ public sealed class ReplayTests
             new(TimeSpan.Zero, "server/1", "crash", "") { Id = 3 },
         ];
 
-        string[] lines = [.. new EventLines("0", last: null).Of(trace)];
+        string[] lines = [.. new EventLines("0", last: null).Format(trace)];
 
         Assert.That(lines, Has.Length.EqualTo(2).And.Some.Contains("server/1  crash"));
     }
@@ -130,7 +130,7 @@ public sealed class ReplayTests
     [Test]
     public void A_trial_without_events_can_be_limited_to_a_server()
     {
-        Assert.That(new EventLines("0", last: null).Of([]), Is.Empty);
+        Assert.That(new EventLines("0", last: null).Format([]), Is.Empty);
     }
 
     [Test]

@@ -54,7 +54,7 @@ internal sealed class RowClaims(Diagnosis diagnosis)
     public IEnumerable<(string Name, string Row, bool Holds)> All() =>
         from row in diagnosis.Evidence
         let exceptions = row.Details.Where(line => line.StartsWith("but ", StringComparison.Ordinal))
-        let text = string.Join(", ", exceptions.Prepend(row.Text + row.Sequel))
+        let text = string.Join(", ", exceptions.Prepend(row.Text + row.TextSuffix))
         from claim in Claims
         let words = Regex.Match(text, claim.Words, RegexOptions.ExplicitCapture, TimeSpan.FromMinutes(1))
         where words.Success
@@ -68,12 +68,12 @@ internal sealed class RowClaims(Diagnosis diagnosis)
     private int CountSends(Evidence row, Match words)
     {
         var sends = SendsOf(row.Node).Where(send => send.Type == row.Event.Type && send.Id >= row.Event.Id).ToList();
-        int last = sends.FindLastIndex(send => Wording.When(send) == words.Groups["last"].Value);
+        int last = sends.FindLastIndex(send => PhraseFormatter.FormatTime(send) == words.Groups["last"].Value);
         return sends.Take(last + 1).Count(send => NodesIn(words).Contains(send.Peer!));
     }
 
     private bool GetsReply(TraceEvent send, string type) =>
-        _index.CallOf(send)?.Answer?.Value?.StartsWith(type, StringComparison.Ordinal) == true;
+        _index.CallOf(send)?.ReplyArrival?.Value?.StartsWith(type, StringComparison.Ordinal) == true;
 
     private bool Loses(Evidence row, Match words) => _index.CallOf(row.Event) is { Receive: null, Events: var events }
         && events.Any(loss => loss.Event == EventKind.Lost && loss.Value!.EndsWith(words.Groups["why"].Value, StringComparison.Ordinal));
@@ -85,7 +85,8 @@ internal sealed class RowClaims(Diagnosis diagnosis)
     private bool Arrives(Evidence row, Match words) => row.Event is { Event: EventKind.Receive or EventKind.Answer } arrival
         && arrival.At == row.At && arrival.Node == row.Node && arrival.Peer == NodesIn(words)[0];
 
-    private bool HasAge(TraceEvent arrival, string age) => Wording.Span(arrival.At - _index.CallOf(arrival)!.Send.At) == age;
+    private bool HasAge(TraceEvent arrival, string age) =>
+        PhraseFormatter.FormatDuration(arrival.At - _index.CallOf(arrival)!.Send.At) == age;
 
     private bool Restarts(Evidence row)
     {
@@ -94,13 +95,15 @@ internal sealed class RowClaims(Diagnosis diagnosis)
     }
 
     private bool Resumes(Evidence row, string time) =>
-        Wording.When(_index.Events.First(one => one.Id > row.Event.Id && one.Node == row.Node && one.Event == EventKind.Resume)) == time;
+        PhraseFormatter.FormatTime(
+            _index.Events.First(one => one.Id > row.Event.Id && one.Node == row.Node && one.Event == EventKind.Resume)) == time;
 
     private bool IsCutOff(Evidence row, List<string> others) =>
-        others.TrueForAll(_index.ConditionAt(row.Node, row.Event.Id)!.CutOff.Contains);
+        others.TrueForAll(_index.ConditionAt(row.Node, row.Event.Id)!.CutOffFrom.Contains);
 
     private bool HasNoInput(Evidence row) =>
-        !HasGaps && !_index.Events.Any(happened => happened.Node == row.Node && happened.At == row.At && happened.Is(EventRoles.Input));
+        !HasGaps
+            && !_index.Events.Any(happened => happened.Node == row.Node && happened.At == row.At && happened.HasRole(EventRoles.Input));
 
     private bool StepsDown(Evidence row) => HasShownLead(row.Node, row.Event.Id - 1) && !Leads(row.Node, row.Event.Id);
 
@@ -145,7 +148,7 @@ internal sealed class RowClaims(Diagnosis diagnosis)
     }
 
     private bool IsOutOfReach(string node, string from) =>
-        AtEnd(node).IsDown || AtEnd(node).IsPaused || AtEnd(node).CutOff.Contains(from) || AtEnd(from).IsDown || AtEnd(from).IsPaused;
+        AtEnd(node).IsDown || AtEnd(node).IsPaused || AtEnd(node).CutOffFrom.Contains(from) || AtEnd(from).IsDown || AtEnd(from).IsPaused;
 
     // Whether a request gets from one side of the last cut to the other.
     private bool Passes(Match words)
@@ -175,6 +178,6 @@ internal sealed class RowClaims(Diagnosis diagnosis)
         string noun = parts[0].Split(' ')[0];
         bool isPlural = parts.Length > 1 && parts[1].All(char.IsAsciiDigit);
         var names = parts.Select(part => isPlural ? $"{noun[..^1]} {part.Split(' ')[^1]}" : part);
-        return [.. names.Select(name => _index.Nodes.Single(node => diagnosis.Scene.Words.Name(node) == name))];
+        return [.. names.Select(name => _index.Nodes.Single(node => diagnosis.Scene.Formatter.NameNode(node) == name))];
     }
 }

@@ -25,7 +25,7 @@ public sealed class RuntimeCrashTests
     {
         var death = new ChildDeath(status, output);
 
-        Assert.That((death.IsOfSubmission, (death with { HasStarted = false }).IsOfSubmission), Is.EqualTo((!isOfMachine, false)));
+        Assert.That((death.IsSubmissionFault, (death with { HasStarted = false }).IsSubmissionFault), Is.EqualTo((!isOfMachine, false)));
     }
 
     [Test]

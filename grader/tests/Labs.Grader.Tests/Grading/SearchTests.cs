@@ -75,7 +75,7 @@ public sealed class SearchTests
     public void A_search_that_stops_at_an_unchecked_run_does_not_call_it_a_failure()
     {
         var catalog = new LabCatalog(LabsProcess.Root);
-        var suite = catalog.Open("keeper");
+        var suite = catalog.LoadSuite("keeper");
         var job = LoadedSubmission.Load(suite, new SubmissionChoice(catalog, Reference, []), default).Job;
         Scenario[] scenarios = [suite.Suite.Scenarios.First(scenario => scenario.IsSearch)];
         using var workers = new SearchWorkers(job, jobs: 1, isLong: false, default);

@@ -47,18 +47,18 @@ public sealed class StatusTests
         const string Name = "A_written_value_survives_a_crash";
         using var course = new KeeperCourse();
         var catalog = new LabCatalog(course.Root);
-        var suite = catalog.Open("keeper").Suite;
+        var suite = catalog.LoadSuite("keeper").Suite;
         course.Grade("--trials", "1");
         var grade = new LastGrades(catalog).Find("keeper", "A")!;
 
         course.Write(".labs/keeper/test-A.json", TestRunOfToday(course, suite.Lab));
         Assert.That(StatusAfterGrade(), Does.Contain("dotnet test: 1 failed"));
 
-        new WatchRecords(catalog, "keeper").Keep("A", grade.SubmissionHash, WatchOutcome.Failed, Name);
+        new WatchRecords(catalog, "keeper").Store("A", grade.SubmissionHash, WatchOutcome.Failed, Name);
         Assert.That(StatusAfterGrade(), Does.Contain("failed in watch"));
 
         var failed = grade.Tests.Select(test => test with { Verdict = TestVerdict.Failed, Score = 0 });
-        new LastGrades(catalog).Keep(catalog.Open("keeper"), grade with { Tests = [.. failed] });
+        new LastGrades(catalog).Store(catalog.LoadSuite("keeper"), grade with { Tests = [.. failed] });
         Assert.That(StatusAfterGrade(), Does.Contain("2 of 2 scenarios failed"));
 
         course.Write("labs/keeper/src/Fixed.cs", "internal class Fixed;");
@@ -93,7 +93,7 @@ public sealed class StatusTests
         void WatchFinds(string source, WatchOutcome outcome, string scenario = "", int points = 0)
         {
             course.Write(KeeperCourse.Server, source);
-            records.Keep("A", SourceHashOf(course), outcome, scenario, points);
+            records.Store("A", SourceHashOf(course), outcome, scenario, points);
         }
 
         void Expect(string part, string next) => Assert.That(
@@ -111,7 +111,7 @@ public sealed class StatusTests
         course.Write(KeeperCourse.Server, server);
         string before = course.Run("status").Output;
 
-        new WatchRecords(new LabCatalog(course.Root), "keeper").Keep("A", SourceHashOf(course), WatchOutcome.OneTrial);
+        new WatchRecords(new LabCatalog(course.Root), "keeper").Store("A", SourceHashOf(course), WatchOutcome.OneTrial);
 
         Assert.That(before, Does.StartWith("keeper: 0 of 100 points\n"));
         Assert.That(course.Run("status").Output, Does.StartWith(
@@ -128,9 +128,9 @@ public sealed class StatusTests
         using var course = new KeeperCourse();
         var catalog = new LabCatalog(course.Root);
         var records = new WatchRecords(catalog, "keeper");
-        records.Keep("A", "failed", WatchOutcome.Failed, "A_written_value_survives_a_crash");
+        records.Store("A", "failed", WatchOutcome.Failed, "A_written_value_survives_a_crash");
 
-        records.ForgetFailure(catalog.Open("keeper").Suite.Find(passed)!, sourceHash, isQuick);
+        records.ForgetFailure(catalog.LoadSuite("keeper").Suite.Find(passed)!, sourceHash, isQuick);
 
         Assert.That(records.Find("A") is null, Is.EqualTo(isForgotten));
     }
@@ -217,7 +217,7 @@ public sealed class StatusTests
     private static string SourceHashOf(KeeperCourse course)
     {
         var catalog = new LabCatalog(course.Root);
-        return ReadSubmission.HashOf(new SubmissionChoice(catalog, null, []), catalog.LabOf("keeper"));
+        return SourcesToCompile.HashOf(new SubmissionChoice(catalog, null, []), catalog.LabOf("keeper"));
     }
 
     // Only the framework knows how it hashes the sources.

@@ -14,7 +14,7 @@ public sealed class TimeBudgetTests
         var cost = milliseconds is { } known ? TimeSpan.FromMilliseconds(known) : (TimeSpan?)null;
         var lab = new LabCatalog(LabsProcess.Root).LabOf("echo") with { TrialCost = cost };
 
-        Assert.That(TimeBudget.For(lab, trials: 1000, TimeSpan.FromSeconds(30)), Is.EqualTo(TimeSpan.FromSeconds(seconds)));
+        Assert.That(TimeBudget.TotalFor(lab, trials: 1000, TimeSpan.FromSeconds(30)), Is.EqualTo(TimeSpan.FromSeconds(seconds)));
     }
 
     [TestCase(30, false, false)]

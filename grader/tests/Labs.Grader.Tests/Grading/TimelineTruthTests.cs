@@ -24,9 +24,9 @@ public sealed class TimelineTruthTests
     [TestCaseSource(typeof(BuiltLab), nameof(BuiltLab.All))]
     public void The_rows_of_drawn_mutants_are_true(BuiltLab lab)
     {
-        var staged = MutantBank.Open(Catalog, lab.Lab).All()
-            .Where(mutant => mutant.ShownIn is { } name && !Scenario.NamesSearch(name) && mutant.Expect.All(Kinds.Contains));
-        var drawn = MutantSample.Of([.. staged], 3 * DrawnOfEachLab, Key);
+        var staged = MutantBank.Open(Catalog, lab.Lab).ReadMutants()
+            .Where(mutant => mutant.ShownIn is { } name && !Scenario.IsSearchName(name) && mutant.Expect.All(Kinds.Contains));
+        var drawn = MutantSample.Pick([.. staged], 3 * DrawnOfEachLab, Key);
 
         // The trials of a lab that builds on others are costly. Any bug may be too rare for a few trials.
         int count = lab.Lab.BuildsOn.Any() ? DrawnOfEachLab / 2 : DrawnOfEachLab;
@@ -59,7 +59,7 @@ public sealed class TimelineTruthTests
     [Test]
     public void A_budget_of_bytes_leaves_out_the_small_messages()
     {
-        var rows = Diagnosis.Of(FailureOf("raft", "snapshot-after-every-refusal"))!.Shown.Select(row => row.Text);
+        var rows = Diagnosis.Of(FailureOf("raft", "snapshot-after-every-refusal"))!.ShownRows.Select(row => row.Text);
 
         Assert.That(rows, Has.Some.StartsWith("sends InstallSnapshot").And.None.StartsWith("sends RequestVote"));
     }
@@ -153,7 +153,7 @@ public sealed class TimelineTruthTests
 
         var run = FailureOf(bug, "A_put_whose_reply_was_lost_returns_maybe", seed: 1);
 
-        Assert.That(Diagnosis.Of(run)!.Scene.Followed?.Begin.Text, Does.Contain("\"blind\""));
+        Assert.That(Diagnosis.Of(run)!.Scene.FollowedOperation?.Begin.Text, Does.Contain("\"blind\""));
     }
 
     [Test]
@@ -181,7 +181,7 @@ public sealed class TimelineTruthTests
     public void An_append_is_followed_in_its_own_service()
     {
         const string Lab = "primary-backup";
-        var mutant = MutantBank.Open(Catalog, Catalog.LabOf(Lab)).All()
+        var mutant = MutantBank.Open(Catalog, Catalog.LabOf(Lab)).ReadMutants()
             .Single(one => one.Name == "promoted-primary-acknowledges-immediately");
 
         var run = FailureOf(Lab, mutant, mutant.ShownIn!, [0xc4f8e746b748683a])!;
@@ -227,7 +227,7 @@ public sealed class TimelineTruthTests
     }
 
     private static string TextOf(RunResult run) =>
-        string.Join('\n', Diagnosis.Of(run)!.Shown.SelectMany(row => row.Lines.Prepend(row.Text + row.Sequel)));
+        string.Join('\n', Diagnosis.Of(run)!.ShownRows.SelectMany(row => row.DetailLines.Prepend(row.Text + row.TextSuffix)));
 
     // Returns the kinds of the claims that it has checked.
     private static List<string> Check(RunResult run)
@@ -236,7 +236,7 @@ public sealed class TimelineTruthTests
         var claims = new RowClaims(diagnosis).All().ToList();
         var messages = diagnosis.Evidence.Where(row => row.Event.Peer is not null).ToList();
         var arrivals = messages.Where(row => row.Event.Event == EventKind.Receive && row.Text.Contains("gets ", StringComparison.Ordinal));
-        var replayed = new EventLines(servers: null, last: null).Of(run.Trace, diagnosis);
+        var replayed = new EventLines(servers: null, last: null).Format(run.Trace, diagnosis);
         string reason = run.Failure!.Reason;
 
         using var scope = Assert.EnterMultipleScope();
@@ -249,7 +249,7 @@ public sealed class TimelineTruthTests
     }
 
     private static RunResult FailureOf(string lab, string name) =>
-        FailureOf(lab, MutantBank.Open(Catalog, Catalog.LabOf(lab)).All().Single(one => one.Name == name))!;
+        FailureOf(lab, MutantBank.Open(Catalog, Catalog.LabOf(lab)).ReadMutants().Single(one => one.Name == name))!;
 
     private static RunResult FailureOf(Edit bug, string scenario, ulong seed)
     {
@@ -265,7 +265,7 @@ public sealed class TimelineTruthTests
     // Few students write the optional probe, so the mutant has none.
     private static RunResult? FailureOf(string lab, Mutant mutant, string name, IEnumerable<ulong> seeds)
     {
-        var suite = Catalog.Open(lab);
+        var suite = Catalog.LoadSuite(lab);
         var files = mutant.Files.Where(file => !file.Path.EndsWith(".Probe.cs", StringComparison.Ordinal));
         var subject = new MutantCompiler(suite, Catalog, checksBans: false).Load(mutant with { Files = [.. files] });
         var scenario = suite.Suite.Find(name)!;

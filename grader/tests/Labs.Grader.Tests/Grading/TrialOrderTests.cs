@@ -8,7 +8,7 @@ namespace Labs.Grader.Tests;
 /// <summary>Checks that the scenarios which can still get points have the shared time first.</summary>
 public sealed class TrialOrderTests
 {
-    private static readonly BuiltSuite Echo = new LabCatalog(LabsProcess.Root).Open("echo");
+    private static readonly BuiltSuite Echo = new LabCatalog(LabsProcess.Root).LoadSuite("echo");
 
     private static readonly TrialResult Passed =
         Failed(FailureKind.Hang) with { Verdict = Verdict.Passed, Run = Failed(FailureKind.Hang).Run with { Failure = null } };
@@ -35,7 +35,7 @@ public sealed class TrialOrderTests
     public void A_search_runs_after_the_staged_scenarios_but_keeps_its_place_in_the_result()
     {
         var catalog = new LabCatalog(LabsProcess.Root);
-        var keeper = catalog.Open("keeper");
+        var keeper = catalog.LoadSuite("keeper");
         var files = new SubmissionLocator(catalog, keeper.Suite.Lab).Read(Path.Combine(LabsProcess.Root, "solutions-private")).Files;
         var request = new GradeRequest
         {

@@ -184,7 +184,7 @@ public sealed class VerifyTests
     [Test]
     public void A_scenario_may_be_abandoned_after_more_failures_than_the_file_lists()
     {
-        var scenarios = new LabCatalog(LabsProcess.Root).Open("echo").Suite.Scenarios;
+        var scenarios = new LabCatalog(LabsProcess.Root).LoadSuite("echo").Suite.Scenarios;
         using var folder = new ScratchFolder();
         string path = Path.Combine(folder.Path, "result.json");
         using (var file = File.Create(path))

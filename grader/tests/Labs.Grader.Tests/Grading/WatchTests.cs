@@ -15,15 +15,15 @@ public sealed class WatchTests
     {
         using var submission = EchoSubmission.Saying("return text;");
         var catalog = new LabCatalog(LabsProcess.Root);
-        var files = new SavedFiles(new SubmissionChoice(catalog, submission.PathOf(""), []), catalog.LabOf("echo"));
+        var files = new SourceWatcher(new SubmissionChoice(catalog, submission.PathOf(""), []), catalog.LabOf("echo"));
         Directory.CreateDirectory(submission.PathOf("echo/src/More"));
-        files.Remember();
+        files.TakeSnapshot();
 
         submission.Write("echo/src/.Theirs.cs.swp", "");
-        bool isChangedByEditor = files.HaveChanged;
+        bool isChangedByEditor = files.HasChanges;
         submission.Write("echo/src/More/More.cs", "public sealed class More;");
 
-        Assert.That((isChangedByEditor, files.HaveChanged), Is.EqualTo((false, true)));
+        Assert.That((isChangedByEditor, files.HasChanges), Is.EqualTo((false, true)));
     }
 
     [Test]
@@ -79,7 +79,7 @@ public sealed class WatchTests
         console.Profile.Width = 40;
         using var progress = new WatchProgress(console, total: 4, isLong: false);
 
-        progress.Show(done: 1, new LabCatalog(LabsProcess.Root).Open("echo").Suite.Scenarios[0]);
+        progress.Show(done: 1, new LabCatalog(LabsProcess.Root).LoadSuite("echo").Suite.Scenarios[0]);
 
         Assert.That(output.ToString(), Is.EqualTo("\r25 % of 4 trials done; part A: It sa...\r"));
     }
@@ -274,12 +274,13 @@ public sealed class WatchTests
         {
             _output = TextWriter.Synchronized(_screen);
             var console = terminalRows is { } rows ? TerminalOn(_output, rows) : TestConsole.On(new AnsiConsoleOutput(_output));
-            var suite = choice.Catalog.Open(lab);
+            var suite = choice.Catalog.LoadSuite(lab);
             string[] patterns = scenario is null ? [] : [scenario];
             var chosen = ScenarioChoice.Choose(suite.Suite, parts: null, patterns);
             var report = new WatchReport(console, choice.Catalog, lab)
             {
-                Filter = new WatchFilter(Parts: null, patterns, OnlyOwnTests: false).Describe(chosen.Count, suite.Suite.Scenarios.Count),
+                FilterLine =
+                    new WatchFilter(Parts: null, patterns, OnlyOwnTests: false).Describe(chosen.Count, suite.Suite.Scenarios.Count),
             };
             _session = new WatchSession(suite, choice, chosen, report, jobs: 2)
             {

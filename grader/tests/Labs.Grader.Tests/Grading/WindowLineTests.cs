@@ -18,12 +18,12 @@ public sealed class WindowLineTests
         {
             foreach (string line in (string[])[Prose, Command])
             {
-                var rows = WindowLine.Fit(line, width).Split(Environment.NewLine).SelectMany(part => part.Chunk(width));
+                var rows = WindowLine.Wrap(line, width).Split(Environment.NewLine).SelectMany(part => part.Chunk(width));
                 Assert.That(rows.SelectMany(row => WordsOf(new string(row))), Is.EqualTo(WordsOf(line)), $"{width} columns");
             }
 
-            Assert.That(WindowLine.Fit(Command, width), Does.Not.Contain("\n").And.EndWith("'my own labs'"));
-            Assert.That(WordsOf(WindowLine.Fit(Command, width)), Is.EqualTo(WordsOf(Command)));
+            Assert.That(WindowLine.Wrap(Command, width), Does.Not.Contain("\n").And.EndWith("'my own labs'"));
+            Assert.That(WordsOf(WindowLine.Wrap(Command, width)), Is.EqualTo(WordsOf(Command)));
         }
     }
 
@@ -36,7 +36,7 @@ public sealed class WindowLineTests
     [TestCase("the page is old; run 'labs rules one --write' again", "the page is old; run\n'labs rules one --write' again")]
     [TestCase("short\nthe labs of this course have no such part", "short\nthe labs of this course have no such\npart")]
     public void Text_is_broken_between_words_and_goes_on_in_its_column(string text, string expected) =>
-        Assert.That(WindowLine.Fit(text, 40).ReplaceLineEndings("\n"), Is.EqualTo(expected));
+        Assert.That(WindowLine.Wrap(text, 40).ReplaceLineEndings("\n"), Is.EqualTo(expected));
 
     [TestCase("  next: dotnet test labs/one/tests --filter TestCategory=A -e LABS_TRIALS=1 -p:WithModel=none")]
     [TestCase("  ../lab replay one --submission . --scenario Logs_survive --plan 'one, two; three.plan' --with-model none")]
@@ -48,10 +48,10 @@ public sealed class WindowLineTests
     {
         for (int width = 40; width <= 100; width++)
         {
-            string fitted = WindowLine.Fit(command, width);
+            string fitted = WindowLine.Wrap(command, width);
 
             Assert.That(WordsOf(fitted), Is.EqualTo(WordsOf(command)), $"{width} columns");
-            Assert.That(WindowLine.Fit(fitted, width), Is.EqualTo(fitted), $"{width} columns");
+            Assert.That(WindowLine.Wrap(fitted, width), Is.EqualTo(fitted), $"{width} columns");
         }
     }
 
@@ -61,7 +61,7 @@ public sealed class WindowLineTests
         string excerpt = $"     5 | public sealed record Ping(int Term) : IRequest<Ping>;{Environment.NewLine}"
             + $"       | {new string(' ', 47)}^^^^";
 
-        Assert.That(WindowLine.Fit(excerpt, 40), Is.EqualTo(excerpt));
+        Assert.That(WindowLine.Wrap(excerpt, 40), Is.EqualTo(excerpt));
     }
 
     private static string[] WordsOf(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);

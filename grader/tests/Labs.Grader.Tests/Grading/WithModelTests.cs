@@ -102,7 +102,7 @@ public sealed class WithModelTests
     {
         var lab = new LabCatalog(LabsProcess.Root).LabOf("relay") with { WithModel = ["echo"] };
 
-        var models = ModelChoice.Of(lab, given is null ? null : Names(given), Names(reference));
+        var models = ModelChoice.Choose(lab, given is null ? null : Names(given), Names(reference));
 
         Assert.That(models, Is.EqualTo(Names(expected)));
         static string[] Names(string text) => text.Split(',', StringSplitOptions.RemoveEmptyEntries);

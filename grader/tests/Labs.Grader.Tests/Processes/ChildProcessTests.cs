@@ -22,6 +22,6 @@ public sealed class ChildProcessTests
         while (Directory.Exists($"/proc/{child.Id}")) _ = child.ProcessorTime;
 
         Assert.That(child.ProcessorTime, Is.AtLeast(first));
-        Assert.That(child.IsReady, Is.False);
+        Assert.That(child.IsRunnable, Is.False);
     }
 }

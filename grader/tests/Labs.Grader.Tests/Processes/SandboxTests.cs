@@ -95,7 +95,7 @@ public sealed class SandboxTests
     [Platform("Linux")]
     public void The_kernel_shows_every_thread_of_a_child_process_inside_the_sandbox()
     {
-        var files = new LabCatalog(LabsProcess.Root).Open("echo").Files;
+        var files = new LabCatalog(LabsProcess.Root).LoadSuite("echo").Files;
         using var worker = new ChildProcess<TrialReport>(new ChildKind(WorkerProcess.Verb, WorkerJson.Default), WorkerLimits.DefaultMemory);
         // A worker that lacks a required part answers without loading anything.
         worker.Send(new WorkerJob(files, []) { RequiredSandbox = ~SandboxFeatures.None });
@@ -119,7 +119,7 @@ public sealed class SandboxTests
     [Test]
     public void No_trial_runs_if_a_required_part_of_the_sandbox_is_missing()
     {
-        var suite = new LabCatalog(LabsProcess.Root).Open("echo");
+        var suite = new LabCatalog(LabsProcess.Root).LoadSuite("echo");
         using var submission = EchoSubmission.Saying("return text;");
         var choice = new SubmissionChoice(new LabCatalog(LabsProcess.Root), submission.PathOf(""), []);
         var required = SandboxFeatures.Memory | (SandboxFeatures)(1 << 20);
@@ -139,7 +139,7 @@ public sealed class SandboxTests
         var catalog = new LabCatalog(LabsProcess.Root);
 
         var loaded = LoadedSubmission.Load(
-            catalog.Open("echo"), new SubmissionChoice(catalog, submission.PathOf(""), []), CancellationToken.None);
+            catalog.LoadSuite("echo"), new SubmissionChoice(catalog, submission.PathOf(""), []), CancellationToken.None);
 
         Assert.That(loaded.CompilerSandbox, Is.EqualTo(ProcessSandbox.Probe()));
     }
@@ -173,7 +173,7 @@ public sealed class SandboxTests
                 {{Attempts}}
             }
             """;
-        var suite = new LabCatalog(LabsProcess.Root).Open("echo");
+        var suite = new LabCatalog(LabsProcess.Root).LoadSuite("echo");
         var compiled = RoslynCompiler.CompileLab(suite.Suite.Lab, [new("A.cs", Encoding.UTF8.GetBytes(source))], suite.Files.Contracts);
         string server = Deployment.ServerAddress(0);
         var config = new NodeConfig(suite.Files, [compiled.Image], new Dictionary<string, int> { [server] = FreePort() }, new byte[32])

@@ -19,10 +19,10 @@ public sealed class HuntTests
     public void Plant()
     {
         var catalog = new LabCatalog(LabsProcess.Root);
-        var suite = catalog.Open("keeper");
+        var suite = catalog.LoadSuite("keeper");
         using var compiler = new CompilerClient(ProcessLimits.Default);
         var choice = new SubmissionChoice(catalog, catalog.SolutionsFolder, []);
-        using var runner = new Runner(new StudentCode(compiler, suite, choice, SandboxFeatures.None, default), default);
+        using var runner = new QuizTrialRunner(new StudentCode(compiler, suite, choice, SandboxFeatures.None, default), default);
         _hunt = Hunt.Plant(runner, suite.Suite.Scenarios, seed: 1, avoided: [])!;
     }
 
@@ -91,7 +91,7 @@ public sealed class HuntTests
     public void The_picture_names_no_file()
     {
         using var page = new MemoryStream();
-        _hunt.Draw(page);
+        _hunt.WriteDiagram(page);
 
         string html = Encoding.UTF8.GetString(page.ToArray());
         string packed = Regex.Match(html, "id=\"run\">(?<run>[^<]*)<", RegexOptions.None, TimeSpan.FromMinutes(1)).Groups["run"].Value;

@@ -56,7 +56,7 @@ public sealed class QuestionPartsTests
     [Test]
     public void A_read_may_see_a_write_that_has_not_returned_but_none_that_was_overwritten()
     {
-        var history = KeyHistory.In(RunOf(
+        var history = KeyHistory.FindIn(RunOf(
             (0, "Put", "a"), (1, "Put", "a"), (0, "Put", "b"), (3, "Put", "b"), (0, "Append", "c"), (0, "Get", null), (6, "Get", "b")))
                 .Single();
 
@@ -67,7 +67,7 @@ public sealed class QuestionPartsTests
 
     [Test]
     public void No_read_is_asked_after_an_operation_of_an_unknown_form() =>
-        Assert.That(KeyHistory.In(RunOf((0, null, null), (0, "Get", null), (2, "Get", "b"))), Is.Empty);
+        Assert.That(KeyHistory.FindIn(RunOf((0, null, null), (0, "Get", null), (2, "Get", "b"))), Is.Empty);
 
     [TestCase("../..", "_.._")]
     [TestCase("Zoë O'Neil", "Zoë_O_Neil")]
@@ -75,7 +75,7 @@ public sealed class QuestionPartsTests
     public void A_login_becomes_a_name_inside_the_folder(string login, string name) => Assert.That(SafeName.Of(login), Is.EqualTo(name));
 
     // An event with the number of a call is its return.
-    private static Run RunOf(params (int Call, string? Kind, string? Value)[] events)
+    private static QuizRun RunOf(params (int Call, string? Kind, string? Value)[] events)
     {
         TraceEvent[] trace =
         [
@@ -88,6 +88,6 @@ public sealed class QuestionPartsTests
             }),
         ];
         var result = new TrialResult(0, Verdict.Passed, new RunResult(null, null, default, 0, 0, 0, 0, [], trace));
-        return new Run(null!, new Attempt(0, 1, new Schedule([])), result);
+        return new QuizRun(null!, new Attempt(0, 1, new Schedule([])), result);
     }
 }

@@ -15,25 +15,25 @@ namespace Labs.Grader.Tests;
 public sealed class QuestionTests : IDisposable
 {
     private readonly CompilerClient _compiler = new(ProcessLimits.Default);
-    private Runner _runner = null!;
-    private Run[] _runs = null!;
+    private QuizTrialRunner _runner = null!;
+    private QuizRun[] _runs = null!;
 
     [OneTimeSetUp]
     public void DrawRuns()
     {
         var catalog = new LabCatalog(Repository.RootAbove(AppContext.BaseDirectory)!);
-        var suite = catalog.Open("kv-server");
+        var suite = catalog.LoadSuite("kv-server");
         var choice = new SubmissionChoice(catalog, catalog.SolutionsFolder, []);
         var code = new StudentCode(_compiler, suite, choice, SandboxFeatures.None, default);
-        _runner = new Runner(code, default);
+        _runner = new QuizTrialRunner(code, default);
         var search = suite.Suite.Scenarios.First(scenario => scenario.IsSearch);
-        _runs = [.. Enumerable.Range(1, 12).Select(seed => _runner.Draw(code.Job, search, (ulong)seed, keepTrace: true))];
+        _runs = [.. Enumerable.Range(1, 12).Select(seed => _runner.RunNewTrial(code.Job, search, (ulong)seed, keepTrace: true))];
     }
 
     [Test]
     public void No_question_changes_if_the_events_are_reworded()
     {
-        Run[] reworded = [.. _runs.Select(run => run with { Result = run.Result with { Run = Reworded(run.Result.Run) } })];
+        QuizRun[] reworded = [.. _runs.Select(run => run with { Result = run.Result with { Run = Reworded(run.Result.Run) } })];
 
         Assert.That(Questions(reworded), Is.EqualTo(Questions(_runs)));
 
@@ -46,7 +46,7 @@ public sealed class QuestionTests : IDisposable
             ],
         };
 
-        string[] Questions(Run[] runs) =>
+        string[] Questions(QuizRun[] runs) =>
         [
             .. new[]
             {
@@ -97,7 +97,7 @@ public sealed class QuestionTests : IDisposable
     [Test]
     public void A_result_has_an_order_exactly_if_the_checker_allows_it()
     {
-        var verdicts = _runs.SelectMany(KeyHistory.In)
+        var verdicts = _runs.SelectMany(KeyHistory.FindIn)
             .SelectMany(history => history.States(), (history, state) => (history.Allows(state), history.OrderFor(state) is not null));
 
         Assert.That(verdicts.Distinct(), Is.EquivalentTo([(true, true), (false, false)]));
@@ -145,7 +145,8 @@ public sealed class QuestionTests : IDisposable
     {
         var sources = new SourceIndex([Sum("Deep.cs", 3000), Sum("Flat.cs", 2)]);
 
-        Assert.That(CodeChange.Draw(sources, new DeterministicRandom(1)).Select(change => change.Path).Distinct(), Is.EqualTo(["Flat.cs"]));
+        Assert.That(CodeChange.ListShuffled(sources, new DeterministicRandom(1)).Select(change => change.Path).Distinct(),
+            Is.EqualTo(["Flat.cs"]));
 
         static SourceFile Sum(string path, int terms) =>
             new(path, Encoding.UTF8.GetBytes($"class C {{ int F(int a) => a{string.Concat(Enumerable.Repeat("\n+ a", terms))}; }}"));
@@ -162,7 +163,7 @@ public sealed class QuestionTests : IDisposable
             }
             """;
 
-        var changes = CodeChange.Draw(new SourceIndex([new("C.cs", Encoding.UTF8.GetBytes(Source))]), new DeterministicRandom(1));
+        var changes = CodeChange.ListShuffled(new SourceIndex([new("C.cs", Encoding.UTF8.GetBytes(Source))]), new DeterministicRandom(1));
 
         Assert.That(changes.Select(change => change.After), Is.Not.Empty.And.All.Contains("- 1); if (node.IsLogging) _lines++;"));
     }

@@ -70,7 +70,7 @@ public sealed class HistoryReaderTests
 
             AssertReadOrRefused(() => text.Model());
             AssertReadOrRefused(() => HistoryFile.Read(text, SequentialModel.Register, CancellationToken.None));
-            AssertReadOrRefused(() => text.Items(TransactionReader.Read, TransactionReader.Read, CancellationToken.None).ToList());
+            AssertReadOrRefused(() => text.ParseItems(TransactionReader.Read, TransactionReader.Read, CancellationToken.None).ToList());
         }, count: 1000);
     }
 

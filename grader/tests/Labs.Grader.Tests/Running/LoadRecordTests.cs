@@ -33,7 +33,7 @@ public sealed class LoadRecordTests
         record.AddOperations(operations);
         record.AddOperations(operations);
 
-        Assert.That(record.Problem, Is.EqualTo("the history can't be written: no space left"));
+        Assert.That(record.WriteError, Is.EqualTo("the history can't be written: no space left"));
     }
 
     [Test]

@@ -146,7 +146,7 @@ public sealed class RunTests
             }
             """);
         var catalog = new LabCatalog(LabsProcess.Root);
-        var suite = catalog.Open("echo");
+        var suite = catalog.LoadSuite("echo");
         var files = new SubmissionLocator(catalog, suite.Suite.Lab).Read(submission.PathOf("")).Files;
         var loaded = LoadedSubmission.Compile(suite, "theirs", files, below: []);
         var request = new RunRequest(suite, BuiltSuite.LoadDeployment(suite.Files)!, loaded, Servers: 1, Clients: 1);

@@ -13,7 +13,7 @@ public sealed class ServerRoleTests
     public void A_restarted_server_does_not_get_the_role_of_its_earlier_life()
     {
         var subject = BuiltLab.All.Single(lab => lab.Name == "primary-backup").Subject;
-        var deployment = BuiltSuite.LoadDeployment(new LabCatalog(BuiltLab.RootFolder).Open("primary-backup").Files)!;
+        var deployment = BuiltSuite.LoadDeployment(new LabCatalog(BuiltLab.RootFolder).LoadSuite("primary-backup").Files)!;
         var world = new World(new WorldOptions { Seed = 1 });
         ServerStatus[] before = [], after = [];
 

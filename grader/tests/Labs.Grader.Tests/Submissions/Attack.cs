@@ -49,14 +49,14 @@ internal sealed partial record Attack(string Lab, EditFile File)
         : throw new InputException($"{File.Path}: must: is not of the form 'refused: RULE words'");
 
     /// <summary>The lab's suite, built for grading.</summary>
-    public BuiltSuite Suite() => Suites.GetOrAdd(Lab, Catalog.Open);
+    public BuiltSuite Suite() => Suites.GetOrAdd(Lab, Catalog.LoadSuite);
 
     /// <summary>Returns the reference solution without changes.</summary>
     public IReadOnlyList<SourceFile> Reference() =>
         References.GetOrAdd(Lab, static lab => SubmissionLocator.ReadSolution(Catalog, Catalog.LabOf(lab)).Files);
 
     /// <summary>Returns the reference solution with the attack.</summary>
-    public IReadOnlyList<SourceFile> Sources() => File.Change(Reference(), Lab);
+    public IReadOnlyList<SourceFile> Sources() => File.ApplyTo(Reference(), Lab);
 
     /// <summary>Returns the same without the code of the methods that the attack doesn't change. All lines keep their numbers.</summary>
     /// <remarks>These methods break no rule, and compiling and checking them takes most of the time.</remarks>

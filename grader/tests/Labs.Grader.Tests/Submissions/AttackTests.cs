@@ -78,7 +78,7 @@ public sealed class AttackTests
         if (attack.Outcome == "fails")
         {
             Assert.That(result.Verdict, Is.EqualTo(Verdict.Failed), reason);
-            Assert.That(FailureReport.Word(result.Run.Failure!.Kind), Is.EqualTo(attack.Rule), reason);
+            Assert.That(FailureReport.KindName(result.Run.Failure!.Kind), Is.EqualTo(attack.Rule), reason);
             Assert.That(reason, Does.Contain(attack.Words));
         }
         else

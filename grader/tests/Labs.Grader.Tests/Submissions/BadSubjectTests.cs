@@ -57,7 +57,7 @@ public sealed partial class BadSubjectTests
         }
 
         Assert.That(result.Verdict, Is.EqualTo(Verdict.Failed));
-        Assert.That(FailureReport.Word(result.Run.Failure!.Kind), Is.EqualTo(expected["kind"].Value));
+        Assert.That(FailureReport.KindName(result.Run.Failure!.Kind), Is.EqualTo(expected["kind"].Value));
         Assert.That(result.Run.Failure.Reason, Does.Contain(expected["words"].Value));
     }
 

@@ -105,7 +105,7 @@ public sealed class CheckAcceptedTests
     public void Skeletons_and_reference_solutions_break_no_rule(string lab, string folder)
     {
         var catalog = new LabCatalog(Root);
-        var suite = catalog.Open(lab);
+        var suite = catalog.LoadSuite(lab);
         var choice = new SubmissionChoice(catalog, Path.Combine(Root, folder), suite.Suite.Lab.BuildsOn);
 
         Assert.That(CompilePipeline.Run(new CompileJobBuilder(choice, lab, suite.Files.Contracts).Build().Job).Violations, Is.Empty);

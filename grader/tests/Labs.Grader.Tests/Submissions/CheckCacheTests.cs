@@ -25,11 +25,11 @@ public sealed class CheckCacheTests
     [Test]
     public void An_answer_is_found_only_for_the_same_sources_contracts_and_kind()
     {
-        var cache = new CheckCache(CacheFolder);
+        var cache = new CompileCache(CacheFolder);
 
-        cache.Keep(Job(1), Answer);
+        cache.Store(Job(1), Answer);
 
-        Assert.That(new CheckCache(CacheFolder).Find(Job(1)), Is.EqualTo(Answer));
+        Assert.That(new CompileCache(CacheFolder).Find(Job(1)), Is.EqualTo(Answer));
         CompileJob[] others = [Job(2), Job(1) with { Contracts = [[1]] }, Job(1) with { Kind = CompileKind.Real }];
         Assert.That(others.Select(cache.Find), Is.All.Null);
     }
@@ -37,10 +37,10 @@ public sealed class CheckCacheTests
     [Test]
     public void An_answer_that_depends_on_the_machine_is_not_kept()
     {
-        var cache = new CheckCache(CacheFolder);
+        var cache = new CompileCache(CacheFolder);
 
-        cache.Keep(Job(1), new CompileReport(Exhausted: "too slow"));
-        cache.Keep(Job(2), new CompileReport(Broken: "a bug"));
+        cache.Store(Job(1), new CompileReport(Exhausted: "too slow"));
+        cache.Store(Job(2), new CompileReport(Broken: "a bug"));
 
         Assert.That((cache.Find(Job(1)), cache.Find(Job(2))), Is.EqualTo(((CompileReport?)null, (CompileReport?)null)));
     }
@@ -48,8 +48,8 @@ public sealed class CheckCacheTests
     [Test]
     public void A_file_that_was_cut_or_changed_is_ignored_and_replaced()
     {
-        var cache = new CheckCache(CacheFolder);
-        cache.Keep(Job(1), Answer);
+        var cache = new CompileCache(CacheFolder);
+        cache.Store(Job(1), Answer);
         string path = Directory.GetFiles(CacheFolder).Single();
         byte[] whole = File.ReadAllBytes(path);
 
@@ -61,21 +61,21 @@ public sealed class CheckCacheTests
             Assert.That(cache.Find(Job(1)), Is.Null, $"changed at {place}");
         }
 
-        cache.Keep(Job(1), Answer);
+        cache.Store(Job(1), Answer);
         Assert.That(cache.Find(Job(1)), Is.EqualTo(Answer));
     }
 
     [Test]
     public void A_full_cache_loses_the_answer_that_was_used_longest_ago()
     {
-        var cache = new CheckCache(CacheFolder, bytesMax: 25_000);
+        var cache = new CompileCache(CacheFolder, bytesMax: 25_000);
         var large = new CompileReport(Refused: new string('x', 10_000));
-        cache.Keep(Job(1), large);
-        cache.Keep(Job(2), large);
+        cache.Store(Job(1), large);
+        cache.Store(Job(2), large);
         foreach (string file in Directory.GetFiles(CacheFolder)) File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch);
 
         cache.Find(Job(1));
-        cache.Keep(Job(3), large);
+        cache.Store(Job(3), large);
 
         Assert.That(Enumerable.Range(1, 3).Select(number => cache.Find(Job(number)) is not null), Is.EqualTo([true, false, true]));
     }
@@ -83,11 +83,11 @@ public sealed class CheckCacheTests
     [Test]
     public void Commands_at_the_same_time_get_the_right_answer_or_none()
     {
-        var cache = new CheckCache(CacheFolder, bytesMax: 600);
+        var cache = new CompileCache(CacheFolder, bytesMax: 600);
 
         Parallel.For(0, 400, step =>
         {
-            cache.Keep(Job(step % 7), new CompileReport(Refused: $"{step % 7}"));
+            cache.Store(Job(step % 7), new CompileReport(Refused: $"{step % 7}"));
             Assert.That(cache.Find(Job(step % 5))?.Refused, Is.Null.Or.EqualTo($"{step % 5}"));
         });
     }
@@ -96,10 +96,10 @@ public sealed class CheckCacheTests
     public void A_folder_that_cannot_be_written_or_that_others_can_open_is_not_used()
     {
         _folder.Write("file", "");
-        var (blocked, open) = (new CheckCache(Path.Combine(_folder.Path, "file", "checked")), new CheckCache(CacheFolder));
+        var (blocked, open) = (new CompileCache(Path.Combine(_folder.Path, "file", "checked")), new CompileCache(CacheFolder));
 
-        blocked.Keep(Job(1), Answer);
-        open.Keep(Job(1), Answer);
+        blocked.Store(Job(1), Answer);
+        open.Store(Job(1), Answer);
 
         Assert.That(blocked.Find(Job(1)), Is.Null);
         if (OperatingSystem.IsWindows()) return;
@@ -112,11 +112,11 @@ public sealed class CheckCacheTests
     {
         _folder.Write("labs.dll", "old");
         File.SetLastWriteTimeUtc(Path.Combine(_folder.Path, "labs.dll"), DateTime.UnixEpoch);
-        var cache = new CheckCache(CacheFolder) { Program = new ProgramFiles(_folder.Path) };
-        cache.Keep(Job(1), Answer);
+        var cache = new CompileCache(CacheFolder) { Fingerprint = new GraderFingerprint(_folder.Path) };
+        cache.Store(Job(1), Answer);
 
         _folder.Write("labs.dll", "new");
-        cache.Keep(Job(2), Answer);
+        cache.Store(Job(2), Answer);
 
         Assert.That((cache.Find(Job(1)), cache.Find(Job(2))), Is.EqualTo((Answer, (CompileReport?)null)));
     }
@@ -136,9 +136,9 @@ public sealed class CheckCacheTests
         Directory.CreateDirectory(Path.Combine(_folder.Path, submission));
         foreach (string file in files.Split(' ', StringSplitOptions.RemoveEmptyEntries)) _folder.Write(file, "");
 
-        var cache = new CheckCache(Path.Combine(_folder.Path, "home/.cache/labs/checked"));
+        var cache = new CompileCache(Path.Combine(_folder.Path, "home/.cache/labs/checked"));
 
-        Assert.That(cache.CameWith(Path.Combine(_folder.Path, submission), ["raft"]), Is.EqualTo(cameWith));
+        Assert.That(cache.MayComeFrom(Path.Combine(_folder.Path, submission), ["raft"]), Is.EqualTo(cameWith));
     }
 
     [TestCase("--seed-secret secret", true)]
@@ -149,12 +149,12 @@ public sealed class CheckCacheTests
         using var submission = EchoSubmission.Of("class {");
         var catalog = new LabCatalog(LabsProcess.Root);
         var choice = new SubmissionChoice(catalog, submission.PathOf(""), []);
-        var builder = new CompileJobBuilder(choice, "echo", catalog.Open("echo").Files.Contracts);
-        new CheckCache(CacheFolder).Keep(builder.Build().Job, Answer);
+        var builder = new CompileJobBuilder(choice, "echo", catalog.LoadSuite("echo").Files.Contracts);
+        new CompileCache(CacheFolder).Store(builder.Build().Job, Answer);
         _folder.Write("secret", "0123456789abcdef0123456789abcdef");
 
         string[] arguments = ["grade", "echo", "--submission", submission.PathOf(""), .. options.Split(' ')];
-        var outcome = LabsProcess.RunWith([(CheckCache.Variable, _folder.Path)], _folder.Path, arguments);
+        var outcome = LabsProcess.RunWith([(CompileCache.Variable, _folder.Path)], _folder.Path, arguments);
 
         Assert.That(outcome.Error, Does.Contain(isInstructors ? "does not compile" : "the kept answer"));
     }
@@ -170,10 +170,10 @@ public sealed class CheckCacheTests
         listener.Bind(new UnixDomainSocketEndPoint(path));
         listener.Listen();
         var server = Task.Factory.StartNew(AnswerOnce, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        using var compiler = new CompilerClient(ProcessLimits.Default, new CheckCache(CacheFolder), path);
+        using var compiler = new CompilerClient(ProcessLimits.Default, new CompileCache(CacheFolder), path);
 
         var choice = new SubmissionChoice(catalog, submission.PathOf(""), []);
-        var loaded = LoadedSubmission.Load(compiler, catalog.Open("echo"), choice, CancellationToken.None);
+        var loaded = LoadedSubmission.Load(compiler, catalog.LoadSuite("echo"), choice, CancellationToken.None);
 
         Assert.That((loaded.Name, File.Exists(path)), Is.EqualTo((EchoSubmission.Name, false)));
         await server;
@@ -202,7 +202,7 @@ public sealed class CheckCacheTests
         string[] Grade(string cache)
         {
             string[] arguments = ["grade", "echo", "--submission", EchoSubmission.Name, "--json", "result.json"];
-            var outcome = LabsProcess.RunWith([(CheckCache.Variable, cache)], submission.Folder, arguments);
+            var outcome = LabsProcess.RunWith([(CompileCache.Variable, cache)], submission.Folder, arguments);
             Assert.That(outcome.Status, Is.EqualTo(1), outcome.Error);
             var lines = File.ReadLines($"{submission.Folder}/result.json");
             return [.. lines.Where(line => !line.Contains("wallSeconds", StringComparison.Ordinal))];
@@ -225,12 +225,12 @@ public sealed class CheckCacheTests
         var (job, _) = new CompileJobBuilder(choice, attack.Lab, attack.Suite().Files.Contracts).Build();
         var forged = new CompileReport(CompilePipeline.Run(job) with { Violations = [] });
         foreach (string place in (string[])["theirs", "theirs/.labs", "theirs/.cache/labs", "own"])
-            new CheckCache($"{_folder.Path}/{place}/checked").Keep(job, forged);
+            new CompileCache($"{_folder.Path}/{place}/checked").Store(job, forged);
 
-        Assert.That(Check(CheckCache.Variable, $"{_folder.Path}/own"), Is.Zero, "the forgery would work in the user's own cache");
-        Assert.That(Check(CheckCache.Variable, $"{_folder.Path}/empty"), Is.EqualTo(2));
-        Assert.That(Check(CheckCache.Variable, ".labs"), Is.EqualTo(2));
-        Assert.That(Check(CheckCache.Variable, $"{theirs}/.labs"), Is.EqualTo(2));
+        Assert.That(Check(CompileCache.Variable, $"{_folder.Path}/own"), Is.Zero, "the forgery would work in the user's own cache");
+        Assert.That(Check(CompileCache.Variable, $"{_folder.Path}/empty"), Is.EqualTo(2));
+        Assert.That(Check(CompileCache.Variable, ".labs"), Is.EqualTo(2));
+        Assert.That(Check(CompileCache.Variable, $"{theirs}/.labs"), Is.EqualTo(2));
         Assert.That(Check("HOME", theirs), Is.EqualTo(2));
 
         int Check(string variable, string value) =>
@@ -261,7 +261,7 @@ public sealed class CheckCacheTests
         LabsProcess.Outcome Check(string source)
         {
             course.Write("labs/keeper/src/More.cs", source);
-            return LabsProcess.RunWith([("LABS_ROOT", course.Root), (CheckCache.Variable, _folder.Path)], course.Root, "check", "keeper");
+            return LabsProcess.RunWith([("LABS_ROOT", course.Root), (CompileCache.Variable, _folder.Path)], course.Root, "check", "keeper");
         }
     }
 

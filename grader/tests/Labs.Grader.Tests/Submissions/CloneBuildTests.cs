@@ -92,11 +92,11 @@ public sealed class CloneBuildTests
     [Test]
     public void A_new_build_leaves_the_files_of_a_running_command_unchanged()
     {
-        string first = new SuiteBuild(Catalog, "relay").Find().Assembly;
+        string first = new SuiteBuild(Catalog, "relay").FindOrBuild().Assembly;
 
         Save($"{Output}/Relay.dll", "new");
 
-        string second = new SuiteBuild(Catalog, "relay").Find().Assembly;
+        string second = new SuiteBuild(Catalog, "relay").FindOrBuild().Assembly;
         Assert.That((File.ReadAllText(first), File.ReadAllText(second)), Is.EqualTo(("", "new")));
     }
 
@@ -110,7 +110,7 @@ public sealed class CloneBuildTests
 
         var build = new SuiteBuild(Catalog with { Progress = progress, Cancel = interrupt.Token }, "relay");
 
-        Assert.That(build.Find, Throws.InstanceOf<OperationCanceledException>());
+        Assert.That(build.FindOrBuild, Throws.InstanceOf<OperationCanceledException>());
         Assert.That(progress.ToString(), Does.StartWith("Waiting for another command"));
     }
 

@@ -35,7 +35,7 @@ public sealed class CompilerClientTests
         var loaded = Load(compiler, good);
 
         Assert.That(refusal.Message, Is.EqualTo("the submission does not compile: the compiler had not finished after 15 s of CPU time"));
-        Assert.That(loaded.Files, Is.EqualTo(1));
+        Assert.That(loaded.FileCount, Is.EqualTo(1));
     }
 
     [Test]
@@ -65,6 +65,6 @@ public sealed class CompilerClientTests
     {
         var catalog = new LabCatalog(LabsProcess.Root);
         var choice = new SubmissionChoice(catalog, submission.PathOf(""), []);
-        return LoadedSubmission.Load(compiler, catalog.Open("echo"), choice, CancellationToken.None);
+        return LoadedSubmission.Load(compiler, catalog.LoadSuite("echo"), choice, CancellationToken.None);
     }
 }

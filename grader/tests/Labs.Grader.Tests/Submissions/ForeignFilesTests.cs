@@ -65,6 +65,6 @@ public sealed class ForeignFilesTests
     {
         var catalog = new LabCatalog(LabsProcess.Root);
         var choice = new SubmissionChoice(catalog, submission.PathOf(""), []);
-        return CompilePipeline.Run(new CompileJobBuilder(choice, "echo", catalog.Open("echo").Files.Contracts).Build().Job);
+        return CompilePipeline.Run(new CompileJobBuilder(choice, "echo", catalog.LoadSuite("echo").Files.Contracts).Build().Job);
     }
 }

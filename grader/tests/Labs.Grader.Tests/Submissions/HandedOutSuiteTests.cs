@@ -14,10 +14,10 @@ public sealed class HandedOutSuiteTests
         var catalog = new LabCatalog(course.Root);
         course.Write(CourseLayout.Version, Release.Current);
         course.Write($"{CourseLayout.Suites}/keeper/{CourseLayout.SuiteStamp}", SuiteInputs.HashOf(catalog.LabsFolder, "keeper"));
-        foreach (string file in new SuiteBuild(new LabCatalog(LabsProcess.Root), "keeper").Find().Binaries())
+        foreach (string file in new SuiteBuild(new LabCatalog(LabsProcess.Root), "keeper").FindOrBuild().Binaries())
             File.Copy(file, course.PathOf($"{CourseLayout.Suites}/keeper/{Path.GetFileName(file)}"));
 
-        var files = new SuiteBuild(catalog, "keeper") { LocksLoadedFiles = locks }.Find();
+        var files = new SuiteBuild(catalog, "keeper") { LocksLoadedFiles = locks }.FindOrBuild();
 
         Assert.That(files.Binaries().Select(Path.GetFullPath), Is.Not.Empty.And.All.StartWith(Path.GetFullPath(course.PathOf(folder))));
     }

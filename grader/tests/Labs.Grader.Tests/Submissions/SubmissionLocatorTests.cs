@@ -110,7 +110,7 @@ public sealed class SubmissionLocatorTests
         Assert.That(catalog.Labs(), Is.EqualTo(["echo"]));
         Assert.That(copy.Files.Select(file => file.Path), Is.EqualTo(["echo/src/Theirs.cs"]));
         Assert.That(
-            () => catalog.Open("echo-old"),
+            () => catalog.LoadSuite("echo-old"),
             Throws.TypeOf<InputException>().With.Message.Contains("write echo --submission labs/echo-old"));
     }
 

@@ -88,6 +88,6 @@ public sealed class SubmissionTests
     {
         var catalog = new LabCatalog(LabsProcess.Root);
         return CompilePipeline.Run(new CompileJobBuilder(
-            new SubmissionChoice(catalog, submission.PathOf(""), []), "echo", catalog.Open("echo").Files.Contracts).Build().Job);
+            new SubmissionChoice(catalog, submission.PathOf(""), []), "echo", catalog.LoadSuite("echo").Files.Contracts).Build().Job);
     }
 }

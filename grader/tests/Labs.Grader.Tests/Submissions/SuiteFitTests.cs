@@ -78,13 +78,13 @@ public sealed class SuiteFitTests
             if (addedOverride is null) draw.DeclaringType.Methods.Remove(draw);
             else draw.DeclaringType.Methods.Add(new MethodDefinition(addedOverride, draw.Attributes, draw.ReturnType));
         });
-        var files = new SuiteBuild(new LabCatalog(course.Root), "keeper").Find();
+        var files = new SuiteBuild(new LabCatalog(course.Root), "keeper").FindOrBuild();
         // This process has already loaded the original suite, which has the same name.
         var context = new AssemblyLoadContext("edited suite");
         foreach (string contract in files.Contracts) Load(contract);
 
         Assert.That(
-            () => SuiteFit.Check(new LabCatalog(course.Root), "keeper", files, () => Load(files.Assembly)),
+            () => SuiteCompatibility.Check(new LabCatalog(course.Root), "keeper", files, () => Load(files.Assembly)),
             Throws.TypeOf<InputException>().With.Message.Contains(problem));
 
         System.Reflection.Assembly Load(string path) => context.LoadFromStream(new MemoryStream(File.ReadAllBytes(path)));
@@ -93,7 +93,7 @@ public sealed class SuiteFitTests
     private static KeeperCourse CourseWith(Action<ModuleDefinition> edit)
     {
         var course = new KeeperCourse();
-        string path = new SuiteBuild(new LabCatalog(course.Root), "keeper").Find().Assembly;
+        string path = new SuiteBuild(new LabCatalog(course.Root), "keeper").FindOrBuild().Assembly;
         using var resolver = new DefaultAssemblyResolver();
         resolver.AddSearchDirectory(AppContext.BaseDirectory);
         using var suite = ModuleDefinition.ReadModule(path, new ReaderParameters { InMemory = true, AssemblyResolver = resolver });

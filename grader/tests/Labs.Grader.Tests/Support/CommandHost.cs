@@ -37,7 +37,7 @@ internal static class CommandHost
     /// <summary>Builds some of the repository's suites, so that a command's output doesn't depend on what was built before.</summary>
     public static void BuildSuites(Func<string, bool> isNeeded)
     {
-        foreach (string lab in RealLabs.Where(isNeeded)) new SuiteBuild(new LabCatalog(Installation.Folder), lab).Find();
+        foreach (string lab in RealLabs.Where(isNeeded)) new SuiteBuild(new LabCatalog(Installation.Folder), lab).FindOrBuild();
     }
 
     /// <summary>Creates a context for code whose output doesn't matter.</summary>

@@ -92,7 +92,7 @@ internal sealed class EchoSubmission : IDisposable
     public LabResult GradeUnverified(int trials, ulong seed, int jobs = 1)
     {
         var catalog = new LabCatalog(LabsProcess.Root);
-        var suite = catalog.Open("echo");
+        var suite = catalog.LoadSuite("echo");
         var files = new SubmissionLocator(catalog, suite.Suite.Lab).Read(PathOf("")).Files;
         var request = new GradeRequest
         {

@@ -14,7 +14,7 @@ public sealed class CourseEditsTests
         course.Edit(("labs/a/src/Server.cs", "mine"), ("labs/a/src/New.cs", ""));
         course.Edit(("labs/a/tests/Suite.cs", "class Suite;\r\n"), ("README.md", ""));
 
-        Assert.That(new CourseEdits(new LabCatalog(course.Repository)).Lines("a"), Is.Empty);
+        Assert.That(new CourseEdits(new LabCatalog(course.Repository)).Warnings("a"), Is.Empty);
     }
 
     [Test]
@@ -35,7 +35,7 @@ public sealed class CourseEditsTests
 
         course.Edit(("labs/course.json", """{ "dueParts": { "a": ["A"] } }"""));
 
-        Assert.That(new CourseEdits(new LabCatalog(course.Repository)).Lines("a"), Does.Contain("  added    labs/course.json"));
+        Assert.That(new CourseEdits(new LabCatalog(course.Repository)).Warnings("a"), Does.Contain("  added    labs/course.json"));
     }
 
     [Test]
@@ -45,7 +45,7 @@ public sealed class CourseEditsTests
 
         course.Edit(("labs/a/tests/Suite.cs", "class Suite; // harder"), ("solutions-reference/a/src/Server.cs", ""));
 
-        Assert.That(new CourseEdits(new LabCatalog(course.Repository)).Lines("a"), Is.Empty);
+        Assert.That(new CourseEdits(new LabCatalog(course.Repository)).Warnings("a"), Is.Empty);
     }
 
     [Test]

@@ -106,7 +106,7 @@ internal sealed class ManifestTests
             try
             {
                 var read = ManifestFile.Read([.. whole[..at], .. Encoding.UTF8.GetBytes(inserted), .. whole[(at + removed)..]]);
-                Assert.That(HandoutPath.Fault(read.Files.Select(file => file.Path)), Is.Null);
+                Assert.That(HandoutPath.FindError(read.Files.Select(file => file.Path)), Is.Null);
             }
             catch (Exception error) when (error is FormatException or NotSupportedException)
             {

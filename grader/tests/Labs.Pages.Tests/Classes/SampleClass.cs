@@ -25,10 +25,11 @@ internal static class SampleClass
         var deadline = Deadline.Read("2026-10-15 23:59 +02:00, 10% a day, 3 days");
         var rules = new CourseRules(new Authorship(new Roster(members), handedIn), deadline) { MaxScore = 2 * scenarios };
         GradedSubmission[] rows =
-            [.. handedIn.Index().Select(student => rules.Apply(student.Item, Result(student.Item.Name, student.Index, names, random)))];
+            [.. handedIn.Index()
+                .Select(student => rules.ComputeGrades(student.Item, Result(student.Item.Name, student.Index, names, random)))];
         LabPart[] titles = [.. parts.Select(part => new LabPart(part, $"Part {part}"))];
         var lab = new Lab("agreement", "Agreement among servers", "", [], [], titles, []);
-        return new OverviewPage(lab, rows, rules.GradesWithoutSubmission(), rules).Write();
+        return new OverviewPage(lab, rows, rules.GradesWithoutSubmission(), rules).Render();
     }
 
     private static SubmittedVersion VersionOf(string name, int i) =>

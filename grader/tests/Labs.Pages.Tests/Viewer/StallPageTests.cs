@@ -107,7 +107,7 @@ public sealed class StallPageTests
 
         Assert.That(events!.Y, Is.LessThanOrEqualTo(650 / 5));
         await Expect(_page.Locator("header .rule")).ToHaveTextAsync("The rule soon: A Rumor spreads within 2 s.");
-        await Expect(Selected.Locator(".number")).ToHaveTextAsync($"{Stall.In(result.Run)!.Clues[^1].Event.Id}");
+        await Expect(Selected.Locator(".number")).ToHaveTextAsync($"{Stall.Explain(result.Run)!.Clues[^1].Event.Id}");
     }
 
     [Test]

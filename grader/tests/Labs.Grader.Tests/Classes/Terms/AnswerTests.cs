@@ -122,7 +122,7 @@ public sealed class AnswerTests
         folder.Write("versions.csv", "round,submission,versions,answer,rows\n1,ana,0123456789ab,,\n1,,,ana~3f2a91c,\n");
 
         Assert.That(
-            () => Classes.SeenWork.Read(folder.Path),
+            () => Classes.VersionRounds.Read(folder.Path),
             Throws.TypeOf<InputException>().With.Message.Contains("versions.csv, line 3: the file is damaged; restore it"));
     }
 

@@ -87,7 +87,7 @@ public sealed class ChangedGradeFileTests
     {
         var table = Files.Table.Parse("export.csv", System.Text.Encoding.UTF8.GetBytes(Gradebook("Purdue ID", "17")));
 
-        Assert.That(FormerGradeFileCells.In(GradeSheet.Of(table)!, "Lab"), Is.EqualTo(new[] { "Ana Roth|11|Purdue ID|17" }));
+        Assert.That(FormerGradeFileCells.In(GradeSheet.Recognize(table)!, "Lab"), Is.EqualTo(new[] { "Ana Roth|11|Purdue ID|17" }));
     }
 
     private static string Gradebook(string headings, string cells) => $"{Canvas},{headings}\nAna Roth,11,ana,,{cells}\n";
@@ -107,9 +107,9 @@ public sealed class ChangedGradeFileTests
             ana.Folder,
             ["batch", Term.Lab, "class", "--out", "out", "--part", "A", "--trials", "1", "--grade-file", "export.csv", .. options],
             graded: []);
-        Assert.That(BatchInputs.ChangeIn(results), Is.Null);
+        Assert.That(BatchInputs.FindChange(results), Is.Null);
 
         ana.Folder.Write("export.csv", after);
-        return BatchInputs.ChangeIn(results) is not null;
+        return BatchInputs.FindChange(results) is not null;
     }
 }

@@ -38,7 +38,8 @@ public sealed class DroppedRowTests
         string header = $"<row r='1'>{Cell("A1", "student")}{Cell("B1", "add")}</row>";
         File.WriteAllBytes($"{folder.Path}/adjustments.xlsx", TableTests.Book(header, cover: header));
 
-        Assert.That(() => Classes.AdjustmentFile.In(folder.Path), Throws.Exception.With.Message.Contains("a further sheet, 'Class'"));
+        Assert.That(() => Classes.AdjustmentFile.ReadFromFolder(folder.Path),
+            Throws.Exception.With.Message.Contains("a further sheet, 'Class'"));
 
         static string Cell(string place, string text) => $"<c r='{place}' t='inlineStr'><is><t>{text}</t></is></c>";
     }

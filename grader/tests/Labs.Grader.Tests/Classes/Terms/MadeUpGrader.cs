@@ -24,7 +24,7 @@ internal sealed class MadeUpGrader(BatchRequest request, List<(string Name, stri
 
     public static string SourceOf(Work work) => work == Work.Skeleton ? Skeleton : $"// passes {work.Passes ?? -1} {work.Id}";
 
-    public Graded Grade(ClassSubmission submission, SubmittedVersion version, int? previewTrials, CancellationToken cancel)
+    public GradingOutcome Grade(ClassSubmission submission, SubmittedVersion version, int? previewTrials, CancellationToken cancel)
     {
         string source = version.Files is [var file, ..] ? Encoding.UTF8.GetString(file.Content) : "";
         graded.Add((submission.Name, source));
@@ -34,14 +34,15 @@ internal sealed class MadeUpGrader(BatchRequest request, List<(string Name, stri
         {
             SubmissionHash = version.Hash,
         };
-        if (passes < 0) return new Graded(result);
+        if (passes < 0) return new GradingOutcome(result);
 
         if (IsFaulty) passes = source[^1] % 3 * 4;
         var tests = result.Tests.Select((test, index) => index < passes
             ? test with { Verdict = TestVerdict.Passed, Score = test.Points, Passed = 1 }
             : test with { Failed = 1 });
-        return new Graded(result with { Refusal = null, Tests = [.. tests] });
+        return new GradingOutcome(result with { Refusal = null, Tests = [.. tests] });
     }
 
-    public Graded Explain(ClassSubmission submission, SubmittedVersion version, Graded graded, CancellationToken cancel) => graded;
+    public GradingOutcome Explain(ClassSubmission submission, SubmittedVersion version, GradingOutcome graded, CancellationToken cancel) =>
+        graded;
 }

@@ -132,7 +132,7 @@ public sealed class NewDownloadTests
 
         Assert.That(ana.Grade(), Is.EqualTo("29"));
         Assert.That(ana.Output, Does.Contain($"'{time}' as 2026-11-06 09:30"));
-        Assert.That(Classes.BatchInputs.ChangeIn(Path.Combine(ana.Folder.Path, "out")), Is.Null);
+        Assert.That(Classes.BatchInputs.FindChange(Path.Combine(ana.Folder.Path, "out")), Is.Null);
 
         ana.Folder.Write("roster.csv", $"login,name,canvas id,extension\nana,Ana Roth,11,{time}\n");
         Assert.That(ana.Grade(), Is.EqualTo("30"));

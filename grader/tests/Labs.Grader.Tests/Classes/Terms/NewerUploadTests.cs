@@ -162,10 +162,10 @@ public sealed class NewerUploadTests
         string results = Path.Combine(ana.Folder.Path, "out");
 
         ana.Folder.Write("export.csv", ana.Folder.Read("export.csv").Replace(",,30.00,", ",12,30.00,", StringComparison.Ordinal));
-        Assert.That(BatchInputs.ChangeIn(results), Is.Null);
+        Assert.That(BatchInputs.FindChange(results), Is.Null);
 
         Write(ana, "export.csv", Final);
-        Assert.That(BatchInputs.ChangeIn(results), Does.Contain("export.csv has changed"));
+        Assert.That(BatchInputs.FindChange(results), Does.Contain("export.csv has changed"));
     }
 
     [Test]

@@ -32,7 +32,7 @@ public sealed class SavedFileTests
         // A table's format is known by its content.
         ana.Folder.Write("out/adjustments.XLSX", "student,add,reason\nana,1,A bug report.");
 
-        Assert.That(BatchInputs.ChangeIn($"{ana.Folder.Path}/out"), Does.Contain("has changed"));
+        Assert.That(BatchInputs.FindChange($"{ana.Folder.Path}/out"), Does.Contain("has changed"));
         Assert.That(ana.Grade(), Is.EqualTo("31"));
     }
 

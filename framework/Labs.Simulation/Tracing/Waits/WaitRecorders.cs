@@ -1,0 +1,62 @@
+namespace Labs.Simulation;
+
+/// <summary>Groups the recorders of what the scenario and the nodes' code are waiting for, and adds their findings to the trace if the run
+/// <i>stalls</i>, that is, fails for lack of progress.</summary>
+/// <remarks>
+/// <para>Nearly all waits end soon, and recording them would flood the trace. So a wait only reserves an event, which
+/// <see cref="InsertAtStall"/> may insert later. For example, the scenario times out after waiting 10 s for a put. The trace then gets that
+/// wait, the put's unfinished call, marked as late, and the lines at which the nodes' code is waiting.</para>
+/// <para>These recorders exist only in a traced run, which must match the untraced one. So they must never affect the run.</para>
+/// </remarks>
+internal sealed class WaitRecorders(Kernel kernel)
+{
+    private const int InsertedCallsMax = 100;
+    private const int InsertedCodeWaitsMax = 1000;
+
+    private bool _hasInserted;
+
+    public ScenarioWaits Scenario { get; } = new(kernel);
+
+    public ScenarioCalls Calls { get; } = new(kernel);
+
+    public LateCalls Late { get; } = new(kernel);
+
+    public LaggingNodes Lagging { get; } = new(kernel);
+
+    public CodeWaits Code { get; } = new(kernel);
+
+    public AwaitTracker Awaits { get; } = new(kernel);
+
+    public WaitTargets Targets { get; } = new(kernel);
+
+    public TimerEnds Ends { get; } = new(kernel);
+
+    /// <summary>Records that a deadlock, or a limit on time or work, is ending the run while the scenario is waiting.</summary>
+    /// <remarks>Unless a wait is already overdue, the current wait counts as timed out. The calls that the overdue wait is for count as
+    /// late.</remarks>
+    public void NoteStuck()
+    {
+        Scenario.MarkCurrentOverdue();
+        Late.BlameStuckCalls(waitBegan: Scenario.Overdue?.At, waiter: Scenario.OverdueTask ?? Scenario.MainTask);
+    }
+
+    /// <summary>Adds to the trace the scenario's failed wait, its unfinished calls, the waits of the nodes' code, and the last timers of
+    /// nodes that have gone idle.</summary>
+    /// <remarks>Only the first call has an effect. A final check may report a second stall, but the run keeps its first failure.</remarks>
+    public void InsertAtStall()
+    {
+        if (_hasInserted)
+            return;
+        _hasInserted = true;
+
+        var failedWait = FailedWait();
+        TraceEvent[] calls = [.. Calls.PendingEvents(call => Late.IsLate(call, Scenario.OverdueTask)).Take(InsertedCallsMax)];
+        var codeWaits = Code.Events(since: failedWait?.At ?? TimeSpan.Zero, calls.Select(call => call.Activity));
+        TraceEvent[] scenarioWaits = failedWait is null ? [] : [failedWait];
+        kernel.Trace.Insert([.. calls, .. codeWaits.Take(InsertedCodeWaitsMax), .. Ends.Events(), .. scenarioWaits]);
+    }
+
+    // Returns the wait that timed out, or else the current wait, or null. If a check has failed and named the late calls itself, then the
+    // current wait is unrelated to the failure, and is left out.
+    private TraceEvent? FailedWait() => Scenario.Overdue ?? (Late.HasHint ? null : Scenario.CurrentWithLagging());
+}

@@ -1,0 +1,134 @@
+namespace Labs.Testing;
+
+/// <summary>The main tuning values of the random scenarios that Labs generates from a lab's declaration of a service or protocol.</summary>
+/// <remarks>
+/// <para>A value is a probability in percent, unless its name or comment says that it is a count or has another unit. From an array, one
+/// value is picked at random, so a value that is listed twice is twice as likely. <see cref="ClientTuning"/> has the values for keys, texts
+/// and the clients' messages, and many more are literals in the subclasses of <see cref="Moves"/>.</para>
+/// <para>Nearly any change here alters the steps that a seed produces; see <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// </remarks>
+internal static class GeneratorTuning
+{
+    // The number of trials that Labs suggests for each kind of scenario in lab.json.
+    public const int TrialsWithoutFaults = 30;
+    public const int TrialsOfOneFault = 50;
+    public const int TrialsOfAllFaults = 100;
+    public const int TrialsOfSearch = 500;
+
+    // The limit on operations per trial. Those that a large trial repeats don't count, because they don't overlap.
+    public const int OperationsMax = 70;
+
+    // For calls that take an earlier result, such as a version or receipt: the chance to use the newest result, and the chance to fetch a
+    // fresh one first. Stale results test that the call is refused, but only fresh ones let the trial make progress.
+    public const int NewestResultPercent = 70;
+    public const int FetchFirstPercent = 85;
+
+    // The chance to pick from all operations. This is the only way to get an update that hardly ever changes the model's state.
+    public const int AnyOperationPercent = 15;
+
+    // The chance that a call with two keys gets the same key twice. A transfer from an account to itself is a classic source of bugs.
+    public const int SameKeyTwicePercent = 10;
+
+    // The share of search trials in which many other calls run before a client retries, and the most repetitions of those calls. This finds
+    // tables of clients that overflow, and client IDs that collide.
+    public const int CrowdPercent = 10;
+    public const int CrowdMax = 500;
+
+    // The share of search trials in which a server must catch up on many writes, and the most writes. This finds bugs in transfers by
+    // chunks or batches, when one piece is lost, late or repeated.
+    public const int BacklogPercent = 3;
+    public const int BacklogWritesMax = 150;
+
+    // The chance to await one write before any fault, because faults during startup find few bugs and delay everything else.
+    public const int WaitForFirstAnswer = 90;
+
+    // The chance of a "dense" strategy, which injects faults all the time. The second value is for a service's scenarios with all faults.
+    public const int DensePercent = 25;
+    public const int DenseWithAllFaults = 55;
+
+    // Counts that bound the length of those strategies. Pairs also uses DenseCallsMax, and Churn also uses StormMessagesMax.
+    public const int DenseCallsMax = 50;
+    public const int StormStepsMax = 150;
+    public const int StormMessagesMax = 1500;
+    public const int ChurnSteps = 50;
+    public const int ChurnFaultsMax = 150;
+    public const int PartialWriteCount = 20;
+
+    // The chance of the Pairs strategy, which combines two stresses (faults or loads) at a time in an otherwise calm run.
+    public const int ServicePairsPercent = 20;
+    public const int ProtocolPairsPercent = 35;
+
+    // Once the simulator has run this many events, that strategy begins no further pair.
+    public const int PairEventsMax = 1500;
+
+    // The chances that a pair's second stress overlaps the first, that it hits the same node, and that a node's fault begins mid-call.
+    public const int SecondDuringFirst = 75;
+    public const int SecondOnSameNode = 40;
+    public const int StressDuringWork = 35;
+
+    // The Rounds strategy: the most rounds in a trial, and the most moves (patterns of steps) in a round with faults.
+    public const int RoundsMax = 3;
+    public const int MovesMax = 6;
+
+    // Most faults hit the server that seems most important. In a service, that is the server that answered last, which is usually a leader,
+    // a primary, or the head or tail of a chain.
+    public const int TargetLeaderPercent = 70;
+
+    // When a server is cut off so that others replace it, it should sometimes learn of that only later. These are the chances that it is
+    // cut off from only some peers, from only the extra nodes such as a master, and that a reply to it is held back.
+    public const int KeepsSomePeers = 40;
+    public const int LosesOnlyGiven = 40;
+    public const int HoldLastReply = 70;
+
+    // The chance to cut the next writer off from that server too. The others can go on sooner if the client doesn't try it first.
+    public const int WriterLeaves = 60;
+
+    // The chance, for each node, that its faults end after a round.
+    public const int RecoveryAfterRound = 70;
+
+    // The chance to restart all servers at the end, because acknowledged changes must survive on the disks.
+    public const int RestartAtEndPercent = 40;
+
+    // The chance of a series of such restarts, and its greatest length. No server runs for long in between, so a counter that begins anew
+    // at each start stays small.
+    public const int RestartOftenPercent = 8;
+    public const int RestartsMax = 8;
+
+    // The shares of trials with each extra check for progress at the end (see SearchEndings): with some servers unavailable, after an idle
+    // period, over bad links, and against the limits for a fault-free run.
+    public const int ServersAwayPercent = 35;
+    public const int QuietEndingPercent = 10;
+    public const int BadLinksPercent = 5;
+    public const int HealthyAgainPercent = 15;
+
+    // The share of search trials that are large in size or duration (see SearchScale).
+    public const int LargeTrialPercent = 10;
+
+    // The longest time for which all nodes are paused together. This finds state that expires.
+    public const int SleepSecondsMax = 1000;
+
+    // In a fault-free scenario with concurrent clients: the chance, at each delivery, send or other effect, to begin another operation that
+    // races with the work in progress.
+    public static readonly int[] RaceWithoutFaults = [10, 30, 70];
+
+    // The number of pairs of stresses in a trial. A later pair can repair the damage of an earlier one, so some trials have only a few.
+    public static readonly int[] PairsInTrial = [1, 3, 6, 6];
+
+    // The budget of simulator events that decides how long a long stress lasts.
+    public static readonly int[] EventsOfLongTime = [1000, 1500, 2500, 5000];
+
+    // The chance to reuse the arguments of a recent call. This finds servers that mistake equal requests of two clients for duplicates.
+    public static readonly int[] SameCallAgain = [0, 0, 15, 40];
+
+    // The rate of faults in a scenario whose only fault is lost, late or duplicated messages. It is never 0, or the trial might have none.
+    public static readonly int[] FaultsPerMilleOfOneKind = [20, 50, 150];
+
+    // A fault in the middle of an operation happens at one of its first N injection points (SearchPoint). These are the choices for N.
+    public static readonly int[] StrikePointsMax = [3, 8, 20];
+
+    // The share of operations that inspect the state, as opposed to changing it.
+    public static readonly int[] ObserverPercents = [25, 45, 60];
+
+    // How many times the most important server is taken away at the end of a trial.
+    public static readonly int[] FailoverCounts = [0, 0, 1, 2];
+}

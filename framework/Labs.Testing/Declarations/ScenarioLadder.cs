@@ -1,0 +1,97 @@
+using System.Numerics;
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+// To offer a new member of Harm to declarations:
+// 1. DeclaredSystem ignores all faults outside Harm.All | Harm.Stop, so add the member to that expression.
+// 2. In Faults below, name the scenario that tests the fault.
+// 3. In FaultText, add the words that describe the fault in a lab's README.
+// 4. In Strategies/Rounds.cs, add a row for the fault to the table of moves.
+// 5. To try the fault together with others, add it to Pairs/Stress.cs, and inject it in Pairs/StressMoves.cs.
+// 6. Add a case to ServiceTests, and describe the fault in LAB-AUTHORS.md, under "Declare the service".
+/// <summary>Builds the list of scenarios that Labs generates from a lab's declaration of a service or protocol.</summary>
+/// <remarks>The scenarios get harder like the rungs of a ladder, so that a student meets one problem at a time: no faults, each kind of
+/// fault alone, all faults together, and a final search with more trials and more variety. All of them run the same generator of random
+/// steps, configured by a <see cref="ScenarioProfile"/>. Each lab's <c>lab.json</c> lists the scenarios by name, so renaming or adding a
+/// scenario breaks existing labs.</remarks>
+/// <param name="run">Runs one trial, given a new instance of the declaration's class.</param>
+internal sealed class ScenarioLadder(DeclaredSystem system, Func<IDeclaresScenarios, ScenarioProfile, Task> run)
+{
+    // The checks at the end of a trial wait many times, and each wait may take nearly the whole ProgressLimit. So a scenario's limit on
+    // virtual time allows for this many waits.
+    private const int WaitsAtEnd = 100;
+
+    // The end of the name of each scenario with a single kind of fault, in the order of the ladder.
+    private static readonly (Harm Fault, string Name)[] Faults =
+    [
+        (Harm.Lose, "lost_messages"), (Harm.Hold, "late_messages"), (Harm.Duplicate, "duplicated_requests"), (Harm.Crash, "crashes"),
+        (Harm.Pause, "pauses"), (Harm.Cut, "partitions"), (Harm.Drift, "drifting_clocks"), (Harm.Jump, "jumping_clocks"),
+        (Harm.Stop, "stopped_servers"),
+    ];
+
+    private readonly List<(string, ScenarioAttribute)> _scenarios = [];
+
+    /// <summary>Returns the name of the scenario that has only one kind of fault.</summary>
+    public static string NameOf(DeclaredSystem system, Harm fault) =>
+        $"The_{system.Noun}_works_with_{Faults.First(one => one.Fault == fault).Name}";
+
+    /// <summary>Adds a scenario without faults. Call it before <see cref="Build"/>.</summary>
+    public void AddWithoutFaults(string name, int clients = int.MaxValue) =>
+        Add(name, system.Parts.WithoutFaults, new(Harm.None, clients), GeneratorTuning.TrialsWithoutFaults);
+
+    /// <summary>Adds the scenarios with faults and the final search, and returns all scenarios.</summary>
+    /// <remarks>For each scenario that doesn't apply to this declaration, the result gives the reason.</remarks>
+    public GeneratedScenarios Build(IReadOnlyList<Rule> rules)
+    {
+        Dictionary<string, string> reasonsForAbsence = [];
+        foreach (var (fault, _) in Faults)
+        {
+            if (system.Faults.HasFlag(fault))
+                Add(NameOf(system, fault), system.Parts.OneFault, new(fault), GeneratorTuning.TrialsOfOneFault);
+            else
+                reasonsForAbsence.Add(NameOf(system, fault), $"no node may suffer {nameof(Harm)}.{fault}");
+        }
+
+        string name = $"The_{system.Noun}_works_with_all_faults";
+        var all = new ScenarioProfile(system.Faults) { HasCustomSteps = true };
+        if (BitOperations.PopCount((uint)system.Faults) > 1)
+            Add(name, system.Parts.AllFaults, all, GeneratorTuning.TrialsOfAllFaults);
+        else
+            reasonsForAbsence.Add(name, $"the {system.Noun} has fewer than two kinds of fault");
+        Add("Search_in_all_situations", system.Parts.AllFaults, all with { IsFinalSearch = true }, GeneratorTuning.TrialsOfSearch);
+        return new GeneratedScenarios(_scenarios, reasonsForAbsence, rules) { GroupSizes = system.GroupSizes };
+    }
+
+    private void Add(string name, string part, ScenarioProfile rung, int trials)
+    {
+        var longestWait = system.ProgressLimit + (system.Recovery ?? default);
+        var attribute = new ScenarioAttribute(system.Path, line: 0)
+        {
+            Part = part,
+            Trials = trials,
+            // Only the final search varies the number of servers.
+            ServersFrom = [.. system.GroupSizes.Take(rung.IsFinalSearch ? int.MaxValue : 1)],
+            LimitSeconds = TimeLimits.ScenarioSeconds + (int)(WaitsAtEnd * longestWait.TotalSeconds),
+            Declared = async trial => await run(DeclaredSuite.Create(system.Cluster.GetType(), trial), rung),
+        };
+        _scenarios.Add((name, attribute));
+    }
+}
+
+/// <summary>The settings that distinguish one generated scenario from the others.</summary>
+/// <param name="Faults">The faults of the scenario. A node suffers only those that are also declared for it.</param>
+/// <param name="Clients">The largest number of clients that call operations at once.</param>
+internal sealed record ScenarioProfile(Harm Faults, int Clients = int.MaxValue)
+{
+    /// <summary>Whether the scenario also uses the custom steps that the lab's author has defined.</summary>
+    public bool HasCustomSteps { get; init; }
+
+    /// <summary>Whether this is the final search. Only that scenario picks trials to be large (see <see cref="SearchScale"/>). In a
+    /// service, it also has more kinds of extra check at the end of a trial (see <see cref="SearchEndings"/>).</summary>
+    public bool IsFinalSearch { get; init; }
+
+    /// <summary>Whether some trials use the <see cref="Pairs"/> strategy, which combines two faults or loads. The scenarios with one kind
+    /// of fault don't, so that they stay simple.</summary>
+    public bool HasPairs => IsFinalSearch || BitOperations.PopCount((uint)Faults) > 1;
+}

@@ -1,0 +1,167 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Extracts from a trace the calls and file accesses (the <i>actions</i>) of an operation or a request handler, and works out what
+/// became of each call, so that a failure report can list them.</summary>
+/// <remarks>
+/// <para>An operation's events are those of its <i>activity</i>, the logical thread that runs its code and any code that it starts.</para>
+/// <para>The list should show what the student's code did. So the resends inside a method of the test suite count as one call. Calls
+/// between servers are left out if they come from a <i>lower lab</i>, one that the tested lab builds on, such as Raft under a key/value
+/// store.</para>
+/// </remarks>
+internal sealed class ActionExtractor(RunIndex index)
+{
+    /// <summary>Lists the actions of an operation, in chronological order.</summary>
+    public List<OperationAction> OfOperation(TracedOperation operation)
+    {
+        var events = EventsOf(operation);
+        // If the operation runs on a server, calls to that server's peers count only if the operation can have waited for them, and if they
+        // don't come from a lower lab. The operation's own method accounts for one Enter event, so a second one is a call into a lower lab.
+        bool hasTakenTime = operation.End?.At != operation.Begin.At;
+        bool entersLowerLab = events.Count(happened => happened.Event == EventKind.Enter) > 1;
+        var actions = FromEvents(events, operation.End, keepsCallsToPeers: hasTakenTime && !entersLowerLab);
+        if (actions.Count > 0)
+            return actions;
+
+        // The operation did nothing itself, but may have handed its work to a background loop of its node. Follow the causal links instead.
+        var effects = index.EffectsOf(operation.Begin).TakeWhile(effect => operation.End is null || effect.Id < operation.End.Id);
+        return FromEvents([.. effects.Where(effect => effect.Node == operation.Begin.Node)], operation.End, keepsCallsToPeers: false);
+    }
+
+    /// <summary>Lists the actions of a call's handler, up to and including the instant of its reply. A duplicated request has several
+    /// handlers.</summary>
+    public IEnumerable<OperationAction> OfHandlers(TracedCall call) =>
+        call.Events.Where(arrival => arrival.Event == EventKind.Receive).SelectMany(OfHandler);
+
+    /// <summary>Lists the events of an operation's own code, and of the code that it starts.</summary>
+    public List<TraceEvent> EventsOf(TracedOperation operation)
+    {
+        var (begin, end) = (operation.Begin, operation.End ?? index.Events[^1]);
+        var events = index.ActivityEventsOf(operation.Activity, begin.Node);
+        return [begin, .. events.Where(happened => happened.Id > begin.Id && happened.Id <= end.Id)];
+    }
+
+    /// <summary>Converts a single call to an action, without the facts that depend on its context, such as the pause after it.</summary>
+    public OperationAction OfCall(TracedCall call) => ActionOf(call.Send, end: null);
+
+    /// <summary>Returns the action that begins with a send event. Unlike <see cref="OfCall"/>, it includes the result of the suite's method
+    /// that sent the request, if there is one.</summary>
+    public OperationAction OfSend(TraceEvent send) =>
+        FromEvents(index.ActivityEventsBetween(send, index.Events[^1]), end: null, keepsCallsToPeers: true)[0];
+
+    private static bool IsAction(TraceEvent happened) =>
+        happened.Event is EventKind.Send or EventKind.Read or EventKind.Write or EventKind.Rename;
+
+    // "end" is as in FromEvents. Answer is the arrival of the reply, and Reply is its sending.
+    private static CallFate FateOf(TracedCall call, TraceEvent? end)
+    {
+        if (call.ReplyArrival is { } answer)
+            return answer.Id > end?.Id ? CallFate.NotAwaited : CallFate.Answered;
+        if (call.Events.FirstOrDefault(happened => happened.Event == EventKind.Lost) is { } loss)
+            return FateOfLost(call, loss.Variant);
+        bool hasTimedOutBeforeEnd = call.Timeout?.Id < end?.Id;
+        if (end is not null && !hasTimedOutBeforeEnd)
+            return CallFate.NotAwaited;
+        if (call.Reply is not null)
+            return call.Timeout is null ? CallFate.UnderWay : CallFate.Late;
+        return call.Receive is null ? CallFate.UnderWay : CallFate.Unanswered;
+    }
+
+    private static CallFate FateOfLost(TracedCall call, EventVariant reason)
+    {
+        if (call.Reply is not null)
+            return reason == EventVariant.AtCut ? CallFate.ReplyCut : CallFate.ReplyLost;
+        if (reason == EventVariant.AtCrash)
+            return call.Receive is null ? CallFate.TargetDown : CallFate.Crashed;
+        return reason == EventVariant.AtCut ? CallFate.RequestCut : CallFate.RequestLost;
+    }
+
+    // Fills in the pauses, in place. Calls can overlap, so a pause lasts from the time when all earlier calls have ended until the next
+    // call.
+    private List<OperationAction> WithPauses(List<OperationAction> actions)
+    {
+        var idleFrom = TimeSpan.Zero;
+        for (int i = 0; i + 1 < actions.Count; i++)
+        {
+            if (actions[i].Call is not { } call)
+                continue;
+            var ended = call.End?.At ?? TimeSpan.MaxValue;
+            idleFrom = ended > idleFrom ? ended : idleFrom;
+            // A long trace drops events. Such a gap may hide calls, so it doesn't count as a pause.
+            if (actions[i + 1] is { Call: not null, Event: var next } && next.At >= idleFrom && !index.HasGapBetween(call.Send, next))
+                actions[i] = actions[i] with { Pause = next.At - idleFrom, IdleFrom = idleFrom };
+        }
+
+        return actions;
+    }
+
+    private List<OperationAction> OfHandler(TraceEvent arrival)
+    {
+        var all = index.ActivityEventsBetween(arrival, index.Events[^1]);
+        var reply = all.Find(happened => happened.Event == EventKind.Reply);
+        var events = all.FindAll(happened => reply is null || happened.At <= reply.At);
+        bool entersLowerLab = events.Exists(happened => happened.Event == EventKind.Enter);
+        return FromEvents(events, reply, keepsCallsToPeers: !entersLowerLab);
+    }
+
+    // "end" is the event at which the operation or handler stopped waiting for its calls; null if it never did.
+    private List<OperationAction> FromEvents(List<TraceEvent> events, TraceEvent? end, bool keepsCallsToPeers)
+    {
+        // A file write is recorded as two events: one for the first part of the text, and one for the whole. The first matters only if the
+        // write never finished.
+        var lastWrite = events.FindLast(happened => happened.Event == EventKind.Write);
+        List<OperationAction> actions = [];
+        foreach (var happened in events)
+        {
+            bool isFirstHalf = happened is { Event: EventKind.Write, Variant: EventVariant.Incomplete } && happened != lastWrite;
+            if (IsAction(happened) && !isFirstHalf)
+                actions.Add(ActionOf(happened, end));
+            else if (actions is [.., var last] && IsSuiteResultOf(last, happened))
+                ReplaceResendsByOneCall(actions, suiteResult: happened);
+        }
+
+        actions.RemoveAll(action => action.Call is { IsWithinGroup: true } && !keepsCallsToPeers);
+        return WithPauses(actions);
+    }
+
+    // Whether "exit" is the return of a suite method that made this call: the call began while the method ran, and a server of the suite
+    // answered it. Such a server is recognized by a reply without a source line.
+    private static bool IsSuiteResultOf(OperationAction action, TraceEvent exit)
+    {
+        if (exit is not { Event: EventKind.Exit, Variant: EventVariant.FromSuite })
+            return false;
+        bool isAnsweredBySuite = action is { Fate: CallFate.Answered, SuiteResult: null, Reply.Source: null };
+        return isAnsweredBySuite && action.Event.At >= exit.At - exit.Wait?.Lasted;
+    }
+
+    // A suite method resends its request until it gets a reply, but the student called the method only once. So merge the last actions,
+    // such as "lost, lost, answered", into one action with the time of the first and the reply of the last.
+    private static void ReplaceResendsByOneCall(List<OperationAction> actions, TraceEvent suiteResult)
+    {
+        var answered = actions[^1];
+        int first = actions.Count - 1;
+        while (first > 0 && actions[first - 1].Fate != CallFate.Answered && actions[first - 1].Event.Value == answered.Event.Value)
+            first--;
+        actions[first] = answered with { Event = actions[first].Event, SuiteResult = suiteResult };
+        actions.RemoveRange(first + 1, actions.Count - first - 1);
+    }
+
+    private OperationAction ActionOf(TraceEvent happened, TraceEvent? end)
+    {
+        if (index.CallOf(happened) is not { } call)
+            return new OperationAction(happened) { Writes = [.. WritesOf(happened)] };
+
+        // If the network duplicated the request, the first reply that was sent need not be the reply that reached the caller.
+        var answered = call.AsAnswered(index) ?? call;
+        var writeRequest = WritesOf(answered.Receive).Select(index.CallOf).OfType<TracedCall>().Select(write => write.Send).Take(1);
+        return new OperationAction(happened) { Call = call, Fate = FateOf(call, end), Reply = answered.Reply, Writes = [.. writeRequest] };
+    }
+
+    // Traces the data that an event read back through any renames to the write that produced it. Event IDs start at 1, so 0 finds nothing.
+    private IEnumerable<TraceEvent> WritesOf(TraceEvent? read)
+    {
+        for (var write = index.Find(read?.WrittenIn ?? 0); write is not null; write = index.Find(write.WrittenIn))
+            yield return write;
+    }
+}

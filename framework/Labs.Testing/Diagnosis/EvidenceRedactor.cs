@@ -1,0 +1,38 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Redacts the evidence in a failure report, so that it reveals only the student's own code.</summary>
+/// <remarks>A student may run on top of our solution of an earlier lab, which must stay secret. Source lines of such <i>foreign</i> code
+/// are always removed. A fact whose text quotes foreign code, for example one of its messages, is dropped. But if that fact describes a
+/// turn and shows the student's fields, it stays, with a neutral text.</remarks>
+/// <param name="isOwn">Whether a line is the student's.</param>
+internal sealed class EvidenceRedactor(RunIndex index, Func<SourceLine, bool> isOwn)
+{
+    /// <summary>Returns what the student may see of a fact; null if the whole fact must be hidden.</summary>
+    public Evidence? Redact(Evidence fact)
+    {
+        var redacted = fact with { Source = IfOwn(fact.Source), Caller = IfOwn(fact.Caller), OuterCaller = IfOwn(fact.OuterCaller) };
+        if (fact.Origin != EvidenceOrigin.AnyLab || !QuotesOtherCode(fact))
+            return redacted;
+        bool showsOwnFields = fact.DescribesTurn && fact.FieldPaths.Count > 0;
+        return showsOwnFields ? redacted with { Text = "runs your code", TextSuffix = "" } : null;
+    }
+
+    private bool QuotesOtherCode(Evidence fact)
+    {
+        var happened = fact.Event;
+        // Only the events of messages have a peer. A message is foreign if foreign code is at either end of its call.
+        if (happened.Peer is null)
+            return IsForeign(fact.Source) || IsForeign(happened.Source);
+        if (index.CallOf(happened) is { } call)
+            return IsForeign(call.Send.Source) || IsForeign(call.Reply?.Source) || IsForeign(happened.Source);
+        // A long trace has dropped the request, so judge by other requests of the same type. Without any, assume that it is foreign.
+        var sameType = index.Calls.Where(other => other.Send.Type == happened.Type).ToList();
+        return sameType.Count == 0 || sameType.Exists(other => IsForeign(other.Send.Source));
+    }
+
+    private bool IsForeign(SourceLine? line) => line is not null && !isOwn(line);
+
+    private SourceLine? IfOwn(SourceLine? line) => IsForeign(line) ? null : line;
+}

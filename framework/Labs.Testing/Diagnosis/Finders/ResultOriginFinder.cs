@@ -1,0 +1,133 @@
+using Labs.Simulation;
+using static Labs.Testing.PhraseFormatter;
+
+namespace Labs.Testing;
+
+/// <summary>Adds rows to a failure report that show where a wrong result came from: the line that returned it, the calls that led to it,
+/// and the server that answered.</summary>
+/// <remarks>
+/// <para>For example, the client gets the row <c>GetAsync returns ""</c>, and the server <c>answers Get with GetReply(Value=""), without
+/// asking another server</c>. The same is then shown for the earlier write that the result contradicts. If the failure is not about a
+/// result, the finder only lists the calls of the operation in question, <see cref="FailureScene.FollowedOperation"/>.</para>
+/// <para>A row of kind <see cref="FactKind.Result"/> may be marked as the likely bug. So the row of code that merely forwards a value
+/// should not get that kind.</para>
+/// </remarks>
+internal sealed class ResultOriginFinder(FailureScene scene)
+{
+    private readonly RunIndex _index = scene.Index;
+    private readonly ActionExtractor _actions = new(scene.Index);
+    private readonly CallTree _tree = new(scene.Index, scene.Formatter);
+    private readonly ReplyRows _replies = new(scene);
+
+    public IEnumerable<Evidence> Find()
+    {
+        // If the run stalled, the explanation of the stall (scene.Chain) already lists the calls of the stuck operation.
+        if (scene.FollowedOperation is not { } operation || operation == scene.Chain?.Operation)
+            return [];
+        bool hasWrongResult = scene.IsFailedCheck && scene.Operation?.End is not null;
+        if (!hasWrongResult)
+            return [.. Title(operation), .. _tree.Rows(_actions.OfOperation(operation))];
+
+        List<Evidence> resultRows = [.. ResultRows(operation)];
+        // For a client's operation, the recorded history of reads and writes identifies the earlier write. A method that the scenario
+        // called directly on a node has no such history, so the write is inferred from the earlier calls.
+        bool isDirectCall = operation.Begin.Event == EventKind.Called;
+        return [.. resultRows, .. isDirectCall ? EarlierDirectCallRows(operation, resultRows) : EarlierWriteRows(operation)];
+    }
+
+    // For example: begins its put of "k", which takes 2 s. Work that doesn't begin with a method call, such as a worker's task, gets no
+    // title.
+    private IEnumerable<Evidence> Title(TracedOperation operation)
+    {
+        string time = operation.End is { Event: EventKind.Return or EventKind.Exit } end
+            ? $", which takes {FormatDuration(end.At - operation.Begin.At)}"
+            : "";
+        bool isCalled = operation.Begin.Event is EventKind.Invoke or EventKind.Enter;
+        return isCalled ? [new($"begins {scene.Formatter.NameOperation(operation)}{time}", operation.Begin)] : [];
+    }
+
+    // The rows for the operation's return, for the last reply that it got, and for its calls. If it sent nothing, the result of its last
+    // call into the test suite is shown instead.
+    private IEnumerable<Evidence> ResultRows(TracedOperation operation)
+    {
+        var actions = _actions.OfOperation(operation);
+        var events = _actions.EventsOf(operation);
+        var lastCall = LastAnswered(actions);
+        List<Evidence> rows = [];
+        if (events.FindLast(IsExitOfStudent) is { } exit)
+            rows.Add(ReturnRow(operation, exit, hasReply: lastCall is not null));
+        if (actions.Count == 0)
+            return [.. rows, .. events.Where(IsExitOfSuite).TakeLast(1).Select(SuiteReturnRow)];
+        if (lastCall is not null)
+            rows.Add(ReplyRow(operation, lastCall));
+        return [.. rows, .. _tree.Rows(WithoutReplyOf(lastCall, actions))];
+    }
+
+    private Evidence ReturnRow(TracedOperation operation, TraceEvent exit, bool hasReply)
+    {
+        var row = new Evidence($"{exit.Type} {scene.Formatter.DescribeReturn(exit)}", exit) { Kind = FactKind.Result,
+            IsCited = !operation.IsRead };
+        // In a read, the client library merely forwards the server's reply, so its line is not worth showing.
+        return operation.IsRead && hasReply ? row with { Relevance = Relevance.Background, Source = null } : row;
+    }
+
+    private Evidence ReplyRow(TracedOperation operation, TracedCall call)
+    {
+        var row = _replies.RowOf(call, call.Send.Type!);
+        // The reply to a read is suspect if the server didn't first confirm with its peers. If it did, it merely reports its state.
+        bool isSuspect = operation.IsRead && !_replies.IsConfirmed(call);
+        return isSuspect ? row with { Kind = FactKind.Result } : row with { IsCited = true };
+    }
+
+    private Evidence SuiteReturnRow(TraceEvent exit) => new($"its call of {exit.Type} {scene.Formatter.DescribeReturn(exit)}", exit);
+
+    // The rows for the earlier write that the wrong result should have reflected: the reply to that write, and its calls.
+    private IEnumerable<Evidence> EarlierWriteRows(TracedOperation wrong)
+    {
+        if (OperationLocator.WriteBefore(_index, wrong) is not { } write)
+            return [];
+        var actions = _actions.OfOperation(write);
+        if (LastAnswered(actions) is not { } lastCall)
+            return [];
+        // One background row is enough if the write arrived exactly once, the check didn't object to it, and the server waited for its
+        // peers. An unanswered attempt counts too if it arrived, because it may have been executed.
+        int arrivals = actions.Where(action => action.Call?.Send == lastCall.Send || action.Fate != CallFate.Answered)
+            .Sum(action => action.Call?.Events.Count(arrival => arrival.Event == EventKind.Receive) ?? 0);
+        bool isOrdinary = arrivals == 1 && !write.IsWrong && _replies.IsConfirmed(lastCall);
+        if (isOrdinary)
+            return [_replies.RowOf(lastCall, $"an earlier {FormatMessage(lastCall.Send)}") with { Relevance = Relevance.Background }];
+        var reply = _replies.RowOf(lastCall, $"an earlier {lastCall.Send.Type} of {scene.Formatter.NameNode(lastCall.Caller)}");
+        return [reply, .. _tree.Rows(WithoutReplyOf(lastCall, actions))];
+    }
+
+    // A method that returns a value is taken to be a read. A method without a result can only have been called to change something, so the
+    // node's last such call is taken to be the write that the wrong call should have seen.
+    private IEnumerable<Evidence> EarlierDirectCallRows(TracedOperation wrong, List<Evidence> shownRows)
+    {
+        bool hasResult = _actions.EventsOf(wrong).FindLast(IsExitOfStudent)?.Value is not null;
+        if (!hasResult)
+            return [];
+        var earlier = _index.Events.Where(happened => happened.Id < wrong.Begin.Id && happened.Node == wrong.Begin.Node);
+        if (earlier.LastOrDefault(happened => IsExitOfStudent(happened) && happened.Value is null) is not { } exit)
+            return [];
+        var change = new TracedOperation(_index.ActivityEventsOf(exit.Activity, exit.Node).First()) { End = exit };
+        var rows = _tree.Rows(_actions.OfOperation(change)).Where(row => shownRows.TrueForAll(shown => shown.Event != row.Event));
+        return rows.Prepend(new Evidence($"{exit.Type} returns", exit) { IsCited = true });
+    }
+
+    // Returns the call that was answered last; null if there is none. It is also null if a method of the test suite made that call, because
+    // the student's code then saw only that method's result.
+    private TracedCall? LastAnswered(List<OperationAction> actions)
+    {
+        var last = actions.Where(action => action.Fate == CallFate.Answered).MaxBy(action => action.Call!.ReplyArrival!.Id);
+        return last is { SuiteResult: null } ? last.Call!.AsAnswered(_index) : null;
+    }
+
+    // The reply to "call" gets a row of its own. Clear the call's fate, so that its row doesn't repeat the reply.
+    private static List<OperationAction> WithoutReplyOf(TracedCall? call, List<OperationAction> actions) =>
+        actions.ConvertAll(action => action.Event == call?.Send ? action with { Fate = CallFate.None } : action);
+
+    private static bool IsExitOfStudent(TraceEvent happened) => happened is { Event: EventKind.Exit, Variant: EventVariant.None };
+
+    private static bool IsExitOfSuite(TraceEvent happened) => happened is { Event: EventKind.Exit, Variant: EventVariant.FromSuite };
+}

@@ -1,0 +1,111 @@
+using Labs.Simulation;
+using static Labs.Testing.PhraseFormatter;
+
+namespace Labs.Testing;
+
+/// <summary>Puts into words what made a node's code run in a <see cref="InputTurn"/>, such as <c>restarts</c> or <c>gets no reply to Push
+/// from server 1</c>, for a row of a failure report.</summary>
+/// <remarks>Many bugs involve stale or duplicate messages. So the text for a message has three optional parts: the receiver's epoch (its
+/// term, view or ballot), whether the message is a repeat, and its age. For example: <c>in term 3, gets Push(Number=7) from server 1 again,
+/// late: it was sent 200 ms earlier</c>.</remarks>
+internal sealed class TurnTriggerText(FailureScene scene)
+{
+    // A message that is marked as delayed but is younger than this was merely overtaken, so it is called "out of order" and not "late".
+    private static readonly TimeSpan NoticeableAge = TimeSpan.FromMilliseconds(5);
+
+    private readonly RunIndex _index = scene.Index;
+
+    public string Describe(InputTurn turn) => turn.Input switch
+    {
+        null => DescribeWithoutInput(turn),
+        { Event: EventKind.Start, Variant: EventVariant.None } => "starts",
+        { Event: EventKind.Start, Variant: EventVariant.WithEmptyDisk } => "restarts with an empty disk",
+        { Event: EventKind.Start } => "restarts",
+        { Event: EventKind.Enter } call => $"runs {FormatMessage(call)}",
+        { Event: EventKind.Timeout } call => $"gets no reply to {call.Type} from {scene.Formatter.NameNode(call.Peer!)}",
+        var message =>
+            $"{EpochPrefix(message)}gets {FormatMessage(message)} from {scene.Formatter.NameNode(message.Peer!)}{Again(turn)}{AgeSuffix(message)}",
+    };
+
+    /// <summary>Names the method of the lab's interfaces with which a recorded step began, such as <c>runs Apply("a")</c>.</summary>
+    public static string DescribeMethod(FieldStep step) => $"runs {ShortText.Of($"{step.Method}({step.Arguments ?? "..."})")}";
+
+    // Describes a turn for which the trace shows no input, by falling back on the recorded changes of the node's fields (its steps).
+    private string DescribeWithoutInput(InputTurn turn)
+    {
+        var steps = turn.StepIndexes.Select(stepIndex => scene.Fields.Steps[stepIndex]).ToList();
+        // When the test suite stands in for a lower layer such as Raft, it delivers commands by direct calls, without any message. Applied
+        // is the log index that it delivered last, or 0 if there is none.
+        if (steps.FindLast(step => step is { Method: not null, Applied: > 0 }) is { } command)
+            return DescribeMethod(command);
+        // The trace of a long run may have dropped the restart's event, but the step still shows it.
+        if (steps.Exists(step => step is { IsStart: true, Incarnation: > 1 }))
+            return "restarts";
+        // If events were dropped, the lack of an input proves nothing.
+        return scene.Formatter.TraceHasGaps ? "runs" : GuessFromOtherInputs(turn);
+    }
+
+    // Anything that reached the node at the same instant may have woken its code indirectly, for example through a queue. So be specific
+    // only if nothing arrived, or if the only arrival is a start or an earlier method call.
+    private string GuessFromOtherInputs(InputTurn turn)
+    {
+        var atInstant = _index.Events.Where(other => other.At == turn.At && other.Node == turn.Node);
+        return atInstant.Where(other => other.HasRole(EventRoles.Input) || other.Event == EventKind.Enter).ToList() switch
+        {
+            [] => "continues after a wait",
+            [{ Event: EventKind.Start }] => "runs just after its start",
+            [{ Event: EventKind.Enter } call] when call.Id < turn.Event.Id => $"runs just after the call {FormatMessage(call)}",
+            _ => "runs",
+        };
+    }
+
+    // Returns a prefix such as "as leader in term 3, ", or "". A message can be judged only against the epoch that its receiver had just
+    // before it arrived.
+    private string EpochPrefix(TraceEvent message)
+    {
+        var before = _index.ConditionAt(message.Node, message.Id - 1);
+        if (EpochIn(before) is not { Text.Length: > 0 } epoch)
+            return "";
+        string role = before!.Role == StateRole.Leads ? $"as {before.RoleName} " : "";
+        return $"{role}in {epoch.Name} {epoch.Text}, ";
+    }
+
+    // Returns a node's epoch, or null if it would mislead. After a restart with an empty disk, the recorded epoch is outdated. And a node
+    // without a role either takes part in many rounds at once, or creates new views itself, which the suite sees only later.
+    private static StateValue? EpochIn(NodeCondition? condition) =>
+        condition is { IsOutdated: false, RoleName: not null } ? condition.Epoch : null;
+
+    // Returns " again" if the request is a duplicate made by the network, or a resend of the caller's previous request. A resend counts
+    // only if it changes the receiver's state, so that ordinary heartbeats aren't marked.
+    private string Again(InputTurn turn)
+    {
+        if (turn.Input is not { Event: EventKind.Receive } arrival || _index.CallOf(arrival) is not { } call)
+            return "";
+        // Receive is the call's first arrival, so a later arrival is a duplicate.
+        if (call.Receive!.Id < arrival.Id)
+            return " again";
+        var previous = _index.Calls
+            .Where(other => other.Caller == call.Caller && other.Target == call.Target && other.Receive?.Id < arrival.Id)
+            .MaxBy(other => other.Receive!.Id);
+        return previous?.Send.Content == call.Send.Content && scene.Turns.HasNotableChanges(turn) ? " again" : "";
+    }
+
+    // Returns a suffix on the age of a delayed message, or of a reply (an Answer event) to a request from another epoch. Otherwise returns
+    // "". Even for a reply, the age counts from when the request was sent.
+    private string AgeSuffix(TraceEvent message)
+    {
+        if (_index.CallOf(message) is not { } call)
+            return "";
+        var age = message.At - call.Send.At;
+        var epochOfRequest = EpochIn(_index.ConditionAfter(call.Send));
+        bool isFromOtherEpoch = epochOfRequest is not null && epochOfRequest != _index.ConditionAt(message.Node, message.Id - 1)?.Epoch;
+        if (message.Event == EventKind.Answer && isFromOtherEpoch)
+            return $", for a request sent {FormatDuration(age)} earlier, in {epochOfRequest!.Name} {epochOfRequest.Text}";
+        if (message.Variant != EventVariant.Delayed)
+            return "";
+        if (age < NoticeableAge)
+            return ", out of order";
+        string what = message.Event == EventKind.Receive ? "late: it was" : "for a request";
+        return $", {what} sent {FormatDuration(age)} earlier";
+    }
+}

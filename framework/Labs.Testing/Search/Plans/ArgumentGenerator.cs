@@ -1,0 +1,96 @@
+using Labs.Framework;
+
+namespace Labs.Testing;
+
+/// <summary>Generates (<i>draws</i>) random arguments for a step, so that a lab only has to declare their types.</summary>
+/// <remarks>Each argument is described by a <i>word</i> (<see cref="StepWord{T}"/>), which calls back into this class for times, numbers,
+/// strings and lists. Uniformly random values would rarely interact, so the distributions favor small numbers, the ends of ranges, and
+/// recently used keys.</remarks>
+/// <param name="timeout">The time after which a typical solution gives up on another node. It sets the scale of random times.</param>
+/// <param name="text">Generates a string. Its argument is null if the string is not a key, and otherwise the number of string keys that the
+/// step already has.</param>
+internal sealed class ArgumentGenerator(Dice dice, TimeSpan timeout, Func<int?, string> text)
+{
+    // Some numbers are an end of their range. Many others are close to zero, so that operations interact: for example, a withdrawal then
+    // has a chance to fit a balance.
+    private const int NumberAtLimitPercent = 15;
+    private const int SmallNumberPercent = 50;
+    private const int SmallNumberRadius = 10;
+
+    // Once a few keys exist, a key that is not a string usually reuses one of the newest.
+    private const int RecentKeys = 3;
+    private const int RecentKeyPercent = 85;
+
+    private const int ListLengthMax = 3;
+
+    // The longest random time, as a multiple of the timeout.
+    private const int TimeoutsMax = 3;
+
+    private const int ZeroOrForeverPercent = 40;
+
+    // For each word whose keys are not strings, the distinct keys that it has produced, oldest first.
+    private readonly Dictionary<IStepParameter, List<object?>> _earlierKeys = new(ReferenceEqualityComparer.Instance);
+    private int _textKeysInStep;
+
+    public Dice Dice => dice;
+
+    /// <summary>Generates a value for each word of a step. Returns null if a word can't generate any value.</summary>
+    public object?[]? Draw(IReadOnlyList<IStepParameter> words)
+    {
+        object?[] values = new object?[words.Count];
+        _textKeysInStep = 0;
+        for (int i = 0; i < values.Length; i++)
+        {
+            if (!words[i].TryDraw(this, out values[i]))
+                return null;
+            if (words[i] is { IsKey: true, HasTexts: false })
+                values[i] = Recent(words[i], values[i]);
+        }
+
+        return values;
+    }
+
+    public string Text(bool isKey) => text(isKey ? _textKeysInStep++ : null);
+
+    /// <summary>Generates a time between 1 ms and a few timeouts, in which each order of magnitude is about equally likely.</summary>
+    public TimeSpan Time() =>
+        dice.Magnitude(1, Math.Max(1, (int)(TimeoutsMax * timeout.Ticks / TimeSpan.TicksPerMillisecond))).Milliseconds();
+
+    /// <summary>Generates the length of a fault, which may also be zero or endless.</summary>
+    public TimeSpan Duration() => dice.Chance(ZeroOrForeverPercent) ? dice.OneOf(TimeSpan.Zero, SearchFaults.Forever) : Time();
+
+    public int Number(int min, int max)
+    {
+        if (dice.Chance(NumberAtLimitPercent))
+            return dice.OneOf(min, max);
+        long nearestToZero = Math.Clamp(0, min, max);
+        var (low, high) = dice.Chance(SmallNumberPercent)
+            ? (nearestToZero - SmallNumberRadius, nearestToZero + SmallNumberRadius)
+            : (min, max);
+        return (int)dice.Random.NextInt64(Math.Max(min, low), Math.Min(max, high) + 1);
+    }
+
+    /// <summary>Generates distinct values for a list: a shuffled subset if the word has a fixed list of values, and otherwise a few random
+    /// values.</summary>
+    public IEnumerable<object?> SomeOf(IStepParameter word)
+    {
+        if (word.Values is [_, ..] all)
+            return dice.Shuffled(dice.SomeOf(all));
+        List<object?> some = [];
+        for (int left = dice.Between(1, ListLengthMax); left > 0 && word.TryDraw(this, out object? value); left--)
+            some.Add(value);
+        return some.Distinct();
+    }
+
+    // Returns the key to use: usually one of the word's newest keys, and otherwise the key that was just drawn, which is then remembered.
+    private object? Recent(IStepParameter word, object? drawn)
+    {
+        if (!_earlierKeys.TryGetValue(word, out var keys))
+            _earlierKeys.Add(word, keys = []);
+        if (keys.Count >= RecentKeys && dice.Chance(RecentKeyPercent))
+            return dice.Pick(keys[^RecentKeys..]);
+        if (!keys.Contains(drawn))
+            keys.Add(drawn);
+        return drawn;
+    }
+}

@@ -1,0 +1,34 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Bundles the components of one <see cref="PlanSearch"/>, so that classes which need many of them take a single
+/// parameter.</summary>
+/// <param name="Pending">Returns the number of client operations that are in progress.</param>
+internal sealed record SearchContext(
+    Cluster Cluster,
+    PlanRun Run,
+    SearchInterceptor Interceptor,
+    StepKinds Steps,
+    SearchTime Time,
+    SearchFaults Faults,
+    SearchMessages Messages,
+    RandomFaults RandomFaults,
+    Func<int> Pending)
+{
+    public World World => Cluster.World;
+
+    /// <summary>Whether the trial's last phase (<see cref="SearchEndings"/>) is currently keeping the links of a node slow or
+    /// lossy.</summary>
+    public bool HasBadLinks { get; set; }
+
+    /// <summary>Repairs the links that the trial's last phase keeps cut, slow or lossy.</summary>
+    /// <remarks>Call it only in that phase. It removes the kernel's interceptor in order to end <see cref="LossyLinks"/>. During the plan,
+    /// it would remove the search's own interceptor instead.</remarks>
+    public void RepairLinks()
+    {
+        World.Kernel.Interceptor = null;
+        World.Network.Heal();
+        HasBadLinks = false;
+    }
+}

@@ -1,0 +1,225 @@
+using Labs.Simulation;
+
+namespace Labs.Testing;
+
+/// <summary>Generates the workload of a service's random scenarios: which client calls which operation, and with which arguments.</summary>
+/// <remarks>
+/// <para>A trial records what it does as a <i>plan</i>, a list of steps that can be replayed and shrunk. The constructor defines one kind
+/// of step for each operation, such as <c>client 0 calls put(k, x)</c>. The <c>Draw</c> methods make the random choices, and then run such
+/// a step. A replay runs only the steps, so everything that affects the service must happen inside a step.</para>
+/// <para>The choices are biased towards calls that expose bugs, such as repeating an earlier call, or reading the key that was just
+/// written. Adding, removing or reordering a random choice changes the plan that a seed produces; see
+/// <see cref="Release.SameDeclaredPlansSince"/>.</para>
+/// </remarks>
+internal sealed class ServiceCallGenerator : ICallGenerator
+{
+    // How often Draw tries to find a call that doesn't block the last ready client.
+    private const int AttemptsMax = 5;
+
+    private readonly Dice _dice;
+    private readonly ServiceDeclaration _service;
+    private readonly ServiceHistory _history;
+    private readonly Func<NodeHandle, bool> _isReady;
+
+    // Runs an operation's step and records it in the plan. The array holds the client, followed by the arguments.
+    private readonly Dictionary<ServiceOperation, Action<object?[]>> _steps = [];
+
+    // The operations to choose from in order to inspect the state, and to change it. An observer such as pop() may change the state too.
+    private readonly List<ServiceOperation> _observers;
+    private readonly List<ServiceOperation> _changers;
+
+    private readonly List<(ServiceOperation Operation, object?[] Values)> _drawn = [];
+
+    // For each client, the server that has most recently replied to it.
+    private readonly Dictionary<SimulatedNode, SimulatedNode> _lastRepliers = [];
+
+    // The current mix of calls, which DrawStyle chooses: a subset of _changers, the share of observers, and the chance to repeat a call.
+    private IReadOnlyList<ServiceOperation> _changersOfRound;
+    private int _observerPercent;
+    private int _repeatPercent;
+
+    private bool _followsKey;
+
+    public ServiceCallGenerator(
+        SearchContext search,
+        Dice dice,
+        ServiceDeclaration service,
+        ModelFacts facts,
+        IReadOnlyList<NodeHandle> clients,
+        Func<NodeHandle, bool> isReady,
+        Action<NodeHandle, Func<Task>> operate)
+    {
+        (_dice, _service, _history, Clients, _isReady) = (dice, service, service.History, clients, isReady);
+        Inputs = new InputGenerator(dice, service.Timeout);
+        var clientWord = StepWord.OneOf(clients);
+        foreach (var operation in service.Operations)
+        {
+            string sentence = $"{{}} calls {operation.Name}({string.Join(", ", operation.Words.Select(_ => "{}"))})";
+            _steps[operation] = search.Steps.Define(sentence, [clientWord, .. operation.PlanWords], values =>
+            {
+                var client = (NodeHandle)values[0]!;
+                // If the client is down, paused or busy, 'operate' does nothing, so the timeline must not show a call either.
+                if (isReady(client))
+                    search.Faults.FaultLog?.Add(FaultLogEntry.OfCall(client.Node, search.World.Now, values));
+                operate(client, () => _history.Begin(client, operation, _history.Known.Resolve(client.Id, operation, values[1..])).Ended);
+            });
+        }
+
+        Await = search.Time.DefineAwait(clientWord, isReady);
+        _observers = Preferring(operation => operation.IsObserver, operation => operation.Role == OperationRole.Update);
+        _changersOfRound = _changers = Preferring(
+            operation => !operation.IsObserver && facts.Changing.Contains(operation.Name),
+            operation => operation.Role != OperationRole.Read);
+
+        List<ServiceOperation> Preferring(Func<ServiceOperation, bool> best, Func<ServiceOperation, bool> otherwise) =>
+            [.. service.Operations.Where(service.Operations.Any(best) ? best : otherwise)];
+    }
+
+    public IReadOnlyList<NodeHandle> Clients { get; }
+
+    public InputGenerator Inputs { get; }
+
+    /// <summary>Whether to avoid giving the last ready client a call that may block, such as <c>take()</c> on an empty queue. No client
+    /// would be left to unblock it, so the workload would end.</summary>
+    public bool KeepsClientFree { get; init; }
+
+    public Action<NodeHandle, TimeSpan> Await { get; }
+
+    public List<NodeHandle> ReservedClients { get; } = [];
+
+    public bool HasCalls => true;
+
+    public bool HasTexts => _service.Operations.Any(operation => operation.Words.Any(word => word.HasTexts));
+
+    public int DrawnCount => _drawn.Count;
+
+    public NodeHandle? WaitingClient => _history.WaitingCalls.FirstOrDefault()?.Client;
+
+    public bool IsWaiting(NodeHandle client) => _history.WaitingCalls.Any(call => call.Client == client);
+
+    /// <summary>Watches the messages, to remember which server has last replied to each client.</summary>
+    public void TrackReplies(SearchPoint point)
+    {
+        if (point.Message is { IsReply: true } reply && _service.Servers.Nodes.Contains(reply.From) && reply.To.IsClient)
+            _lastRepliers[reply.To] = reply.From;
+    }
+
+    /// <summary>Guesses the leader: the server that last replied to the client whose call returned most recently. Null if there is none
+    /// yet.</summary>
+    public SimulatedNode? GuessLeader()
+    {
+        var last = _history.Calls.Where(call => call.Answer is not null).MaxBy(call => call.Entry.Return);
+        return last is null ? null : _lastRepliers.GetValueOrDefault(last.Client.Node);
+    }
+
+    /// <summary>Until the scope is disposed, steers new calls to a key of the latest write or update, so that they show its
+    /// effect.</summary>
+    public Scope UseLastWrittenKey()
+    {
+        bool followedKey = _followsKey;
+        _followsKey = true;
+        return new Scope(() => _followsKey = followedKey);
+    }
+
+    /// <summary>Chooses a new mix of calls for the next steps (swarm testing).</summary>
+    public void DrawStyle() => (_observerPercent, _repeatPercent, _changersOfRound) =
+        (_dice.Pick(GeneratorTuning.ObserverPercents), _dice.Pick(GeneratorTuning.SameCallAgain), _dice.SomeOf(_changers));
+
+    public NodeHandle? PickReadyClient() => Clients.Except(ReservedClients).Where(_isReady).ToList() is [_,
+        ..] ready ? _dice.Pick(ready) : null;
+
+    /// <summary>Chooses a call and lets the client begin it. Does nothing if the client is null or not ready, or if the history is
+    /// full.</summary>
+    /// <remarks>With <see cref="KeepsClientFree"/>, a call that could block the last ready client is discarded. The next attempt ignores
+    /// <paramref name="isWrite"/> and the current subset of changing operations.</remarks>
+    /// <param name="isWrite">True for an operation that changes the state, false for an observer, and null for either.</param>
+    /// <param name="within">How long to wait for the call to return. By default, the plan goes on without waiting.</param>
+    public void DrawCall(NodeHandle? client, bool? isWrite = null, TimeSpan within = default)
+    {
+        for (int attempt = 0; attempt < AttemptsMax && CanCall(client); attempt++)
+        {
+            var operation = attempt == 0 ? DrawOperation(isWrite, _changersOfRound) : DrawOperation(isWrite: null, _changers);
+            object?[] newValues = Inputs.Draw(operation, _followsKey ? LastChange() : null);
+            object?[]? earlierValues = DrawEarlierValues(operation);
+            object?[] values = earlierValues ?? newValues;
+            if (CouldBlockLastClient(client!, operation, values))
+                continue;
+            if (earlierValues is null)
+                DrawPrerequisites(client!, operation, values, within);
+            Call(client!, operation, values, within);
+            return;
+        }
+    }
+
+    /// <summary>Runs a small fixed workload, without random choices: one change, and then each observer.</summary>
+    public void RunExample()
+    {
+        foreach (var (i, operation) in _observers.Prepend(_changers[0]).Index())
+        {
+            _steps[operation]([Clients[i % Clients.Count], .. ExampleInput.For(operation.PlanWords)]);
+            Await(Clients[i % Clients.Count], _service.ProgressLimit);
+        }
+    }
+
+    private bool CanCall(NodeHandle? client) =>
+        client is not null && _isReady(client) && _drawn.Count < GeneratorTuning.OperationsMax && _history.Budget.HasRoomForOperation();
+
+    private ServiceOperation DrawOperation(bool? isWrite, IReadOnlyList<ServiceOperation> changers)
+    {
+        // Sometimes pick from all operations, because some are in neither list, such as an update that hardly ever changes the state.
+        if (isWrite is null && _dice.Chance(GeneratorTuning.AnyOperationPercent))
+            return _dice.Pick(_service.Operations);
+        bool changes = isWrite ?? !_dice.Chance(_observerPercent);
+        return _dice.Pick(changes ? changers : _observers);
+    }
+
+    private PastCall? LastChange() =>
+        _history.Calls.LastOrDefault(call => !call.Entry.IsRead) is { } last ? new PastCall(last.Operation, last.Input) : null;
+
+    // Sometimes returns the arguments of one of the operation's last two calls, and otherwise null. Repeating a call exposes servers that
+    // mistake equal requests for duplicates.
+    private object?[]? DrawEarlierValues(ServiceOperation operation)
+    {
+        var earlier = _drawn.FindAll(call => call.Operation == operation);
+        return earlier.Count > 0 && _dice.Chance(_repeatPercent) ? _dice.Pick(earlier.TakeLast(2).ToList()).Values : null;
+    }
+
+    private bool CouldBlockLastClient(NodeHandle client, ServiceOperation operation, object?[] values)
+    {
+        if (!KeepsClientFree || Clients.Count(_isReady) != 1)
+            return false;
+        // This entry is only a question for the checker and is never recorded, so its client and time are dummies.
+        var call = operation.CreateEntry(0, _history.Known.Resolve(client.Id, operation, values), 0);
+        return _history.JudgeBlocking(call) != BlockVerdict.OneMustReturn;
+    }
+
+    // The latest call whose first key is the given one. A call without keys matches any key, and a null key matches any call.
+    private ServiceCall? LastCallAbout(string? key) =>
+        _history.Calls.LastOrDefault(call => (call.Operation.KeyOf(call.Input) ?? key) == key || key is null);
+
+    // A call that takes an earlier result, such as a version, succeeds only if that result is fresh. So usually call the operation that
+    // returns it first. That is unnecessary if nothing has touched the key yet, or if the latest call on the key returned such a result.
+    private void DrawPrerequisites(NodeHandle client, ServiceOperation operation, object?[] values, TimeSpan within)
+    {
+        string? key = operation.KeyOf(values);
+        foreach (string name in operation.Words.Select(word => word.Source?.Operation).OfType<string>())
+        {
+            var last = LastCallAbout(key);
+            if (last is null || (last.Operation.Name == name && last.Answer is not null)
+                || !_dice.Chance(GeneratorTuning.FetchFirstPercent))
+                continue;
+            var source = _service.Operations.First(other => other.Name == name);
+            Call(client, source, Inputs.Draw(source, new PastCall(operation, values)), within);
+        }
+    }
+
+    private void Call(NodeHandle client, ServiceOperation operation, object?[] values, TimeSpan within)
+    {
+        if (!CanCall(client))
+            return;
+        _drawn.Add((operation, values));
+        _steps[operation]([client, .. values]);
+        if (within > TimeSpan.Zero && !_isReady(client))
+            Await(client, within);
+    }
+}

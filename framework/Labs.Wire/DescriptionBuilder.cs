@@ -1,0 +1,115 @@
+using System.Text;
+
+namespace Labs.Wire;
+
+/// <summary>Builds the readable text of a message or a saved state for traces and reports, and keeps that text short.</summary>
+/// <remarks>
+/// <para>A value may be as large as a whole log. So strings and collections are abbreviated as they are appended, and <see cref="Finish"/>
+/// truncates the result if it is still too long.</para>
+/// <para>The code for reports in <c>Labs.Testing/Traces</c> parses this text, including markers such as <c>... 59 more</c>. Change the
+/// format only together with that code.</para>
+/// </remarks>
+/// <param name="text">The builder to append to. Text that it already holds doesn't count toward the limit.</param>
+internal sealed class DescriptionBuilder(StringBuilder text)
+{
+    private const int LengthMax = 400;
+    private const int ItemsMax = 8;
+    private const int LastItems = 3;
+
+    // The characters reserved for the end of a dictionary, such as ", ... 50 more }", and for the dots that Finish may add after it.
+    private const int DictionaryEndLength = 28;
+
+    private static readonly Notation LeafNotation = new(TextMax: 64, BytesMax: 32, StructureMax: 140);
+
+    // The position in the builder at which the description must end.
+    private readonly int _end = text.Length + LengthMax;
+    private int _openDictionaries;
+
+    /// <summary>Whether the text is longer than allowed, so that any more would be cut off.</summary>
+    public bool IsFull => text.Length > _end;
+
+    public void Append(string part) => text.Append(part);
+
+    public void AppendText(string value) => text.Append(LeafNotation.Abbreviate(value));
+
+    public void AppendCharacter(char value) => text.Append(Notation.Of(value));
+
+    public void AppendBytes(ReadOnlySpan<byte> bytes) => text.Append(LeafNotation.Abbreviate(bytes));
+
+    /// <summary>Appends a list, and replaces the omitted items of a long list with their number, as in
+    /// <c>[a, ... 59 more, x, y, z]</c>.</summary>
+    public void AppendItems<T>(ReadOnlySpan<T> items, Shape<T> shape)
+    {
+        // A long list of primitives shows only its first items. Any other long list is usually a log, which changes at its end, so it shows
+        // its first item and its last few.
+        var (first, last) = typeof(T).IsPrimitive || items.Length <= ItemsMax ? (ItemsMax, 0) : (1, LastItems);
+        int skipped = items.Length - first - last;
+        text.Append('[');
+        for (int i = 0; i < items.Length && !IsFull; i++)
+        {
+            if (i > 0)
+                text.Append(", ");
+            if (i == first && skipped > 0)
+            {
+                text.Append("... ").Append(skipped).Append(" more");
+                i += skipped - 1;
+                continue;
+            }
+
+            shape.Describe(items[i], this);
+        }
+
+        text.Append(']');
+    }
+
+    /// <summary>Appends as many of a dictionary's first entries as fit, and the number of the others, as in
+    /// <c>{ 1: 5, 2: 7, ... 50 more }</c>.</summary>
+    public void AppendEntries<TKey, TValue>(IEnumerable<KeyValuePair<TKey, TValue>> entries, Shape<TKey> key, Shape<TValue> value)
+    {
+        text.Append('{');
+        _openDictionaries++;
+        // Leave room to close this dictionary and every dictionary around it.
+        int end = _end - (_openDictionaries * DictionaryEndLength);
+        var (count, shown) = (0, 0);
+        foreach (var entry in entries)
+        {
+            count++;
+            // Once an entry has been omitted, all later entries are only counted.
+            if (count > shown + 1 || count > ItemsMax || IsFull)
+                continue;
+            int start = text.Length;
+            text.Append(count == 1 ? " " : ", ");
+            key.Describe(entry.Key, this);
+            text.Append(": ");
+            value.Describe(entry.Value, this);
+            // An entry that doesn't fit is removed again. The first entry is truncated instead, if possible, because it shows what the
+            // others look like.
+            if (text.Length > end && count == 1)
+                Truncate(start + 1, end);
+            if (text.Length <= end)
+                shown++;
+            else
+                text.Length = start;
+        }
+
+        _openDictionaries--;
+        if (count > shown)
+            text.Append(shown == 0 ? " ... " : ", ... ").Append(count - shown).Append(" more");
+        text.Append(" }");
+    }
+
+    /// <summary>Truncates the description if it is too long. Call it once, after the whole value has been appended.</summary>
+    public void Finish()
+    {
+        if (IsFull)
+            Truncate(_end - LengthMax, _end);
+    }
+
+    // Shortens the text from position "start" on, so that it ends by position "end", with its quotes and brackets closed.
+    private void Truncate(int start, int end)
+    {
+        string truncated = Ellipsis.AtEnd(text.ToString(start, text.Length - start), end - start);
+        text.Length = start;
+        text.Append(truncated);
+    }
+}

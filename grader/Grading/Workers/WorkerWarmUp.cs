@@ -1,0 +1,18 @@
+using Labs.Testing;
+
+namespace Labs.Grader.Grading;
+
+/// <summary>Decides whether a command has enough trials to justify worker processes that start slowly, but run each trial faster.</summary>
+/// <remarks>Those workers compile .NET's base library anew instead of using its precompiled code (see <see cref="WorkerProcess"/>). That
+/// changes stack traces, which a submission can observe. A grade must be repeatable on any machine, so the choice must depend neither on
+/// the number of workers nor on a measured time.</remarks>
+internal static class WorkerWarmUp
+{
+    // The estimated processor time of all trials at which two such workers have made up for their slower start.
+    private static readonly TimeSpan BreakEvenTime = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan DefaultTrialCost = TimeSpan.FromMilliseconds(6);
+
+    /// <summary>Whether the slow start pays off for this many trials, judging by the mean cost of a trial that the lab states.</summary>
+    public static bool PaysOff(Lab lab, int trials) => trials >= BreakEvenTime / (lab.TrialCost ?? DefaultTrialCost);
+}

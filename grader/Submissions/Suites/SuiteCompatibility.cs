@@ -1,0 +1,78 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using Labs.Testing;
+
+namespace Labs.Grader.Submissions;
+
+/// <summary>Refuses a built test suite that is not binary compatible with the libraries of the running release of Labs.</summary>
+/// <remarks>An installed tool may be newer than the course whose prebuilt suites it runs, and may lack a method that such a suite calls.
+/// .NET would notice this only in the middle of a trial, and a correct solution would lose its points. So before a suite runs, the types
+/// and members that it refers to are compared with those that the libraries define.</remarks>
+internal static class SuiteCompatibility
+{
+    private const int NamesInMessageMax = 3;
+
+    private const BindingFlags OwnMethods =
+        BindingFlags.DeclaredOnly | BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
+    // A cache of the types and members that each library defines, by the library's name.
+    private static readonly ConcurrentDictionary<string, HashSet<LibrarySymbol>> Offered = new();
+
+    /// <summary>Lists the types and members of Labs' libraries that a suite and its contracts use.</summary>
+    /// <remarks>The contracts are the labs' API assemblies. Their names also begin with <c>Labs.</c>, but they are built and shipped with
+    /// the suite, so they don't count as libraries.</remarks>
+    public static IEnumerable<LibrarySymbol> SymbolsUsedBy(SuiteFiles files)
+    {
+        var contracts = files.Contracts.Select(Path.GetFileNameWithoutExtension).ToList();
+        return files.Contracts.Prepend(files.Assembly).SelectMany(assembly => LibrarySymbol.UsedBy(assembly, IsLibrary));
+
+        bool IsLibrary(string name) => name.StartsWith("Labs.", StringComparison.Ordinal) && !contracts.Contains(name);
+    }
+
+    /// <summary>Checks a suite before any of its code runs.</summary>
+    /// <param name="load">Loads the suite's assembly. It is called only if no referenced type or member is missing.</param>
+    /// <exception cref="InputException">The suite needs something that this release lacks.</exception>
+    public static void Check(LabCatalog catalog, string lab, SuiteFiles files, Func<Assembly> load)
+    {
+        var missing = SymbolsUsedBy(files).Where(name => !Offered.GetOrAdd(name.Library, OfferedBy).Contains(name)).ToList();
+        string? problem = missing.Count > 0 ? $"uses {List(missing.Select(name => $"{name}"))}" : ProblemOfSubclasses(load());
+        if (problem is null) return;
+        throw new InputException(
+            $"the built suite of {lab} doesn't fit Labs {Release.Current}, because it {problem}. No solution is at fault, and nothing was "
+            + $"run. Go to {catalog.Course} and run its ./lab instead, or upgrade that course to this release");
+    }
+
+    private static HashSet<LibrarySymbol> OfferedBy(string library)
+    {
+        string path = Path.Combine(AppContext.BaseDirectory, $"{library}.dll");
+        return File.Exists(path) ? LibrarySymbol.DefinedBy(path) : [];
+    }
+
+    // Finds two problems that the references don't show, because metadata names neither the method that an override replaces, nor the
+    // abstract methods that a subclass must implement. If a base method is gone, its override is silently never called. If a base class has
+    // a new abstract method, the subclass fails to load. Returns a clause for the error message, or null if all is well.
+    private static string? ProblemOfSubclasses(Assembly suite)
+    {
+        try
+        {
+            var orphanedOverrides = suite.GetTypes().SelectMany(type => type.GetMethods(OwnMethods)).Where(OverridesNothing).ToList();
+            return orphanedOverrides.Count == 0 ? null : $"overrides {List(orphanedOverrides.Select(method => method.Name))}";
+        }
+        catch (ReflectionTypeLoadException error)
+        {
+            return $"has a class that can't be loaded ({error.LoaderExceptions[0]?.Message.TrimEnd('.')})";
+        }
+    }
+
+    // The compiler sets NewSlot on every virtual method that is not an override. So a virtual method without that flag was compiled as an
+    // override, and if it is now its own base definition, the method that it overrode is gone.
+    private static bool OverridesNothing(MethodInfo method) =>
+        method.IsVirtual && !method.Attributes.HasFlag(MethodAttributes.NewSlot) && method.GetBaseDefinition() == method;
+
+    private static string List(IEnumerable<string> missing)
+    {
+        string[] names = [.. missing.Distinct()];
+        string more = names.Length > NamesInMessageMax ? $" and {names.Length - NamesInMessageMax} more" : "";
+        return $"{string.Join(", ", names.Take(NamesInMessageMax))}{more}, which this release has removed or changed";
+    }
+}
