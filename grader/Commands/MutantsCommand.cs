@@ -31,7 +31,7 @@ internal sealed class MutantsCommand(CommandContext context)
 
     private readonly Option<bool> _variants = Inputs.Flag(
         "--variants",
-        "Run the lab's other solutions instead of its mutants. Correct solutions (variants) must pass every trial. Solutions that do "
+        "Run the lab's other solutions instead of its mutants. Correct solutions (variants) must not fail a trial. Solutions that do "
         + "nothing must get no points. Solutions that skip a part (stubs) must lose their points for it");
 
     private readonly Option<int?> _sample = Inputs.Count(

@@ -130,6 +130,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
             var verdict = VariantVerdict.Of(result);
             PrintList($"{name} {whyMustFail}, but passes:", verdict.Unearned);
             PrintList($"{name} {whyMustPass}, but fails:", verdict.Unfair);
+            PrintList($"{name} passes, but a limit has left a few trials unchecked:", verdict.PartlyChecked);
             // A stub that is simply broken would lose its points, too. So the run must also show that the rest of the stub works. A Defect
             // means that the stub is broken, and a Gap means that the run can't tell.
             if (verdict.Proof is StubProof.Defect defect)
@@ -141,9 +142,10 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
         var vacuous = matrix.Results.Where(result => result.Mutant.IsVacuous).ToList();
         var stubs = matrix.Results.Where(result => result.Mutant.Stub is not null).ToList();
         var variants = matrix.Results.Except(vacuous).Except(stubs).ToList();
+        string passing = variants.Exists(result => VariantVerdict.Of(result).PartlyChecked.Count > 0) ? "pass" : "pass all trials";
         string stubSummary = stubs.Count == 0 ? "" : $"{stubs.Count(IsAsExpected):N0} of {Count(stubs.Count, "stub")} lose their points, ";
         console.Print(
-            $"{lab}: {variants.Count(IsAsExpected):N0} of {Count(variants.Count, "variant")} pass all trials, "
+            $"{lab}: {variants.Count(IsAsExpected):N0} of {Count(variants.Count, "variant")} {passing}, "
             + $"{vacuous.Count(IsAsExpected):N0} of {Count(vacuous.Count, "vacuous solution")} get no points, {stubSummary}in {time.TotalSeconds:0.0} s.");
 
         static bool IsAsExpected(MutantResult result) => VariantVerdict.Of(result).IsRight;
@@ -219,7 +221,7 @@ internal sealed class MutantsReport(IAnsiConsole console, bool areVariants, bool
     {
         foreach (var test in tests)
         {
-            // An inconclusive trial doesn't help to kill a mutant. But a variant must pass every trial, so it counts against a variant.
+            // An inconclusive trial doesn't help to kill a mutant. But too many of them count against a variant, so they are shown.
             int count = areVariants ? test.Trials - test.Passed : test.Failed;
             console.Print($"{count,6:N0} of {test.Trials:N0}  {test.Part}  {test.Name}");
             if (test.Failures is not [var failure, ..]) continue;
