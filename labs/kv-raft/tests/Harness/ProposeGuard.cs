@@ -35,7 +35,8 @@ internal sealed class ProposeGuard(INode node)
             return;
         }
 
-        // Each activity delivers the oldest callback, not its own, so the order in which the node runs the activities doesn't matter.
+        // node.Start runs a background task, never before the current code has ended or reached an await, and so after Propose has
+        // returned. These tasks may run in any order, so each delivers the oldest callback, not its own.
         _deferred.Enqueue(call);
         node.Start(() =>
         {

@@ -7,12 +7,13 @@ namespace Labs.KvRaftLab.Tests;
 /// <remarks>
 /// <para>The service sees this object as its <see cref="IRaft"/>, and Raft sees it as its <see cref="IRaftHost"/>. Each start of a server
 /// (an <i>incarnation</i>) gets a new adapter.</para>
-/// <para>Whatever Raft applies is checked before the service gets it, so that a bug in Raft is not blamed on the service. A
-/// <see cref="ProposeGuard"/> then defers the call if Raft is inside <c>Propose</c>.</para>
+/// <para>Whatever Raft applies is checked before the service gets it, so that a bug in Raft is not blamed on the service. If Raft applies
+/// an entry from inside <c>Propose</c>, a <see cref="ProposeGuard"/> defers the call, because the service doesn't know that entry's index
+/// until <c>Propose</c> returns.</para>
 /// </remarks>
-/// <param name="node">The server's node.</param>
+/// <param name="node">The node as the student's code sees it; <c>server.Node</c> is the simulator's view of the same node.</param>
 /// <param name="server">The scenario's handle on the server, which keeps the counters that outlive a crash.</param>
-/// <param name="watch">The tests' observer, which checks everything that Raft applies.</param>
+/// <param name="watch">Fails the trial if Raft applies entries out of order, or other entries than the other servers did.</param>
 internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, IRaftHost
 {
     private readonly int _incarnation = server.Node.Incarnation;
@@ -20,8 +21,8 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
     private IRaft? _raft;
     private IRaftHost? _service;
 
-    // For failure reports: the first entry since the last snapshot that the service got while Raft's saved state, of size Bytes, was at or
-    // above LogLimit. Null if no snapshot is due.
+    // When a snapshot became due, for failure reports: the first entry since the last snapshot that reached the service while Raft's saved
+    // state was at or above LogLimit. Bytes is the size of that state. Null if no snapshot is due.
     private (TimeSpan At, int Index, long Bytes)? _snapshotDueSince;
 
     /// <summary>The <c>logLimit</c> that this incarnation's service was given: the size in bytes of Raft's saved state at which it should
@@ -83,7 +84,8 @@ internal class RaftAdapter(INode node, Server server, IRaftHost watch) : IRaft, 
         LastApplied = message.Index;
         PassAfterPropose(() =>
         {
-            // Lets a failure report compare the servers' state machines index by index.
+            // ShowApplying doesn't affect the run. It lets a failure report name the first index at which two servers' state machines
+            // differ.
             server.Node.ShowApplying<IStateMachine>(message.Index);
             if (server.Node.PersistedSize >= LogLimit)
                 _snapshotDueSince ??= (server.Node.World.Now, message.Index, server.Node.PersistedSize);

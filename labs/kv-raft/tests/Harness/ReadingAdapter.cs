@@ -41,6 +41,7 @@ internal sealed class ReadingAdapter(INode node, Server server, IRaftHost watch,
 
     void IRaftReads.UseLeases() => throw new InvalidOperationException("the tests decide whether Raft uses leases; don't call UseLeases");
 
+    // The base class calls this for each entry or snapshot that Raft applies; "call" hands it to the service.
     protected override void Pass(Action call)
     {
         // Even after the delay has been set back to zero, a callback must not overtake those in the queue.
@@ -59,6 +60,7 @@ internal sealed class ReadingAdapter(INode node, Server server, IRaftHost watch,
     {
         while (_delayed.TryPeek(out var next))
         {
+            // If the callback is already overdue, the time is negative, which Delay treats as the shortest possible wait.
             await _node.Delay(_server.ApplyDelay - _node.Clock.GetElapsedTime(next.Arrived));
             next.Call();
             // Dequeue only now, so that a callback made during the call joins the queue without starting a second loop.

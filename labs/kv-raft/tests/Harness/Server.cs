@@ -7,6 +7,8 @@ namespace Labs.KvRaftLab.Tests;
 public sealed class Server(SimulatedNode node) : NodeHandle(node, $"server {node.Id}")
 {
     /// <summary>The current status of the server's Raft; <see langword="null"/> while the server is down or has no Raft.</summary>
+    /// <remarks><c>Inspect</c> runs the lambda only if the node is up and its service has been constructed, so the adapter exists by
+    /// then.</remarks>
     public RaftStatus? Status => Node.Inspect<object, RaftStatus>(_ => RaftAdapter!.Status!);
 
     /// <summary>Whether the server is up and its Raft believes that it leads.</summary>
@@ -22,10 +24,12 @@ public sealed class Server(SimulatedNode node) : NodeHandle(node, $"server {node
     public int Snapshots { get; internal set; }
 
     /// <summary>How long each entry that Raft applies is held back before the service gets it, as if Raft applied entries in a slow
-    /// background task. Only the <see cref="ReadingAdapter"/> of part D obeys it.</summary>
+    /// background task.</summary>
+    /// <remarks>It has an effect only in the lab's optional part D, in which the service answers gets without putting them in the
+    /// log.</remarks>
     public TimeSpan ApplyDelay { get; set; }
 
-    /// <summary>The number of read indexes that the service has asked its Raft for, in all incarnations.</summary>
+    /// <summary>How often the service has called Raft's <c>ReadIndexAsync</c> (part D), in all incarnations.</summary>
     internal int ReadIndexCalls { get; set; }
 
     /// <summary>The adapter between the service and its Raft in the latest incarnation; <see langword="null"/> before the first

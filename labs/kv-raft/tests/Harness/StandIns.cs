@@ -20,6 +20,8 @@ internal static class StandIns
     }
 
     /// <summary>Has a real client process carry out each operation, and translates the result back into the lab's types.</summary>
+    /// <remarks><see cref="Operation"/> serves as both request and result. Its client number and its times of call and return are
+    /// placeholders here (0, 0 and null).</remarks>
     private sealed class RealClerk(RealRun run) : IClerk
     {
         public async Task<GetReply> GetAsync(string key)
@@ -42,7 +44,9 @@ internal static class StandIns
         }
     }
 
-    /// <summary>Reports the term and role of a real server, so that the scenario can find the leader. It replicates nothing.</summary>
+    /// <summary>Reports the last known term and role of a real server, so that the scenario can find the leader. It replicates
+    /// nothing.</summary>
+    /// <remarks>A server that is down or still starting appears as a follower in term 0.</remarks>
     private sealed class RealRaft(RealRun run, int id) : IRaft
     {
         public RaftStatus Status =>

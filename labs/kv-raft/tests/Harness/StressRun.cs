@@ -2,13 +2,16 @@ namespace Labs.KvRaftLab.Tests;
 
 /// <summary>The common body of the stress scenarios: clients get and put values while the chosen faults strike in rounds, as in most tests
 /// of MIT's course 6.5840. Then the faults end, every operation must return, and the history must be linearizable.</summary>
-/// <remarks>A run proves little unless the clients complete some operations during the faults. But how many they complete in the usual five
-/// seconds depends on luck: even a correct solution may have no leader for all that time. So the run continues, with ever longer rounds,
-/// until <see cref="Least"/> operations are done. The trial fails if that takes longer than <see cref="Limits.Faults"/>, which failed
-/// elections extend.</remarks>
+/// <remarks>
+/// <para>A run proves little unless the clients complete some operations during the faults. But how many they complete within
+/// <see cref="Length"/> depends on luck: even a correct solution may have no leader for all that time. So the run goes into
+/// <i>overtime</i>, with ever longer rounds, until <see cref="Least"/> operations are done. The trial fails if that takes longer than
+/// <see cref="Limits.Faults"/>, which failed elections extend.</para>
+/// <para>Adding or reordering awaits, faults or random draws changes the trials of stored seeds, in all these scenarios.</para>
+/// </remarks>
 internal sealed class StressRun(KvCluster cluster)
 {
-    // The minimum duration of the workload. Any time beyond it is overtime.
+    // The minimum duration of the workload.
     private static readonly TimeSpan Length = 5.Seconds();
 
     /// <summary>The number of clients.</summary>
@@ -48,10 +51,12 @@ internal sealed class StressRun(KvCluster cluster)
     /// <summary>Runs the whole scenario, from starting the clients to the final checks.</summary>
     public async Task RunAsync()
     {
+        // StartAsync also checks that the service works, and then limits the time of each operation (Patience).
         var clients = await cluster.StartAsync(Clients);
         if (Opening is not null)
             await Opening(cluster);
-        using var story = cluster.World.Announce(Story(), line: 0);
+        // Announce names the phase for a failure report. With line 0, the report points to the calling scenario instead of this file.
+        using var phase = cluster.World.Announce(DescribePhase(), line: 0);
         bool hasFaults = IsUnreliable || HasPartitions || HasRestarts || Strike is not null;
         // Faults may delay an operation for any length of time, so lift the time limit on single operations.
         if (hasFaults)
@@ -64,13 +69,14 @@ internal sealed class StressRun(KvCluster cluster)
         for (var round = 1; ShouldContinue(load, start); round++)
             await RoundAsync(cluster.RandomFor(round), ExtraRoundTime(cluster.World.Now - start));
         string counted = hasFaults ? "operations completed during the faults" : "operations completed without faults";
-        // The rule's own limit is one operation, so this demands Least operations.
+        // UnderFaults demands one operation, so Times(Least) demands Least. NoteMargin only records how much of the allowed time was used.
         Rules.UnderFaults.Times(Least).Check(cluster.World, load.Done, counted);
         cluster.World.NoteMargin("enough operations to complete during the faults", cluster.World.Now - start, Limits.Faults);
+        // Ends the faults and the workload, reads all keys again after crashes of the leader, and checks linearizability.
         await cluster.ConcludeAsync(load);
     }
 
-    private string Story()
+    private string DescribePhase()
     {
         List<string> faults = [];
         if (IsUnreliable)

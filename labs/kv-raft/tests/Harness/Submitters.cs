@@ -2,9 +2,13 @@ namespace Labs.KvRaftLab.Tests;
 
 /// <summary>Background load for the replicated state machine: clients that keep submitting commands while a scenario injects
 /// faults.</summary>
-/// <remarks>A client stays with a server as long as that server answers, and otherwise tries the next server, with a new command. The
-/// clients are loops of the tester that call the servers directly, so network faults never cut them off. The cluster checks the answers;
-/// this class only counts them, and finally demands that no call is left hanging.</remarks>
+/// <remarks>
+/// <para>A client stays with a server as long as that server answers, and otherwise tries the next server, with a new command. The clients
+/// are background loops of the scenario that call the servers directly, so network faults never cut them off. The cluster checks the
+/// answers; this class only counts them, and finally demands that no call is left hanging.</para>
+/// <para>A command is <i>over</i> when its call has returned or its server has crashed. Its <c>Answer</c> is null while it waits, and stays
+/// null if the server has refused it or crashed.</para>
+/// </remarks>
 /// <param name="clients">The number of clients.</param>
 internal sealed class Submitters(MachineCluster cluster, int clients)
 {
@@ -29,7 +33,8 @@ internal sealed class Submitters(MachineCluster cluster, int clients)
         }
     }
 
-    /// <summary>Stops the clients, and waits until all their calls have returned. Call it only after all faults have ended.</summary>
+    /// <summary>Stops the clients, and fails the trial unless all their commands are over in time. Call it only after all faults have
+    /// ended.</summary>
     public Task EndAsync()
     {
         _isStopping = true;
@@ -61,7 +66,8 @@ internal sealed class Submitters(MachineCluster cluster, int clients)
         return server;
     }
 
-    // Always true, except while a failed trial is being shrunk: the shrinker leaves out submissions to see which ones the failure needs.
+    // Always true, except while a failed trial is being shrunk: rerun with some steps left out, to see which ones the failure needs. The
+    // text describes this step in the result.
     private bool ShouldInclude(Server server) =>
         cluster.World.ShouldInclude(server.Node.Address, () => $"a command is submitted to {server}");
 }

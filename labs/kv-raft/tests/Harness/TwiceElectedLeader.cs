@@ -9,13 +9,16 @@ namespace Labs.KvRaftLab.Tests;
 /// These callers must not get the older batch's answers, which the cluster checks.</para>
 /// <para>A change must keep the batches indistinguishable except by term. Both times, the leader has just restarted, has a log of the same
 /// length, and gets the same number of commands. So the entries have the same server, indexes and counters.</para>
+/// <para><c>ConnectOnly</c> connects the given servers and isolates each of the others. <c>Submit(server, n)</c> submits n commands without
+/// waiting for them. Every message arrives within <c>Limits.InFlight</c>. <c>RestartAll</c> starts only the servers that are down.</para>
 /// </remarks>
 internal static class TwiceElectedLeader
 {
     // Enough time for a leader to send its entries to a follower, even if their logs differ.
     private static readonly TimeSpan ReplicationTime = 500.Milliseconds();
 
-    // The scenario polls a server every millisecond. With this latency, it can react to a send before the message arrives.
+    // PassUntilAsync checks its condition every millisecond. This latency must be longer, so that the scenario can react to a send before
+    // the message arrives.
     private static readonly TimeSpan SlowLinkLatency = 2.Milliseconds();
 
     /// <summary>Runs the whole sequence. The group must have five servers, and no faults in force.</summary>
@@ -27,9 +30,8 @@ internal static class TwiceElectedLeader
         var keeper = cluster.Except(leader)[0];
         var rest = cluster.Except(leader, keeper);
 
-        // 1. Isolate all servers, and pad the leader's log with uncommitted entries. The rival needs them in phase 3: it can then overwrite
-        // the leader's log and still leave it as long as it was before the older batch. The keeper is crashed so that it can't raise its
-        // term.
+        // 1. Isolate all servers, and pad the leader's log with uncommitted entries. The padding makes room for the rival's entries in
+        // phase 3, so that both batches start at the same index. The keeper is crashed so that it can't raise its term.
         keeper.Crash();
         cluster.ConnectOnly([]);
         await cluster.PassAsync(Limits.InFlight);
@@ -60,13 +62,15 @@ internal static class TwiceElectedLeader
         var newer = cluster.Submit(leader, commandCount);
         await cluster.PassAsync(Limits.InFlight);
 
-        // 5. The same voters come back and elect the keeper. It commits the older batch together with a new command.
+        // 5. The same voters come back and elect the keeper. AnswerAsync submits new commands until one is answered, which commits the
+        // older batch too.
         cluster.RestartAll();
         await ElectAsync(cluster, keeper, voters);
         cluster.ConnectOnly([keeper, .. voters]);
         await cluster.AnswerAsync([keeper, .. voters]);
 
-        // 6. The leader rejoins and applies the older batch. All callers that were cut off must now get a result.
+        // 6. The leader rejoins and applies the older batch. OverAsync demands that all calls that were cut off return, even if with null.
+        // AgreeAsync demands that all servers execute a new command.
         await EndFaultsAtHeartbeatAsync(cluster, keeper, leader);
         await cluster.OverAsync([.. rivalCommands, .. newer], Rules.Agreement, "the leaders that were cut off");
         await cluster.AgreeAsync(cluster.Servers);
@@ -85,9 +89,10 @@ internal static class TwiceElectedLeader
             voter.Crash();
     }
 
-    // Ends all faults just as the current leader sends its next request. The old leader thus learns the new term from a heartbeat, and gets
-    // the entries right afterwards. If it learned the term from a reply to a request of its own, it would have time to release its callers
-    // before it applied anything.
+    // Ends all faults just as the current leader sends its next request (Calls counts these). Until then, Join restores only the direction
+    // from the leader to the old leader. The old leader thus learns the new term from a heartbeat, and gets the entries right afterwards.
+    // If the old leader learned the term from a reply to its own request, it could return null to its callers before it applied anything,
+    // which would hide the bug.
     private static async Task EndFaultsAtHeartbeatAsync(MachineCluster cluster, Server leader, Server oldLeader)
     {
         await cluster.PassAsync(Limits.InFlight);
@@ -99,7 +104,7 @@ internal static class TwiceElectedLeader
     }
 
     // Favors the candidate: each of the two voters reaches only the candidate, so nobody else can get three votes. No rule says that the
-    // candidate must win, so the run goes on even if it doesn't.
+    // candidate must win, so PassUntilAsync gives up silently at its limit. The scenario then goes on, but may miss the bug.
     private static Task ElectAsync(MachineCluster cluster, Server candidate, IReadOnlyList<Server> voters)
     {
         cluster.ConnectOnly([candidate, .. voters]);

@@ -11,8 +11,8 @@ namespace Labs.KvRaftLab.Tests;
 /// </remarks>
 internal sealed class ExecutionLog(World world)
 {
-    // Position p is at index p - 1. Hash is the machine's hash after the command. By and Event say which server executed the command first,
-    // and in which event of the simulation, so that a failure report can cite that event.
+    // Position p is at index p - 1. Hash covers all commands up to this one, as the machine computes it for its snapshots. By and Event say
+    // which server executed the command first, and in which event of the simulation, so that a failure report can cite that event.
     private readonly List<(string Command, ulong Hash, Server By, int Event)> _executed = [];
     private readonly Dictionary<string, Submissions> _submitted = new(StringComparer.Ordinal);
 
@@ -39,6 +39,7 @@ internal sealed class ExecutionLog(World world)
     /// <param name="before">The number that <see cref="Submit"/> returned for this caller's command.</param>
     public void Answer(Server server, string command, int before, string answer)
     {
+        // Fail ends the trial, and Command.Show only abbreviates a long text for the message.
         if (answer.Length == 0 && command.Length > 0)
             throw Rules.OwnAnswer.Fail(world, $"{server} answered {Command.Show(command)} with an empty answer instead of null: in C# 'condition ? answer : null' is an empty answer, so use an if statement");
         var positions = _submitted[command].Positions;
@@ -49,8 +50,8 @@ internal sealed class ExecutionLog(World world)
         var matching = positions.FindAll(position => answer == Machine.Answer(position, command));
         if (matching.Count == 0)
             throw Rules.OwnAnswer.Fail(world, $"{server} answered \"{answer}\" to {Command.Show(command)}, but the machine's answer was \"{Machine.Answer(positions[^1], command)}\"");
-        // The caller's own execution came after its submission, and has not answered anyone else. Find returns 0 if there is no such
-        // position.
+        // The caller's own execution came after its submission, and has not answered anyone else. Fail if there is no such position, in
+        // which case Find returns 0.
         if (matching.Find(position => position > before && !_claimedPositions.Contains(position)) is not (> 0 and var ownPosition))
             throw Rules.OwnAnswer.Fail(world, $"{server} answered \"{answer}\" to {Command.Show(command)}, but this answer belongs to another caller that submitted the same command");
         _claimedPositions.Add(ownPosition);
@@ -63,6 +64,8 @@ internal sealed class ExecutionLog(World world)
         {
             var first = _executed[position - 1];
             if (first.Command == command) return;
+            // Cite puts both executions into the failure report. Contrast formats its first argument so that it visibly differs from the
+            // second.
             first.By.Node.Cite(first.Event);
             server.Node.Cite(server.Node.CurrentEvent);
             if (first.By == server)
@@ -92,12 +95,14 @@ internal sealed class ExecutionLog(World world)
         /// <summary>The number of commands that the machine's state reflects, whether it executed them or got them in a snapshot.</summary>
         public int Count { get; private set; }
 
+        // The machine calls this after it has executed a command.
         public void Applied(int position, string command)
         {
             log.Execute(server, position, command);
             Count = position;
         }
 
+        // The machine calls this before it restores a snapshot.
         public void Restored(string snapshot)
         {
             // A snapshot has the form "COUNT HASH". A malformed snapshot fails the comparison below, whatever count is parsed here.

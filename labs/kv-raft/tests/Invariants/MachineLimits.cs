@@ -17,17 +17,21 @@ internal sealed class MachineLimits(MachineCluster cluster)
         if (cluster.Servers.Count == 1)
             return;
 
-        // Let the group settle, and take the baselines. A "turn" is one run of a server's code, as for a timer or a message.
+        // Let the messages that faults have delayed arrive, and take the baselines. CountIdleTurnsAsync lets time pass and counts how often
+        // the servers' code runs. The leader may change meanwhile, so it is looked up again.
         await cluster.PassAsync(Limits.LateMessages);
         await cluster.LeaderAsync();
         var idleTurnsBefore = await cluster.CountIdleTurnsAsync();
         var snapshotsBefore = cluster.Servers.Sum(server => server.Snapshots);
         var leader = await cluster.LeaderAsync();
 
-        // The first burst runs on the normal network. The second runs with round trips of about 30 ms, which the end of the loop sets up.
-        for (var round = 0; round < 2; round++)
+        // The first burst runs on the normal network. SlowDown then sets a range of one-way delays for the second burst, which gives the
+        // round trips of 30 ms that Rules.Answer mentions.
+        for (var burst = 0; burst < 2; burst++)
         {
             var commands = cluster.Submit(leader, CommandsAtOnce);
+            // All calls must return within one time limit (AreOver), none may return null (AnsweredAsync), and every server must then
+            // execute all commands (ExecutedAsync).
             await cluster.UntilAsync(
                 Rules.Answer, "the answers to fifty commands", "the leader", () => cluster.AreOver(commands));
             foreach (var command in commands)
@@ -36,6 +40,7 @@ internal sealed class MachineLimits(MachineCluster cluster)
             cluster.SlowDown(14.Milliseconds(), 16.Milliseconds());
         }
 
+        // This undoes SlowDown, so that idle work is measured on the same network as the baseline.
         cluster.EndFaults();
         // The limit is a percentage of the baseline. The full check first waits for all remote calls to end, which takes long, so it runs
         // only if a quick measurement exceeds the limit.

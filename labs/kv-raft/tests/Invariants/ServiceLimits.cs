@@ -2,13 +2,18 @@ namespace Labs.KvRaftLab.Tests;
 
 /// <summary>Checks that the key/value service is as fast and frugal after the faults of a search (a randomized test) as it must be without
 /// any faults.</summary>
-/// <remarks>Faults can do lasting damage that no wrong answer reveals, in a server or in a clerk (the submission's client library). So this
+/// <remarks>
+/// <para>Faults can do lasting damage that no wrong answer reveals, in a server or in a clerk (the submission's client library). So this
 /// class measures the lab's limits on time and requests again, with a client that has lived through the search. The order of the checks
-/// matters, because each starts from the state that the previous one has left.</remarks>
+/// matters, because each starts from the state that the previous one has left.</para>
+/// <para>A rule's <c>Check</c> fails the trial if its limit or condition is broken. So do the cluster's waits (<c>LeaderAsync</c>,
+/// <c>WithinAsync</c>, <c>RejoinAsync</c> and <c>ReturnAsync</c>) if they take too long; their strings are for that message. The cluster
+/// checks the result of every operation itself. <c>Node.Calls</c> counts the requests that a node has sent.</para>
+/// </remarks>
 /// <param name="cluster">The service. All faults must have ended, and no operation may be pending.</param>
 internal sealed class ServiceLimits(KvCluster cluster)
 {
-    // The key must not exist yet, because the puts count their versions from 0.
+    // The key must not exist yet, because each put names the version that it replaces, and they count from 0.
     private const string Key = "healthy";
     // The rules and the failure messages state Gets, PutsMax and Outage, so these can't be changed here alone.
     private const int Gets = 50;
@@ -25,6 +30,7 @@ internal sealed class ServiceLimits(KvCluster cluster)
         // The limits don't apply to a single server, which may commit only at its next heartbeat.
         if (cluster.Servers.Count == 1)
             return;
+        // The search may have slowed down the delivery of committed entries to the service. End that, and let delayed messages arrive.
         foreach (var server in cluster.Servers)
             server.ApplyDelay = TimeSpan.Zero;
         await cluster.PassAsync(Limits.LateMessages);
@@ -61,7 +67,7 @@ internal sealed class ServiceLimits(KvCluster cluster)
         long ElapsedMs() => (long)(cluster.World.Now - start).TotalMilliseconds;
     }
 
-    // The clerk must remember the leader. With read indexes (OffersReads), gets must also stay out of Raft's log.
+    // The clerk must remember the leader. If Raft offers read indexes (the optional part D), gets must also stay out of Raft's log.
     private async Task CheckGetsAsync()
     {
         var (callsBefore, committedBefore) = (Client.Node.Calls, cluster.LastCommitted);
@@ -75,9 +81,11 @@ internal sealed class ServiceLimits(KvCluster cluster)
     // A client that reaches no server for a while must keep trying, and get its answer soon after it is connected again.
     private async Task CheckRejoinAsync()
     {
+        // With no arguments, this cuts the client off from all servers.
         Client.ReachOnly();
         var get = Client.GetAsync(Key);
         await cluster.PassAsync(Outage);
+        // LastAnswer also marks that answer as wrong in the report. It is safe here only because Check builds its message only on failure.
         Rules.NeedsMajority.Check(
             !get.IsCompleted, $"a get returned, but its client could reach no server: {cluster.History.LastAnswer(Client)}");
         cluster.EndFaults();
@@ -101,6 +109,7 @@ internal sealed class ServiceLimits(KvCluster cluster)
     {
         cluster.CrashAll();
         cluster.RestartAll();
+        // A group of one: no two servers are connected, but the client still reaches them all.
         cluster.ConnectOnly([cluster.Servers[0]]);
         var callsBefore = Client.Node.Calls;
         var get = Client.GetAsync(Key);

@@ -30,9 +30,12 @@ internal sealed record LogCopy(int SnapshotIndex, int SnapshotTerm, IReadOnlyLis
 
     /// <summary>Returns a copy that keeps this snapshot, but otherwise matches another copy, as a follower's log matches its
     /// leader's.</summary>
-    /// <remarks>If the other snapshot is newer, this copy's own entries fill the gap up to it, so this copy must contain that snapshot's
-    /// last entry. If the other snapshot is older, the entries that this snapshot covers are skipped. The count of the case that doesn't
-    /// apply is negative, which <c>Take</c> and <c>Skip</c> treat as 0.</remarks>
+    /// <remarks>
+    /// <para>If the other snapshot is newer, <c>Take</c> fills the gap up to it with this copy's own entries. This copy must then contain
+    /// that snapshot's last entry.</para>
+    /// <para>If the other snapshot is older, <c>Skip</c> drops the other copy's entries that this snapshot covers.</para>
+    /// <para>In either case, the other method gets a negative count, which it treats as 0.</para>
+    /// </remarks>
     public LogCopy Like(LogCopy other) => this with
     {
         Entries = [.. Entries.Take(other.SnapshotIndex - SnapshotIndex), .. other.Entries.Skip(SnapshotIndex - other.SnapshotIndex)],

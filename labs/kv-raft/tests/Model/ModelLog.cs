@@ -5,9 +5,11 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>The all-knowing coordinator of the <i>model of Raft</i>, a stand-in that lets students test their service without a working
 /// Raft of their own. It knows who may lead, hands out terms, and decides what is committed.</summary>
 /// <remarks>
-/// <para>Each server is a <see cref="ModelRaft"/> with its own copy of the log, and a group shares one instance of this class. It sees all
-/// servers, disks and links at once, which no real server can. So the model needs no voting protocol, and doesn't give away how to write
-/// one.</para>
+/// <para>Each server is a <see cref="ModelRaft"/> with its own copy of the log (<c>Copy</c>), and a group shares one instance of this
+/// class. It sees all servers, disks and links at once, which no real server can. So the model needs no voting protocol, and doesn't give
+/// away how to write one.</para>
+/// <para>A leader sends its whole log as an <see cref="Offer"/>. Each receiver saves it, calls <see cref="Saved"/>, and replies. The offer
+/// can be committed once a majority has saved it, but the leader learns of that only from a majority of replies.</para>
 /// <para>Safety rests on two rules: only a server that has every committed entry may lead (<see cref="CanLead"/>), and only the latest
 /// leader can commit (<see cref="Saved"/>). The suite of <c>shard-kv</c> compiles this folder, too, so check both labs after a
 /// change.</para>
@@ -19,7 +21,11 @@ internal sealed class ModelLog(IReadOnlyList<SimulatedNode> nodes)
 
     // The latest incarnation of each server, by node id. It may have crashed since, and is null before the first start.
     private readonly ModelRaft?[] _servers = new ModelRaft?[nodes.Count];
+
+    // The index and term of the last committed entry. As in Raft, a log that has this entry has all earlier ones, too.
     private Proposal _lastCommitted = new(0, 0);
+
+    // The term of the latest leader.
     private int _term;
 
     public IReadOnlyList<SimulatedNode> Nodes => nodes;
@@ -62,8 +68,10 @@ internal sealed class ModelLog(IReadOnlyList<SimulatedNode> nodes)
     public void Saved(Offer offer)
     {
         var last = offer.Copy.Last();
-        // Nothing is committed if a newer leader has been appointed, because that leader may lack these entries. As in section 5.4.2 of the
-        // Raft paper, entries of earlier terms are committed only together with an entry of the leader's term, except on a single server.
+        // Return without committing unless all of these hold:
+        // - This save completes a majority.
+        // - No newer leader has been appointed, which might lack these entries.
+        // - The last entry is of the leader's own term (section 5.4.2 of the Raft paper), or the group has only one server.
         if (++offer.Saves != Majority || offer.Term != _term || (last.Term != _term && nodes.Count > 1))
             return;
         offer.IsCommitted = true;
@@ -95,7 +103,7 @@ internal sealed class Offer(ModelRaft leader)
     /// <summary>The number of servers that have saved the copy, including the leader.</summary>
     public int Saves { get; set; }
 
-    /// <summary>The number of these servers whose acknowledgment has reached the leader, including the leader itself.</summary>
+    /// <summary>The number of these servers whose reply has reached the leader, including the leader itself.</summary>
     public int Receipts { get; set; }
 
     /// <summary>Whether the whole copy is committed. The leader may act on this only once it has a majority of receipts.</summary>

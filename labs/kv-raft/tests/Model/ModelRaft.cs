@@ -6,12 +6,14 @@ namespace Labs.KvRaftLab.Tests;
 /// An instance lasts from a start of the server to its crash.</summary>
 /// <remarks>
 /// <para>The model keeps the contract of <see cref="IRaft"/> with a much simpler protocol. There are no votes: the group's all-knowing
-/// <see cref="ModelLog"/> says who may lead and what is committed. A leader replicates by sending its whole log as an <see cref="Offer"/>,
-/// and followers save it and reply.</para>
+/// coordinator, a <see cref="ModelLog"/>, says who may lead and what is committed. A leader sends its whole log as an <see cref="Offer"/>.
+/// Each follower saves it, tells the coordinator (<c>Saved</c>), and replies. The coordinator marks the offer as committed once a majority
+/// has saved it, and the leader acts on that once a majority has replied. Followers get the commit index with a later offer.</para>
 /// <para>A service must still meet the hard cases of a real Raft. So offers and replies suffer the delays, losses and cuts of the simulated
 /// links, and a server learns of commits and of newer terms only through them. A deposed leader, for example, keeps accepting commands that
 /// may be lost.</para>
-/// <para>A group with a single server leads from its start, and commits each command as soon as it is saved.</para>
+/// <para>A group with a single server leads from its start, and commits each command as soon as it is saved. The suite of <c>shard-kv</c>
+/// compiles this file too, and any change to the timing or the random draws changes the trials of stored seeds in both labs.</para>
 /// </remarks>
 internal class ModelRaft : IRaft
 {
@@ -25,11 +27,15 @@ internal class ModelRaft : IRaft
     private const int NeedlessSnapshotOdds = 8;
 
     private static readonly TimeSpan Tick = 50.Milliseconds();
+
+    // How long the leader's own save takes before it counts as a reply.
     private static readonly TimeSpan SaveTime = TimeSpan.FromMicroseconds(100);
 
+    // The group's coordinator. This server's own log is Copy.
     private readonly ModelLog _log;
+
     private readonly INode _node;
-    private readonly IRaftHost _host;
+    private readonly IRaftHost _service;
     private readonly Random _random;
     private readonly int _incarnation;
 
@@ -43,20 +49,21 @@ internal class ModelRaft : IRaft
     /// <param name="host">The service, to which committed entries are delivered.</param>
     public ModelRaft(ModelLog log, INode node, IRaftHost host)
     {
-        (_log, _node, _host, Node) = (log, node, host, log.Nodes[node.Id]);
+        (_log, _node, _service, Node) = (log, node, host, log.Nodes[node.Id]);
         (_incarnation, _random) = (Node.Incarnation, Node.World.RandomFor($"model {Node.Address}", Node.Incarnation));
         (Copy, SavedSnapshot) = (node.Persister.Load<LogCopy>() ?? new(0, 0, []), node.Persister.Snapshot);
         (Known, _mustDeliverSnapshot) = (Copy.SnapshotIndex, Copy.SnapshotIndex > 0);
         Status = new(log.Terms[node.Id], IsLeader: false);
         log.Add(this);
         if (log.Nodes.Count == 1)
-            Lead();
+            BecomeLeader();
         else
             node.Start(TickAsync);
     }
 
     public RaftStatus Status { get; private set; }
 
+    /// <summary>The simulator's view of this server's node; <c>_node</c> is the same node as a student's code would see it.</summary>
     public SimulatedNode Node { get; }
 
     /// <summary>Whether this incarnation of the server is still running.</summary>
@@ -64,6 +71,9 @@ internal class ModelRaft : IRaft
     /// property before doing anything that other servers could notice.</remarks>
     public bool IsAlive => Node.IsRunning && Node.Incarnation == _incarnation;
 
+    /// <summary>This server's saved log: the index and term at which its snapshot ends, and the entries after that.</summary>
+    /// <remarks>It is immutable. Its methods identify an entry by a <i>place</i>: an index and a term, in a
+    /// <see cref="Proposal"/>.</remarks>
     public LogCopy Copy { get; private set; }
 
     public ReadOnlyMemory<byte> SavedSnapshot { get; private set; }
@@ -86,6 +96,7 @@ internal class ModelRaft : IRaft
 
     public void Snapshot(int index, ReadOnlyMemory<byte> snapshot)
     {
+        // Copy.After drops the entries up to and including the index.
         if (index > Copy.SnapshotIndex && index <= Applied)
             Save(Copy.After(index), snapshot.ToArray());
     }
@@ -108,17 +119,18 @@ internal class ModelRaft : IRaft
         if (!Status.IsLeader || !IsAlive)
             return;
         var offer = new Offer(this) { Confirmed = confirmed };
-        // The leader counts toward the majority: its save counts at once, and its own acknowledgment after SaveTime.
+        // The leader counts toward both majorities: its save counts at once, and its own reply after SaveTime.
         _log.Saved(offer);
-        // Carry runs the action on the other node after the link's delay, unless the link loses it. No real message is sent.
+        // Carry runs the action on the other node after the link's delay, unless the link loses it. No real message is sent. _log.On
+        // returns the server that is running on that node by then, if any.
         foreach (var other in _log.Nodes.Where(other => other != Node))
             Node.World.Network.Carry(Node, other, isReply: false, () => _log.On(other)?.OnOffer(offer));
         await _node.Delay(SaveTime);
         OnReply(offer, offer.Term);
     }
 
-    // The election timer and the heartbeat timer in one loop. The election timeout runs down only while the group really has no working
-    // leader, which the model simply looks up.
+    // The election timer and the heartbeat timer in one loop. The election timeout runs down only while no leader reaches a majority
+    // (IsLed), which the model simply looks up. A server CanLead if it reaches a majority and has all committed entries.
     private async Task TickAsync()
     {
         await _node.Delay(_random.Between(TimeSpan.Zero, Tick));
@@ -129,7 +141,7 @@ internal class ModelRaft : IRaft
             if (_log.IsLed)
                 ticksLeft = RandomElectionTimeout();
             else if (--ticksLeft <= 0 && _log.CanLead(this))
-                Lead();
+                BecomeLeader();
             if (tick % TicksBetweenOffers == 0 && Status.IsLeader && NeedsToOffer())
                 _node.Start(() => OfferAsync());
             await _node.Delay(Tick);
@@ -138,8 +150,9 @@ internal class ModelRaft : IRaft
         int RandomElectionTimeout() => _random.Next(TicksWithoutLeaderMin, TicksWithoutLeaderMax + 1);
     }
 
-    private void Lead()
+    private void BecomeLeader()
     {
+        // _log.Name appoints this server as the leader, and returns its new term.
         Enter(_log.Name(this), isLeader: true);
         _node.Start(() => OfferAsync());
     }
@@ -151,9 +164,9 @@ internal class ModelRaft : IRaft
         (Status, _log.Terms[Node.Id]) = (new(term, isLeader), term);
     }
 
-    // Whether the leader has an entry of its own term that it doesn't know to be committed, or some running server differs in its term or
-    // lacks commits or entries. Otherwise the leader sends no heartbeats, so that the picture of a run shows only what matters to the
-    // service.
+    // A leader repeats its offer only in these cases, so that the diagram of a run isn't cluttered with heartbeats:
+    // - It has an entry of its own term that it doesn't know to be committed.
+    // - Some running server is in another term, has a lower commit index, or lacks entries.
     private bool NeedsToOffer() => (Copy.Last() is var last && last.Term == Status.Term && last.Index > Known)
         || _log.Servers.Any(other => other.Status.Term != Status.Term || other.Known < Known || !other.Copy.Has(last));
 
@@ -164,37 +177,39 @@ internal class ModelRaft : IRaft
             Enter(offer.Term, isLeader: false);
         int term = Status.Term;
         if (offer.Term == term)
-            Take(offer);
+            AcceptOffer(offer);
         if (IsAlive)
             Node.World.Network.Carry(Node, offer.Leader.Node, isReply: true, () => offer.Leader.OnReply(offer, term));
         Apply();
         if (_quickElection is { } election && IsAlive && !_log.IsLed && _log.CanLead(this))
         {
             _quickElection = null;
-            Lead();
+            BecomeLeader();
             election.SetResult();
         }
     }
 
     // Brings this server's log and commit index up to date with an offer of the current term.
-    private void Take(Offer offer)
+    private void AcceptOffer(Offer offer)
     {
-        var (theirs, theirSnapshotIndex) = (offer.Copy, offer.Copy.SnapshotIndex);
-        // If this log already has the offer's last entry, keep the log: the offer may have been overtaken by a longer one. If this log
-        // reaches the leader's snapshot, take over only the leader's entries. Otherwise this server is too far behind, and needs the
-        // snapshot, too.
-        var merged = Copy.Has(theirs.Last()) ? Copy : Copy.Has(theirs.PlaceOf(theirSnapshotIndex)) ? Copy.Like(theirs) : theirs;
-        if (!Copy.Has(theirs.PlaceOf(theirSnapshotIndex)))
-            Install(theirs);
-        else if (theirSnapshotIndex > Copy.SnapshotIndex && theirSnapshotIndex >= Applied && _random.Next(NeedlessSnapshotOdds) == 0)
-            Install(merged.After(theirSnapshotIndex));
+        var (offered, snapshotIndex) = (offer.Copy, offer.Copy.SnapshotIndex);
+        // Copy.Has is also true for every index that this server's snapshot covers. There are three cases:
+        // - This log has the offer's last entry. Keep the log, because a longer offer may have overtaken this one.
+        // - This log has the last entry of the leader's snapshot. Copy.Like keeps the local snapshot, and adopts the leader's entries.
+        // - Otherwise this server is too far behind, and must take the leader's log and snapshot.
+        var merged = Copy.Has(offered.Last()) ? Copy : Copy.Has(offered.PlaceOf(snapshotIndex)) ? Copy.Like(offered) : offered;
+        // The third case needs the snapshot. The other two install it only now and then (see NeedlessSnapshotOdds).
+        if (!Copy.Has(offered.PlaceOf(snapshotIndex)))
+            InstallSnapshot(offered);
+        else if (snapshotIndex > Copy.SnapshotIndex && snapshotIndex >= Applied && _random.Next(NeedlessSnapshotOdds) == 0)
+            InstallSnapshot(merged.After(snapshotIndex));
         else if (!ReferenceEquals(merged, Copy))
             Save(merged);
         Known = Math.Max(Known, offer.Known);
         if (IsAlive)
             _log.Saved(offer);
 
-        void Install(LogCopy compacted)
+        void InstallSnapshot(LogCopy compacted)
         {
             Save(compacted, offer.Snapshot);
             _mustDeliverSnapshot = true;
@@ -223,13 +238,13 @@ internal class ModelRaft : IRaft
         if (_mustDeliverSnapshot)
         {
             (_mustDeliverSnapshot, Applied) = (false, Copy.SnapshotIndex);
-            _host.ApplySnapshot(new(Applied, Copy.SnapshotTerm, SavedSnapshot.ToArray()));
+            _service.ApplySnapshot(new(Applied, Copy.SnapshotTerm, SavedSnapshot.ToArray()));
         }
 
         while (Applied < Known)
         {
             var entry = Copy.At(++Applied);
-            _host.Apply(entry with { Command = entry.Command.ToArray() });
+            _service.Apply(entry with { Command = entry.Command.ToArray() });
         }
     }
 

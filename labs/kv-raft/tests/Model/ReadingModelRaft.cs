@@ -2,11 +2,14 @@ using Labs.RaftLab;
 
 namespace Labs.KvRaftLab.Tests;
 
-/// <summary>Extends <see cref="ModelRaft"/>, the tests' stand-in for a real Raft, with read indexes for part D (<see cref="IRaftReads"/>),
-/// and exposes its state for the picture of a run (<see cref="IRaftProbe"/>).</summary>
-/// <remarks>A read index lets a service answer a get without a log entry (section 6.4 of Ongaro's dissertation). The leader notes its
-/// commit index, <see cref="ModelRaft.Known"/>, and then confirms with a majority that it still leads. An <see cref="Offer"/> serves as the
-/// round of heartbeats for that.</remarks>
+/// <summary>Extends <see cref="ModelRaft"/>, the tests' stand-in for a real Raft, with read indexes (<see cref="IRaftReads"/>), and exposes
+/// its state for failure reports and diagrams (<see cref="IRaftProbe"/>).</summary>
+/// <remarks>
+/// <para>A read index lets a service answer a get without a log entry (section 6.4 of Ongaro's dissertation). The leader notes its commit
+/// index, <c>Known</c>, and then confirms with a majority that it still leads. <c>OfferAsync</c> serves as the round of heartbeats: it
+/// sends the server's log, <c>Copy</c>, to all others, and runs its callback later, once a majority has replied.</para>
+/// <para>The model has no votes. The group's all-knowing <see cref="ModelLog"/> appoints the leaders.</para>
+/// </remarks>
 internal sealed class ReadingModelRaft(ModelLog log, INode node, IRaftHost host) : ModelRaft(log, node, host), IRaftReads, IRaftProbe
 {
     // If a majority has acknowledged none of this many offers, ReadIndexAsync gives up and returns null.
@@ -35,10 +38,12 @@ internal sealed class ReadingModelRaft(ModelLog log, INode node, IRaftHost host)
     public async Task<int?> ReadIndexAsync()
     {
         var (status, index) = (Status, Known);
-        // Until a leader has committed an entry of its own term, its commit index may be behind that of its predecessor.
+        // Refuse until the entry at the commit index is of this leader's own term. Before that, the commit index may be behind that of an
+        // earlier leader.
         if (!status.IsLeader || Copy.PlaceOf(index).Term != status.Term)
             return null;
-        // A lease saves the round of messages. The model needs no clocks for that, because it can look up whether this server really leads.
+        // A lease saves the round of messages. The model needs no clocks for that: it looks up whether this server is the latest leader,
+        // and still reaches a majority (IsLed).
         if (_usesLeases && _log.Leader == this && _log.IsLed)
             return index;
         var confirmed = new TaskCompletionSource();
