@@ -3,13 +3,16 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>Part B: the basic tests of the key/value service, in which clients put and get values, first without faults and then with
 /// partitions, restarts and lost messages.</summary>
 /// <remarks>
-/// <para>Each scenario ends with <see cref="KvCluster.ConcludeAsync"/>, directly or through <see cref="StressRun"/>. That method crashes
-/// two leaders in a row, reads all keys from each successor, and checks that the history of all clients is linearizable, which is what "see
-/// one copy" means below.</para>
-/// <para>A client's <c>PutsAsync</c>, <c>GetsAsync</c> and <c>FindsNoKeyAsync</c> assert the expected result. The results of plain
-/// <c>PutAsync</c> and <c>GetAsync</c> are checked only against the history. A <see cref="StressRun"/> runs random operations under faults,
-/// and its <c>Least</c> is the number of operations that must complete before the faults end.</para>
-/// <para>The <i>clerk</i> is the student's client library. "6.5840:" names the matching test in that MIT course.</para>
+/// <para><c>StartAsync(n)</c> starts n clients, each with the student's client library, the <i>clerk</i>. Every result of <c>PutAsync(key,
+/// value, version)</c> and <c>GetAsync</c> is checked against the history of all operations. <c>PutsAsync</c> and <c>GetsAsync</c> (note
+/// the s) and <c>FindsNoKeyAsync</c> also fail the trial unless they get exactly the stated result.</para>
+/// <para>Each scenario ends with <see cref="KvCluster.ConcludeAsync"/>, which crashes two leaders in a row, reads all keys from each
+/// successor, and checks that the history is linearizable. That is what "see one copy" means below.</para>
+/// <para>A <see cref="StressRun"/> is a whole scenario, including that ending. Its clients (by default five, on two keys) do random
+/// operations under faults, up to <c>PauseMax</c> apart. The faults last five seconds, or longer until <c>Least</c> operations have
+/// completed. <c>Least</c> must not exceed the numbers that the text of <see cref="Rules.UnderFaults"/> promises to students.</para>
+/// <para>When you change what a scenario does, set its <c>ChangedIn</c> to the release, because old seeds then give different runs.
+/// "6.5840:" names the matching test in that MIT course.</para>
 /// </remarks>
 public sealed class ServiceScenarios
 {
@@ -38,6 +41,7 @@ public sealed class ServiceScenarios
         var clients = await cluster.StartAsync(2);
         for (var round = 0; round < 5; round++)
         {
+            // Announce only names the current phase, for the report of a failure.
             cluster.World.Announce("two clients take turns to get a key, and to put it with right and wrong versions");
             var random = cluster.RandomFor(round);
             var (one, other) = random.Next(2) == 0 ? (clients[0], clients[1]) : (clients[1], clients[0]);
@@ -105,8 +109,9 @@ public sealed class ServiceScenarios
     }
 
     /// <summary>Two hundred consecutive puts of one client take at most 33 ms each on average.</summary>
-    /// <remarks>6.5840: TestSpeed4B. Usual bugs: a command waits for Raft's next heartbeat; the server polls to see whether a command has
-    /// been applied; the clerk asks another server before the leader.</remarks>
+    /// <remarks>6.5840: TestSpeed4B. The limit is a third of the usual heartbeat interval of 100 ms. Usual bugs: a command waits for Raft's
+    /// next heartbeat; the server polls to see whether a command has been applied; the clerk asks another server before the
+    /// leader.</remarks>
     [Scenario(Part = "B")]
     public async Task An_operation_takes_a_third_of_a_heartbeat(KvCluster cluster)
     {
@@ -129,16 +134,17 @@ public sealed class ServiceScenarios
 
     /// <summary>Fifty clients that get or put a value at the same time don't wait for each other, even if a round trip between servers
     /// takes 30 ms.</summary>
-    /// <remarks>Handled one at a time, fifty operations would exceed <see cref="Rules.Operation"/>. Usual bug: a server's handler holds a
-    /// lock while it waits for the answer, even if the lock is only for puts, or only for one key.</remarks>
+    /// <remarks>Handled one at a time, fifty operations would take 1.5 s, which exceeds the time limit of an operation
+    /// (<see cref="Rules.Operation"/>). Usual bug: a server's handler holds a lock while it waits for the answer, even if the lock is only
+    /// for puts, or only for one key.</remarks>
     [Scenario(Part = "B")]
     public async Task Clients_do_not_wait_for_each_other(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(50);
-        cluster.SlowDown(14.Milliseconds(), 16.Milliseconds());
+        cluster.SlowDown(14.Milliseconds(), 16.Milliseconds()); // The delay of each message between servers.
         for (var round = 0; round < 3; round++)
         {
-            await Task.WhenAll(clients.Select(client => client.GetAsync("greeting")));
+            await Task.WhenAll(clients.Select(client => client.GetAsync("greeting"))); // StartAsync has put this key.
             // Exactly one of these puts succeeds, so the key's version always equals the round.
             await Task.WhenAll(clients.Select(client => client.PutAsync("k", $"{client.Id}.{round}", round)));
         }
@@ -167,21 +173,24 @@ public sealed class ServiceScenarios
         var majority = cluster.Except(minority);
         cluster.World.Announce("the leader, one follower and three clients are cut off from the other servers and their client");
         cluster.Partition(minority, majority);
+        // In a replay with fewer servers, these two may be a majority. RequireMinority then ends the trial as inconclusive.
         cluster.RequireMinority(minority);
+        // Partition cuts only links between servers, so confine each client to its side. Then let the messages in flight arrive.
         clients[0].ReachOnly(minority);
         clients[1].ReachOnly(minority);
         clients[2].ReachOnly(majority);
         clients[3].ReachOnly(minority);
         await cluster.PassAsync(Limits.InFlight);
 
-        // Start two operations on the minority's side, with no time limit. Meanwhile the majority elects a leader and changes "k".
+        // Start two operations on the minority's side. Meanwhile the majority elects a leader and changes "k". Patience is the time limit
+        // for operations that start from now on: null lifts it, and PatienceRule sets it to a rule's limit.
         cluster.Patience = null;
         var get = clients[0].GetAsync("k");
         var put = clients[1].PutAsync("other", "by a minority", 0);
         cluster.PatienceRule = Rules.AfterFaults;
         var found = await clients[2].GetAsync("k");
-        // Until the majority has executed something, the old leader's copy is still up to date, and a lease may prove that. So the get may
-        // have returned by now. In that case, the client asks again once the value has changed.
+        // Until the majority has executed something, the old leader's copy is still up to date, and a lease may prove that. So the
+        // minority's get may rightly have returned by now. In that case, repeat the get once the value has changed.
         var getReturnedEarly = get.IsCompleted;
         for (var i = 0; i < 10; i++)
             await clients[2].PutAsync("k", $"after {i}", found.Version + i);
@@ -197,6 +206,7 @@ public sealed class ServiceScenarios
 
         cluster.World.Announce("the partition ends while three clients wait for their answers");
         cluster.EndFaults();
+        // Wait for the three operations. The limit allows for an election if the old leader has stepped down.
         await cluster.RejoinAsync("three clients", Task.WhenAll(get, put, upToDatePut), leader);
         await cluster.ConcludeAsync();
     }
@@ -209,7 +219,8 @@ public sealed class ServiceScenarios
 
     /// <summary>Five clients see one copy of the data while the servers are split into two random groups, with a new split every
     /// second.</summary>
-    /// <remarks>6.5840: TestManyPartitionsManyClients4B.</remarks>
+    /// <remarks>6.5840: TestManyPartitionsManyClients4B. Before the random splits, the <c>Opening</c> sends a get to a leader that was cut
+    /// off and replaced, because random faults seldom provoke such a stale read.</remarks>
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public Task Clients_see_one_copy_while_partitions_change(KvCluster cluster) =>
         new StressRun(cluster) { Opening = ReplacedLeader.CutOffAsync, HasPartitions = true, Least = 15 }.RunAsync();

@@ -2,19 +2,21 @@ namespace Labs.KvRaftLab.Tests;
 
 /// <summary>Part C, with the key/value service: snapshots keep the logs short, and lose nothing that clients depend on.</summary>
 /// <remarks>
-/// <para>Each scenario calls <see cref="KvCluster.ConcludeAsync"/>, directly or through <see cref="StressRun"/>. That method crashes two
-/// leaders in a row, reads all keys from each successor, and checks that the history of all clients is linearizable, which is what "see one
-/// copy" means below. Each scenario also checks that the logs are short, and most end by restarting all servers from their snapshots and
-/// reading all keys again.</para>
-/// <para>The <i>clerk</i> is the student's client library. A client's <c>PutsAsync</c> and <c>GetsAsync</c> assert the expected result.
-/// <c>PatienceRule</c> sets the time limit for operations that start afterwards, and <c>Patience = null</c> lifts it. The <c>Least</c> of a
-/// stress run is the number of operations that must complete before the faults end. "6.5840:" names the matching test in that MIT
-/// course.</para>
+/// <para><c>StartAsync(n)</c> starts n clients, each with the student's client library, the <i>clerk</i>. Every result of <c>PutAsync(key,
+/// value, version)</c> and <c>GetAsync</c> is checked against the history of all operations. <c>PutsAsync</c> and <c>GetsAsync</c> (note
+/// the s) also assert the stated result. <c>PatienceRule</c> sets the time limit for operations that start afterwards, and <c>Patience =
+/// null</c> lifts it. <c>EndFaults</c> restores all links, and also restarts crashed nodes.</para>
+/// <para>Each scenario has two final checks. <see cref="KvCluster.ConcludeAsync"/> crashes two leaders in a row, reads all keys from each
+/// successor, and checks that the history is linearizable ("see one copy"). <c>CheckLogsSoonAsync</c> fails the trial unless each server's
+/// saved Raft state shrinks to the rule's size within a second.</para>
+/// <para><c>Announce</c> names the current phase for failure reports; with <c>using</c>, the phase ends with its block. When you change
+/// what a scenario does, set its <c>ChangedIn</c> to the release, because old seeds then give different runs. "6.5840:" names the matching
+/// test in that MIT course.</para>
 /// </remarks>
 public sealed class ServiceSnapshotScenarios
 {
-    // The size of Raft's saved state, in bytes, at which a snapshot is due. 6.5840 uses the same value, and lets the log grow to eight
-    // times that size. The checks with Rules.LogSizeAt1000 depend on this value.
+    // The size of Raft's saved state, in bytes, at which a snapshot is due, as in 6.5840. A server reads it when it starts. The checks with
+    // Rules.LogSizeAt1000 are meant for exactly this value.
     private const long LogLimit = 1000;
 
     // Separators, escapes and multi-byte characters, which tend to break a home-made snapshot format.
@@ -42,8 +44,8 @@ public sealed class ServiceSnapshotScenarios
         {
             var leader = await cluster.LeaderAsync();
             var (lagging, other) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
-            using var story = cluster.World.Announce("a follower is cut off while a client puts 50 values");
-            cluster.ConnectOnly([leader, other]);
+            using var phase = cluster.World.Announce("a follower is cut off while a client puts 50 values");
+            cluster.ConnectOnly([leader, other]); // Cuts off the third server. Clients still reach all servers.
             // Put 25 keys twice each, so that the snapshot must also preserve versions other than 1.
             for (var i = 0; i < 50; i++)
                 await client.PutsAsync($"{round}.{i % 25}", $"{i}", i / 25, PutResult.Ok);
@@ -123,8 +125,8 @@ public sealed class ServiceSnapshotScenarios
 
     /// <summary>Two hundred consecutive puts of one client take at most 33 ms each on average, even while servers take snapshots. After a
     /// restart with a far higher <c>logLimit</c>, the servers take no more snapshots.</summary>
-    /// <remarks>6.5840: TestSpeed4C. Usual bug: a new leader refuses a put because its own copy of the data still has an older
-    /// version.</remarks>
+    /// <remarks>6.5840: TestSpeed4C. The limit is a third of the usual heartbeat interval of 100 ms. Usual bug: a new leader refuses a put
+    /// because its own copy of the data still has an older version.</remarks>
     [Scenario(Part = "C")]
     public async Task An_operation_takes_a_third_of_a_heartbeat_with_snapshots(KvCluster cluster)
     {
@@ -150,6 +152,7 @@ public sealed class ServiceSnapshotScenarios
         cluster.LogLimit = 100_000;
         cluster.EndFaults();
         var snapshotsBefore = cluster.Servers.Sum(server => server.Snapshots);
+        // A clerk that has to resend a put may return Maybe instead of Ok, so assert only the final value.
         for (var version = 201; version < 300; version++)
             await client.PutAsync("k", $"{version}", version);
         await client.GetsAsync("k", "299", 300);
@@ -173,7 +176,7 @@ public sealed class ServiceSnapshotScenarios
         var others = clients.Skip(1).ToList();
         foreach (var (round, meanwhile) in Enum.GetValues<Meanwhile>().Index())
         {
-            using var story = cluster.World.Announce(meanwhile switch
+            using var phase = cluster.World.Announce(meanwhile switch
             {
                 Meanwhile.MinutesPass => "a put's reply is lost; its client stays cut off for five minutes, and others put values",
                 Meanwhile.ClientRestarts => "a put's reply is lost; its client stays cut off while another one restarts 200 times",
@@ -187,7 +190,7 @@ public sealed class ServiceSnapshotScenarios
             cluster.Patience = null;
             var put = clients[0].PutAsync($"lost {round}", "once", 0);
             await cluster.PassAsync(200.Milliseconds());
-            clients[0].ReachOnly();
+            clients[0].ReachOnly(); // No arguments: the client reaches no server.
 
             // Give the service reasons to forget the put: time, many other clerks, and enough new entries for a snapshot.
             if (meanwhile == Meanwhile.MinutesPass)
@@ -231,6 +234,10 @@ public sealed class ServiceSnapshotScenarios
         await cluster.CheckLogsSoonAsync(Rules.LogSizeAt1000);
         await RestartFromSnapshotsAsync(cluster);
     }
+
+    // In a StressRun, clients (by default five, on two keys) do random operations, up to PauseMax apart, while faults strike in rounds. The
+    // faults last five seconds, or longer until Least operations have completed. Least must not exceed the numbers that the text of
+    // Rules.UnderFaults promises to students. The run ends with ConcludeAsync.
 
     /// <summary>A client gets answers although all servers crash and restart from snapshots every second.</summary>
     /// <remarks>6.5840: TestSnapshotRecover4C.</remarks>
@@ -283,12 +290,14 @@ public sealed class ServiceSnapshotScenarios
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.8.0")]
     public Task Alternating_majorities_serve_from_snapshots(KvCluster cluster) => RunAsync(cluster, new StressRun(cluster)
     {
+        // Each round begins with Strike, and lasts for a random time in the range Round. StrikeText describes Strike in reports.
         Round = (400.Milliseconds(), 1200.Milliseconds()),
         PauseMax = 60.Milliseconds(),
         Least = 10,
         StrikeText = "bare majorities take turns",
         Strike = random =>
         {
+            // With a probability of 1 in 2, the leader may be part of the new majority. Otherwise it is left out.
             cluster.ConnectBareMajority(random, odds: 2);
         },
     });
@@ -308,7 +317,8 @@ public sealed class ServiceSnapshotScenarios
         });
     }
 
-    // Gets a put committed in such a way that the leader which proposed it sees the result only in its successor's snapshot.
+    // Gets a put committed in such a way that the leader which proposed it sees the result only in its successor's snapshot. The asker does
+    // that put, and the writer makes the successor take the snapshot.
     private static async Task PutBeforeSnapshotAsync(KvCluster cluster, KvClient asker, KvClient writer, int round)
     {
         string key = $"covered {round}";
@@ -317,9 +327,9 @@ public sealed class ServiceSnapshotScenarios
         var others = cluster.Except(oldLeader);
         await asker.GetAsync(key);
 
-        using var story = cluster.World.Announce(
+        using var phase = cluster.World.Announce(
             "a leader is cut off during a put, and returns after its successor has stored a long value");
-        // The followers receive the put, but the leader doesn't receive their acknowledgements.
+        // Make the leader deaf: the followers still receive the put, but the leader doesn't receive their acknowledgements.
         cluster.CutOneWay(oldLeader, isDeaf: true, others);
         cluster.Patience = null;
         // Run the client's clock at a fifth of its speed (the unit is parts per million) while the clerk starts its timeout. Then even a
@@ -338,11 +348,13 @@ public sealed class ServiceSnapshotScenarios
         await writer.PutAsync("long", new string('x', (int)LogLimit), round);
         await cluster.PassUntilAsync(Rules.LogSizeSeconds.Seconds(), () => successor.Snapshots > snapshotsBefore);
 
-        // Restore only the link from the successor. The old leader still can't send, so no reply can tell it of the new term, and make it
-        // release its caller, before the snapshot arrives.
+        // Restore only the link from the successor, which carries the snapshot. If the old leader could send too, a reply might tell it of
+        // the new term first, and it would stop waiting for the put before the snapshot arrives. Then wait until it steps down, but no
+        // longer than a deposed leader may keep a request waiting. PassUntilAsync doesn't fail if the time runs out.
         cluster.Network.Join(successor.Node, oldLeader.Node);
         await cluster.PassUntilAsync(Rules.Release.Limit, () => !oldLeader.Leads);
         cluster.EndFaults();
+        // Waits for the put, and fails the trial unless the result is Ok or Maybe.
         await ServiceFaultScenarios.IsNotRefusedAsync(cluster, asker, put, "a put whose leader was replaced");
         await writer.GetsAsync(key, "once", 1);
     }
@@ -357,6 +369,7 @@ public sealed class ServiceSnapshotScenarios
             node.Resume();
     }
 
+    // Runs a stress scenario with a short log limit, and then checks the logs and the snapshots.
     private static async Task RunAsync(KvCluster cluster, StressRun run)
     {
         cluster.LogLimit = LogLimit;
@@ -369,7 +382,8 @@ public sealed class ServiceSnapshotScenarios
     // that never restarts may never restore one. The history checks the result of each get.
     private static async Task RestartFromSnapshotsAsync(KvCluster cluster)
     {
-        using var story = cluster.World.Announce("a client puts values until a server has created a snapshot", line: 0);
+        // With line: 0, a failure report points to the calling scenario instead of this helper.
+        using var phase = cluster.World.Announce("a client puts values until a server has created a snapshot", line: 0);
         await cluster.ForceSnapshotAsync();
         cluster.World.Announce("all servers restart from what they have saved, and a client gets all keys", line: 0);
         cluster.CrashAll();

@@ -5,13 +5,21 @@ namespace Labs.KvRaftLab.Tests;
 /// <remarks>
 /// <para>Besides the checks that you see here, the cluster checks every snapshot that a machine is restored from: a machine must have
 /// created it, its content must be right, and it must not take the machine back to an older state.</para>
-/// <para><c>cluster.LogLimit</c> is the <c>logLimit</c> that servers get when they next start. <c>AgreeAsync</c> waits until the given
-/// servers have all executed a new command, and <c>OverAsync</c> until each call has returned (perhaps null) or its server has crashed.
-/// "(7)" refers to section 7 of the Raft paper, and "6.5840:" names the matching test in that MIT course.</para>
+/// <para><c>Submit</c> calls the student's <c>SubmitAsync</c> in the background, for one command or a given number. These methods then
+/// wait, and fail the trial if it takes too long:</para>
+/// <list type="bullet">
+/// <item><c>AnsweredAsync</c>: until the command is answered. A result of null fails too.</item>
+/// <item><c>OverAsync</c>: until each call has returned (perhaps null), or its server has crashed.</item>
+/// <item><c>ExecutedAsync</c>: until the given machines have caught up. <c>AgreeAsync</c> first gets a new command answered.</item>
+/// <item><c>CheckLogsSoonAsync</c>: until each server's saved Raft state is within the rule's size, for at most a second.</item>
+/// </list>
+/// <para><c>Announce</c> names the current phase for failure reports. <c>ChangedIn</c> is the last release that changed what a scenario
+/// does. "(7)" refers to section 7 of the Raft paper, and "6.5840:" names the matching test in that MIT course.</para>
 /// </remarks>
 public sealed class SnapshotScenarios
 {
-    // The size of Raft's saved state, in bytes, at which a snapshot is due. 6.5840 uses 1,000 and lets the log grow to twice that size.
+    // The size of Raft's saved state, in bytes, at which a snapshot is due. Servers get cluster.LogLimit as their logLimit whenever they
+    // start; the first start is at the scenario's first await. Rules.LogSize is meant for limits up to 600.
     private const long LogLimit = 600;
 
     /// <summary>Logs stay short while clients submit commands, and each machine has its old state after all servers have restarted
@@ -27,7 +35,7 @@ public sealed class SnapshotScenarios
         for (var round = 0; round < 3; round++)
         {
             var leader = await cluster.LeaderAsync();
-            using var story = cluster.World.Announce("the leader gets 60 commands, one after the other");
+            using var phase = cluster.World.Announce("the leader gets 60 commands, one after the other");
             for (var i = 0; i < 60; i++)
             {
                 await cluster.AnsweredAsync(cluster.Submit(leader), "an answer without faults");
@@ -57,13 +65,14 @@ public sealed class SnapshotScenarios
     /// <summary>A server takes a snapshot only when its log has reached <c>logLimit</c>, and then does so even if commands are always in
     /// progress.</summary>
     /// <remarks>A snapshot of a large machine is expensive, so a server must not take one for every command. Usual bugs: the server
-    /// serializes its machine after each command, and only then checks the size of the log; it waits until no caller is waiting; it counts
-    /// the snapshot's size as part of the log's; it skips a snapshot that would be larger than the log, or that would leave the log above
-    /// its limit.</remarks>
+    /// serializes its machine after each command, and only then checks the size of the log; it takes no snapshot while a caller is waiting;
+    /// it counts the snapshot's size as part of the log's; it skips a snapshot that would be larger than the log, or that would leave the
+    /// log above its limit.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.10.0")]
     public async Task A_snapshot_is_created_only_when_the_log_is_long(MachineCluster cluster)
     {
         cluster.LogLimit = 2000;
+        // Pad each snapshot to this many bytes, so that it is far larger than the log.
         cluster.SnapshotSize = 10_000;
         await cluster.AgreeAsync(cluster.Servers);
         var leader = await cluster.LeaderAsync();
@@ -74,12 +83,13 @@ public sealed class SnapshotScenarios
         await cluster.CheckLogsSoonAsync(Rules.LogSizeAt2000);
         Rules.FewSnapshots.Check(
             cluster.World,
-            // Calls of the machine's Snapshot count too, even if their result is never passed to Raft.
+            // The calls of the machines' Snapshot method, or the snapshots passed to Raft, whichever are more.
             Math.Max(cluster.MachineSnapshots, cluster.Servers.Sum(server => server.Snapshots)),
             "snapshots on three servers for 200 commands",
             "call the machine's Snapshot only when the saved state alone has reached logLimit, and let Raft save its shorter log at once");
 
-        // Each command arrives before the previous one commits, so a caller is always waiting. The load continues during the checks.
+        // SlowDown delays each message between servers. Each command then arrives before the previous one commits, so a caller is always
+        // waiting. CheckLogsSoonAsync calls SubmitAndPauseAsync while it waits, so the load never stops.
         cluster.World.Announce("the leader gets a command every 10 ms, while a round trip between servers takes 30 ms");
         cluster.SlowDown(14.Milliseconds(), 16.Milliseconds());
         var commands = new List<Command>();
@@ -94,7 +104,7 @@ public sealed class SnapshotScenarios
         cluster.World.Announce("all servers restart with a far higher logLimit, and the leader gets 100 commands");
         cluster.CrashAll();
         cluster.LogLimit = 100_000;
-        cluster.EndFaults();
+        cluster.EndFaults(); // Also restarts the servers.
         await cluster.AgreeAsync(cluster.Servers);
         var snapshotsBefore = cluster.Servers.Sum(server => server.Snapshots);
         leader = await cluster.LeaderAsync();
@@ -130,7 +140,7 @@ public sealed class SnapshotScenarios
             var leader = await cluster.LeaderAsync();
             var others = cluster.Except(leader);
 
-            // Cut off the leader, and give it commands that it can never commit.
+            // Cut off the leader, let the messages in flight arrive, and give it commands that it can never commit.
             cluster.ConnectOnly(others);
             await cluster.PassAsync(Limits.InFlight);
             var lost = cluster.Submit(leader, cluster.RandomFor(round).Next(1, 10));
@@ -141,7 +151,7 @@ public sealed class SnapshotScenarios
                 await cluster.AnsweredAsync(command, "the answers to fifty commands");
             await cluster.ExecutedAsync(others);
 
-            // The snapshot skips those indexes, but the old leader must still release its callers.
+            // The old leader gets the snapshot, and so never applies those indexes. It must still return null to their callers.
             cluster.EndFaults();
             await cluster.OverAsync(lost, Rules.Release, "the leader that was cut off");
             await cluster.AgreeAsync(cluster.Servers);
@@ -161,10 +171,10 @@ public sealed class SnapshotScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync();
             var victim = cluster.Draw(random, 1)[0];
-            // The victim will crash at one of its next saves, at one of its next callbacks (such as an apply), or at an effect of any kind
-            // (null). If it doesn't get that far in this round, EndFaults cancels the crash.
+            // Plan a crash just before or after one of the victim's next 59 effects (externally visible actions). Only saves count, or only
+            // callbacks such as an apply, or all kinds (null). EndFaults restarts the victim, or cancels a crash that hasn't happened.
             EffectKind? kind = random.Next(3) switch { 0 => EffectKind.Save, 1 => EffectKind.Callback, _ => null };
-            using var story = cluster.World.Announce("the leader gets many commands; one server may be cut off, or crash at a random step");
+            using var phase = cluster.World.Announce("the leader gets many commands; one server may be cut off, or crash at a random step");
             victim.CrashAt(kind, random.Next(1, 60), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             if (random.Next(3) == 0)
                 cluster.ConnectOnly(cluster.Except(victim));
@@ -179,15 +189,16 @@ public sealed class SnapshotScenarios
         await cluster.CheckLogsSoonAsync(Rules.LogSize);
     }
 
-    // Makes the leader commit many entries at once, and crashes it right after its next save, which should be the first snapshot among
-    // those entries. A snapshot that contains commands beyond its index shows after the restart, when they are executed again.
+    // Makes the leader commit many entries at once, and crashes it right after its next save. That save should be a snapshot, taken while
+    // the leader applies those entries. If the snapshot contains commands beyond its index, they are executed again after the restart,
+    // which the cluster detects.
     private static async Task CrashAfterOneCommitOfManyEntriesAsync(MachineCluster cluster)
     {
         // A solution may batch commands that arrive together into one entry. But it can't hold a batch open for longer than the average
-        // time allowed for a put, so batches that are this far apart become separate entries.
+        // time allowed for a put (Puts200 is for 200 puts), so batches that are this far apart become separate entries.
         var gap = TimeSpan.FromMilliseconds(Limits.Puts200 / 200);
         var leader = await cluster.LeaderAsync();
-        using var story = cluster.World.Announce(
+        using var phase = cluster.World.Announce(
             "the followers' replies are lost during 45 commands; then the leader crashes at its next save");
         foreach (var follower in cluster.Except(leader))
             cluster.CutOneWay(follower, leader);
@@ -199,7 +210,7 @@ public sealed class SnapshotScenarios
         }
 
         leader.CrashAt(EffectKind.Save, 1, Boundary.After);
-        cluster.Network.Heal();
+        cluster.Network.Heal(); // Restores all links. Unlike EndFaults, it keeps the planned crash.
         await cluster.OverAsync(commands, Rules.Agreement, "the leader");
         await cluster.PassAsync(Limits.InFlight);
         cluster.EndFaults();

@@ -3,10 +3,17 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>Part A under crashes, partitions and lost messages: each caller of <c>SubmitAsync</c> gets the answer to its own command or
 /// null, and no command is executed twice.</summary>
 /// <remarks>
-/// <para>The cluster checks both properties on every answer and execution, so the scenarios only set up dangerous situations and wait for
-/// progress. <c>AnswerAsync</c> waits until a new command is answered, and <c>AgreeAsync</c> until the given servers have also executed it.
-/// <c>OverAsync</c> waits until each call has returned (perhaps null) or its server has crashed.</para>
-/// <para>Numbers such as (5.3) are sections of the Raft paper.</para>
+/// <para>Each server replicates a state machine that the tests provide. The cluster checks both properties on every answer and execution,
+/// so the scenarios only set up dangerous situations and wait for progress. <c>Submit(server, n)</c> starts n calls in the background.
+/// <c>ConnectOnly</c> cuts off all servers but the given ones, and <c>EndFaults</c> restores all links and restarts crashed servers.</para>
+/// <para>These waits fail the trial if they take too long:</para>
+/// <list type="bullet">
+/// <item><c>AnswerAsync</c> submits new commands until one is answered. <c>AgreeAsync</c> also waits until the given servers have executed
+/// it, and <c>ConvergeAsync</c> does so for all servers after ending all faults.</item>
+/// <item><c>OverAsync</c> waits until each call has returned (perhaps null), or its server has crashed.</item>
+/// </list>
+/// <para><c>Announce</c> names the current phase for failure reports. <c>ChangedIn</c> is the last release that changed what a scenario
+/// does. Numbers such as (5.3) are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class SubmitFaultScenarios
 {
@@ -23,10 +30,10 @@ public sealed class SubmitFaultScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync();
             var others = cluster.Except(leader);
-            using var story = cluster.World.Announce(
+            using var phase = cluster.World.Announce(
                 "a leader is cut off and replaced; both leaders get commands, and are then connected again");
             cluster.ConnectOnly(others);
-            await cluster.PassAsync(Limits.InFlight);
+            await cluster.PassAsync(Limits.InFlight); // Lets the messages from before the cut arrive.
             // Both leaders put commands at the same indexes, but only the new leader can commit them.
             var lost = cluster.Submit(leader, random.Next(1, 10));
             var successor = await cluster.LeaderAsync(others);
@@ -54,8 +61,8 @@ public sealed class SubmitFaultScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync();
             var victim = random.Next(2) == 0 ? leader : cluster.Draw(random, 1)[0];
-            // Plan a crash just before or after one of the victim's next few effects. EndFaults restarts the victim, or cancels the crash
-            // if it hasn't happened by then.
+            // Plan a crash just before or after one of the victim's next five effects (externally visible actions) of some kind. EndFaults
+            // cancels the crash if it hasn't happened by then.
             victim.CrashAt(PickEffectKind(random), random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             var commands = cluster.Submit(leader, random.Next(1, 5));
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 20.Milliseconds()));
@@ -75,10 +82,12 @@ public sealed class SubmitFaultScenarios
         {
             var leader = await cluster.LeaderAsync();
             var slow = cluster.Draw(cluster.RandomFor(round), 3).Where(server => server != leader).Take(2).ToList();
+            // In a replay with fewer servers, the rest may be no majority. RequireMajority then ends the trial as inconclusive.
             cluster.RequireMajority(cluster.Except(slow));
             SlowDown(cluster, slow);
             for (var i = 0; i < 10; i++)
             {
+                // Unlike AnswerAsync, this doesn't retry: this very command must be answered, sooner than a slow follower can reply.
                 await cluster.AnsweredAsync(cluster.Submit(leader), "an answer while a minority is slow");
                 await cluster.PassAsync(50.Milliseconds());
             }
@@ -95,24 +104,26 @@ public sealed class SubmitFaultScenarios
         await cluster.AnswerAsync(cluster.Servers);
         cluster.Profile = cluster.Unreliable;
         cluster.World.Announce("five clients submit commands while messages are lost");
-        await RunAsync(cluster, 5, _ => { });
+        await RunClientsUnderFaultsAsync(cluster, 5, _ => { });
     }
 
     /// <summary>Five clients get only right answers while the connected servers keep changing from one bare majority to another, which
     /// usually excludes the last leader (5.4).</summary>
     /// <remarks>Entries of old and new leaders compete for the same indexes, and a caller waits for each entry. Usual bugs: a caller keeps
     /// waiting after its server has stopped leading; a new caller overwrites an old caller at the same index, whose call then never
-    /// returns; a server recognizes its commands by its own id or a counter instead of the term, and so confuses them with those from an
-    /// earlier time as leader.</remarks>
+    /// returns; a server recognizes its commands by its own id or a counter, which can repeat when the server leads a second
+    /// time.</remarks>
     [Scenario(Part = "A", Servers = 5, ChangedIn = "1.12.0")]
     public async Task Alternating_majorities_give_right_answers(MachineCluster cluster)
     {
         await cluster.AnswerAsync(cluster.Servers);
         cluster.World.Announce("five clients submit commands while bare majorities take turns");
-        await RunAsync(cluster, 12, random =>
+        await RunClientsUnderFaultsAsync(cluster, 12, random =>
         {
             cluster.ConnectBareMajority(random);
         });
+        // Stage the last of the usual bugs: one server leads twice, and gets a batch of commands each time, at the same indexes. The older
+        // batch is committed in the end, and the callers of the newer batch must not get its answers.
         cluster.World.Announce("crashes and cut links favor one server in two elections, and it gets commands after each");
         await TwiceElectedLeader.ReplaceOwnEntriesAsync(cluster, cluster.RandomFor(0));
     }
@@ -127,7 +138,7 @@ public sealed class SubmitFaultScenarios
         cluster.World.Announce("a leader is cut off with three commands, and later hears its successor before it can reply");
         await HideElectionFromOldLeaderAsync(cluster);
         cluster.World.Announce("five clients submit commands while links fail in one direction");
-        await RunAsync(cluster, 10, random =>
+        await RunClientsUnderFaultsAsync(cluster, 10, random =>
         {
             cluster.Network.Heal();
             // The victim is usually a leader. It either stops receiving from most other servers (isDeaf), or stops reaching them.
@@ -144,7 +155,7 @@ public sealed class SubmitFaultScenarios
         await cluster.AnswerAsync(cluster.Servers);
         var faults = cluster.Faults();
         cluster.World.Announce("five clients submit commands while random faults come and go");
-        await RunAsync(cluster, 20, faults.Inject);
+        await RunClientsUnderFaultsAsync(cluster, 20, faults.Inject);
     }
 
     // Makes entries of an older term replace entries of a newer term. Two leaders in a row are cut off, each with its own uncommitted
@@ -153,7 +164,7 @@ public sealed class SubmitFaultScenarios
     private static async Task OlderEntriesWinAsync(MachineCluster cluster, Random random)
     {
         var first = await cluster.LeaderAsync();
-        using var story = cluster.World.Announce("two leaders in a row are cut off and get commands; the first returns before the second");
+        using var phase = cluster.World.Announce("two leaders in a row are cut off and get commands; the first returns before the second");
         cluster.ConnectOnly(cluster.Except(first));
         await cluster.PassAsync(Limits.InFlight);
         var older = cluster.Submit(first, random.Next(3, 10));
@@ -168,9 +179,9 @@ public sealed class SubmitFaultScenarios
         await cluster.AgreeAsync(cluster.Servers);
     }
 
-    // Cuts off a leader with waiting callers, lets its successor commit other commands at their indexes, and then restores only the links
-    // toward the old leader. So the old leader learns of the new term and of those commits at about the same time. If it had heard the
-    // election, it would have released its callers before it could give them a wrong answer.
+    // Cuts off a leader with waiting callers, and lets its successor commit other commands at their indexes. Then restores only the links
+    // toward the old leader, which therefore learns of the new term and of those commits at about the same time. A leader that learned of
+    // the new term earlier would have returned null to its callers before any wrong answer was possible.
     private static async Task HideElectionFromOldLeaderAsync(MachineCluster cluster)
     {
         var leader = await cluster.LeaderAsync();
@@ -183,6 +194,7 @@ public sealed class SubmitFaultScenarios
 
         foreach (var other in others)
             cluster.Network.Join(other.Node, leader.Node);
+        // Keep the other direction cut for as long as a deposed leader may take to return null. Running out of time is no failure here.
         await cluster.PassUntilAsync(Rules.Release.Limit, () => lost.All(command => command.IsOver));
         cluster.EndFaults();
         await cluster.OverAsync(lost, Rules.Agreement, "the leader that was cut off");
@@ -190,7 +202,7 @@ public sealed class SubmitFaultScenarios
 
     // Runs five clients through several rounds, each of which injects a fault and lets it act for a random time. Then ends all faults, and
     // checks that commands are answered again and that all machines catch up.
-    private static async Task RunAsync(MachineCluster cluster, int rounds, Action<Random> injectFault)
+    private static async Task RunClientsUnderFaultsAsync(MachineCluster cluster, int rounds, Action<Random> injectFault)
     {
         var clients = new Submitters(cluster, 5);
         clients.Start();
@@ -201,9 +213,11 @@ public sealed class SubmitFaultScenarios
             await cluster.PassAsync(random.Between(100.Milliseconds(), 900.Milliseconds()));
         }
 
-        using var story = cluster.World.Announce("all faults end, and five clients must get answers again", line: 0);
+        // With line: 0, a failure report points to the calling scenario instead of this helper.
+        using var phase = cluster.World.Announce("all faults end, and five clients must get answers again", line: 0);
         cluster.EndFaults();
         await cluster.PassAsync(Limits.LateMessages);
+        // Count only the answers that come after the last delayed message has arrived.
         var answeredBefore = clients.Answered;
         await cluster.UntilAsync(
             Rules.Agreement, "answers after the faults", "five clients", () => clients.Answered >= answeredBefore + 10);

@@ -3,13 +3,16 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>Part A: a command submitted to the leader goes through Raft to the state machine of every server, and the machine's answer goes
 /// back to the caller.</summary>
 /// <remarks>
-/// <para>A <i>caller</i> is one call of <c>SubmitAsync</c>. It waits for the log index that <c>Propose</c> returned. A server that loses
-/// its leadership must <i>release</i> its callers by returning null to them. A command is <i>over</i> once its call has returned, with an
-/// answer or with null, or its server has crashed.</para>
+/// <para>A <i>caller</i> is one call of the student's <c>SubmitAsync</c>. It waits for the log index that Raft's <c>Propose</c> returned. A
+/// server that loses its leadership must <i>release</i> its callers by returning null to them, within the limit of <c>Rules.Release</c>. A
+/// command is <i>over</i> once its call has returned, with an answer or with null, or its server has crashed.</para>
 /// <para>Throughout every scenario, <see cref="MachineCluster"/> checks that all machines execute the same commands in the same order, that
-/// no command is executed twice, and that each caller gets the answer to its own command. <see cref="MachineCluster.AgreeAsync"/> shows
-/// that the group works: it waits until a new command has been answered, and executed by all the given servers.</para>
-/// <para>"6.5840" names the corresponding test in MIT's course of that number.</para>
+/// no command is executed twice, and that each caller gets the answer to its own command.</para>
+/// <para><c>Submit</c> starts one call, or a given number, in the background. <c>OverAsync</c> waits until commands are over, and
+/// <c>AnsweredAsync</c> also fails on null. <c>ExecutedAsync</c> waits until the given machines have caught up, and <c>AgreeAsync</c> first
+/// gets a new command answered. Each wait fails the trial if it takes too long.</para>
+/// <para><c>Announce</c> names the current phase for failure reports. <c>ChangedIn</c> is the last release that changed what a scenario
+/// does. "6.5840" names the corresponding test in MIT's course of that number.</para>
 /// </remarks>
 public sealed class SubmitScenarios
 {
@@ -74,6 +77,7 @@ public sealed class SubmitScenarios
     public async Task Commands_leave_no_loops_and_no_needless_snapshots_behind(MachineCluster cluster)
     {
         await cluster.AgreeAsync(cluster.Servers);
+        // A turn is one run of a server's code, such as a timer's callback. CheckIdleWorkAsync counts them again, and compares.
         var idleTurnsBefore = await cluster.CountIdleTurnsAsync();
         foreach (var command in cluster.Submit(await cluster.LeaderAsync(), 100))
             await cluster.AnsweredAsync(command, "an answer without faults");
@@ -106,7 +110,7 @@ public sealed class SubmitScenarios
         {
             var leader = await cluster.LeaderAsync();
             var others = cluster.Except(leader);
-            cluster.ConnectOnly(others);
+            cluster.ConnectOnly(others); // Cuts off every server that is not listed.
             for (var i = 0; i < 3; i++)
                 await cluster.AgreeAsync(others);
             cluster.EndFaults();
@@ -127,11 +131,12 @@ public sealed class SubmitScenarios
         var others = cluster.Except(leader);
         cluster.World.Announce("a leader with 100 commands is cut off for minutes, and the other servers go on without it");
         cluster.ConnectOnly(others);
-        await cluster.PassAsync(Limits.InFlight);
+        await cluster.PassAsync(Limits.InFlight); // Lets the messages from before the cut arrive.
 
         var commands = cluster.Submit(leader, 100);
         for (var i = 0; i < 5; i++)
             await cluster.AgreeAsync(others);
+        // Wait longer than the timeouts that solutions usually put into SubmitAsync, which must have none.
         await cluster.PassAsync(Limits.LongWait);
         // A server might give up on its callers after an even longer timeout. Let minutes pass with all servers paused: such a timeout
         // still expires, but no heartbeats have to be simulated.
@@ -143,8 +148,8 @@ public sealed class SubmitScenarios
         await cluster.PassAsync(Limits.InFlight);
         await cluster.LeaderAsync(others);
         CheckUnanswered(commands);
-        // A Raft may step down when it hears from no majority, and the server may then release its callers. Otherwise they must still be
-        // waiting.
+        // As long as the old leader still leads, its callers must be waiting. (Some Rafts step down when they hear from no majority.)
+        // NoteWrongResult only makes the report of the failure point to the line that released the caller.
         if (leader.Leads && commands.FirstOrDefault(command => command.IsOver) is { } released)
             MachineCluster.NoteWrongResult(released);
         Rules.KeepsCallers.Check(
@@ -165,10 +170,14 @@ public sealed class SubmitScenarios
     /// <remarks>
     /// <para>6.5840: TestShutdown4A demands that no caller waits forever. Here, a crash also ends the server's calls, so only servers that
     /// lose their leadership matter.</para>
-    /// <para>Usual bugs: a server releases callers only when another entry is applied at their index; it checks regularly whether it leads,
-    /// but not whether the term is the same; when <c>Propose</c> returns an index again, the new caller overwrites the old caller, who then
-    /// waits forever; the old caller's cleanup removes the new caller; the server answers a caller whenever it leads and applies an entry
-    /// at the caller's index.</para>
+    /// <para>Usual bugs:</para>
+    /// <list type="bullet">
+    /// <item>A server releases callers only when another entry is applied at their index.</item>
+    /// <item>It checks regularly whether it leads, but not whether the term is the same.</item>
+    /// <item>When <c>Propose</c> returns an index again, the new caller overwrites the old caller, who then waits forever. Or the old
+    /// caller's cleanup removes the new caller.</item>
+    /// <item>A server answers a caller whenever it leads and applies an entry at the caller's index.</item>
+    /// </list>
     /// </remarks>
     [Scenario(Part = "A", ChangedIn = "1.18.0")]
     public async Task A_deposed_leader_answers_its_waiting_callers(MachineCluster cluster)
@@ -178,7 +187,7 @@ public sealed class SubmitScenarios
         for (var round = 0; round < 3; round++)
         {
             var leader = await cluster.LeaderAsync();
-            using var story = cluster.World.Announce("a leader is cut off with 20 commands, and returns when the others have a new leader");
+            using var phase = cluster.World.Announce("a leader is cut off with 20 commands, and returns when the others have a new leader");
             cluster.ConnectOnly(cluster.Except(leader));
             await cluster.PassAsync(Limits.InFlight);
             var commands = cluster.Submit(leader, 20);
@@ -188,12 +197,12 @@ public sealed class SubmitScenarios
             CheckUnanswered(commands);
         }
 
-        // Then the deposed leader is elected again, twice for each case.
+        // Then the deposed leader is elected again, twice for each case. The round only selects the random numbers.
         var cases = Enum.GetValues<OldIndexes>();
         foreach (var (i, indexes) in cases.Concat(cases).Index())
             await LeadAgainAsync(cluster, indexes, round: 3 + i);
         await cluster.AgreeAsync(cluster.Servers);
-        // Only the tests' model of Raft, which can replace the student's Raft, can hold an election that takes no time.
+        // A run may use the tests' model of Raft instead of the student's Raft. Only the model can hold an election that takes no time.
         if (cluster.IsOnModel)
             await LeadAgainAtOnceAsync(cluster);
     }
@@ -242,14 +251,15 @@ public sealed class SubmitScenarios
     {
         var first = await cluster.LeaderAsync();
         var others = cluster.Except(first);
-        using var story = cluster.World.Announce("a leader with waiting callers is cut off, paused and replaced; then it returns");
+        using var phase = cluster.World.Announce("a leader with waiting callers is cut off, paused and replaced; then it returns");
         cluster.ConnectOnly(others);
         await cluster.PassAsync(Limits.InFlight);
         var oldCommands = cluster.Submit(first, cluster.RandomFor(round).Next(5, 20));
-        await cluster.PassAsync(2.Milliseconds());
+        await cluster.PassAsync(2.Milliseconds()); // Lets the calls begin before the pause.
 
-        // Replace the first leader while it is paused. On resuming, it runs all its overdue periodic checks, which find nothing because it
-        // is still cut off. The next check is then a full period away.
+        // Replace the first leader while it is paused. A service that polls must do so within the release limit, so a poll is overdue after
+        // a pause of that length. The poll runs on resuming, and finds nothing because the server is still cut off. The next poll is then a
+        // full period away.
         first.Node.Pause();
         await cluster.PassAsync(Rules.Release.Limit);
         var second = await cluster.LeaderAsync(others);
@@ -257,8 +267,8 @@ public sealed class SubmitScenarios
         first.Node.Resume();
         await cluster.PassAsync(1.Milliseconds());
 
-        // Reconnect the first leader, whose uncommitted entries are now overwritten. If it had stepped down by itself, its next election
-        // can depose the second leader, so stop waiting in that case too.
+        // Reconnect the first leader, and wait until its uncommitted entries are overwritten. If the first leader had stepped down by
+        // itself, it may start an election that deposes the second leader, so stop waiting in that case too.
         cluster.EndFaults();
         await cluster.UntilAsync(
             Rules.Agreement, "a server to catch up", $"{first}", () => first.LastApplied == second.LastApplied || !second.Leads);
@@ -270,7 +280,8 @@ public sealed class SubmitScenarios
             _ => "a deposed leader is back, and its successor crashes; the next leader gets no command",
         });
         // Make the first leader win the next election: only it gets the second leader's last entries, so the third server's log is too
-        // short to win. The second leader usually crashes before it can announce that these entries are committed.
+        // short to win. For Committed, these entries fill the old callers' indexes, except for the one that is already taken. The 3 ms are
+        // enough to deliver them, but usually too short for the second leader to announce that they are committed.
         cluster.Separate(second, cluster.Except(first, second)[0]);
         cluster.Submit(second, indexes == OldIndexes.Committed ? oldCommands.Count - 1 : 1);
         await cluster.PassAsync(3.Milliseconds());
@@ -294,15 +305,16 @@ public sealed class SubmitScenarios
         const int Callers = 3;
         var first = await cluster.LeaderAsync();
         var others = cluster.Except(first);
-        using var story = cluster.World.Announce("a leader with waiting callers is cut off and replaced");
+        using var phase = cluster.World.Announce("a leader with waiting callers is cut off and replaced");
         cluster.ConnectOnly(others);
         await cluster.PassAsync(Limits.InFlight);
         var oldCommands = cluster.Submit(first, Callers);
         var second = await cluster.LeaderAsync(others);
 
         cluster.World.Announce("a deposed leader hears of its successor, leads again at once, and gets new commands");
-        // The second leader reaches only the first, and sends it an entry that overwrites the old commands. That message also triggers the
-        // instant election. Nothing says yet that the entry is committed, so the service sees no Apply that could warn it.
+        // The second leader reaches only the first, and sends it an entry that overwrites the old commands. LeadAfterNextOfferAsync makes
+        // the first leader win an election the moment this entry arrives. Nothing says yet that the entry is committed, so the service sees
+        // no Apply that could warn it.
         cluster.ConnectOnly(cluster.Except(second));
         cluster.Network.Join(second.Node, first.Node);
         var election = cluster.LeadAfterNextOfferAsync(first);

@@ -38,6 +38,7 @@ public sealed record Command(Server Server, string Text)
     /// case, it shows where the two differ.</summary>
     internal static string Contrast(string text, string other) => Show(text) == Show(other) ? TraceText.Contrast(text, other) : Show(text);
 
+    /// <summary>Records the outcome of the call, once: its answer, or null if the server returned null or crashed.</summary>
     internal void End(string? answer)
     {
         Answer = answer;

@@ -4,9 +4,13 @@ namespace Labs.KvRaftLab.Tests;
 
 /// <summary>Runs the student's Raft in a real server process (<c>lab run</c>), and lets <see cref="GroupOperator"/> transfer the leadership
 /// or change the members from outside.</summary>
-/// <remarks>The student's service knows nothing of those operations, so this class handles the operator's requests itself.
-/// <see cref="IRaft"/> doesn't expose the commit index. To tell whether a change is committed, this class acts as Raft's host, and notes
-/// the last applied entry before it forwards each call to the service.</remarks>
+/// <remarks>
+/// <para>The student's service knows nothing of those operations, so this class handles the operator's requests itself. Transfers
+/// (<see cref="IRaftTransfer"/>), membership changes (<see cref="IRaftMembership"/>) and reads that bypass the log
+/// (<see cref="IRaftReads"/>) are optional parts of the raft lab, so the student's Raft may lack those interfaces.</para>
+/// <para><see cref="IRaft"/> doesn't expose the commit index. To tell whether a change is committed, this class acts as Raft's <i>host</i>,
+/// the object to which Raft delivers committed entries. It notes the position of each entry, and then forwards it to the service.</para>
+/// </remarks>
 public sealed class DeployedRaft : IRaftHost
 {
     private readonly INode _node;
@@ -17,12 +21,19 @@ public sealed class DeployedRaft : IRaftHost
     private Proposal? _lastChange;
 
     /// <summary>Starts Raft with the user's options, and registers the handler for the operator's requests.</summary>
+    /// <param name="subject">The submission, from which the student's Raft is created.</param>
+    /// <param name="node">The server's node.</param>
+    /// <param name="service">The student's service, which gets the committed entries.</param>
+    /// <param name="options">The settings from the command line of <c>lab run</c>.</param>
     public DeployedRaft(Subject subject, INode node, IRaftHost service, ServiceOptions options)
     {
+        // The guard wraps both sides. It defers any entry that Raft delivers from inside Propose, because the service can't wait for an
+        // index before Propose has returned it.
         var guard = new ProposeGuard(node);
         _node = node;
         _service = guard.ForRaft(service);
         Raft = subject.Create<IRaft>(node, this);
+        // Raft's contract requires that UseLeases and SetFirstMembers are called right after its constructor.
         if (options.Reads == KvDeployment.Lease)
             (Raft as IRaftReads)?.UseLeases();
         // The nodes beyond options.Servers are spares, which become members only when the operator adds them.
@@ -69,8 +80,8 @@ public sealed class DeployedRaft : IRaftHost
 
     private GroupReply Answer(GroupRequest request)
     {
-        // The operator based its request on an earlier reply, so ignore the request if the term has changed since. The casts rely on
-        // KvDeployment.FindMissing, which rules out the commands that the student's Raft doesn't implement.
+        // Act only in the term in which the operator saw this server lead. The casts are safe: lab run refuses the commands whose interface
+        // the student's Raft lacks. ChangeMembers returns null if Raft declines the change; the operator then asks again.
         if (Raft.Status.IsLeader && request.Term == Raft.Status.Term)
         {
             if (request.Successor is { } successor)

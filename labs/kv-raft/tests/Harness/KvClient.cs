@@ -1,8 +1,10 @@
 namespace Labs.KvRaftLab.Tests;
 
 /// <summary>A scenario's handle on one client of the key/value service.</summary>
-/// <remarks>Each operation calls the student's clerk (the client library) on the client's node. The base class records the operation in the
-/// cluster's history, which checks the result. A client does one operation at a time, and never exposes the clerk itself.</remarks>
+/// <remarks>Each operation calls the student's clerk (the client library) on the client's node, through the base class's overload that
+/// takes a lambda. That overload enforces the time limit, and has the cluster's history record and check the result;
+/// <c>Contract.Answers</c> translates this lab's result types for it. Students may rely on one call of a clerk at a time, so
+/// <c>OneAtATimeAsync</c> queues an operation until the earlier ones have returned.</remarks>
 public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
 {

@@ -5,10 +5,11 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>Runs the student's key/value servers and their clients, for the scenarios that test the whole service.</summary>
 /// <remarks>
 /// <para>A scenario begins with <see cref="StartAsync"/>, injects faults while the clients work, and ends with <see cref="ConcludeAsync"/>.
-/// The <see cref="History"/> records every operation, and checks each result as it arrives. The check of linearizability, which needs all
-/// operations together, comes at the end.</para>
-/// <para>The inherited <c>PatienceRule</c> is the time limit for each operation that begins from then on. Setting <c>Patience</c> to null
-/// lifts the limit, for phases in which faults may prevent all progress.</para>
+/// Each client runs the student's client library, the <i>clerk</i>. The <see cref="History"/> records every operation, and checks each
+/// result as it arrives. The check of linearizability, which needs all operations together, comes at the end.</para>
+/// <para>The base class has the servers, the faults and the waits. It also has the time limit for operations that begin from now on, with
+/// two setters that overwrite each other: <c>PatienceRule</c> takes the limit from a rule, and <c>Patience = null</c> lifts it, for phases
+/// in which faults may prevent all progress. <c>WithinAsync</c> awaits a task, and fails the trial if a rule's time runs out.</para>
 /// </remarks>
 public sealed class KvCluster : ServiceCluster
 {
@@ -21,8 +22,8 @@ public sealed class KvCluster : ServiceCluster
         : base(trial)
     {
         PatienceRule = Rules.AfterFaults;
-        // ChecksClerks compares each result with the messages that the clerk sent and received. With real processes, the simulator doesn't
-        // see those messages.
+        // OfHistory says which rule each failed check cites. ChecksClerks also compares each result with the messages that the clerk sent
+        // and received, but with real processes (IsReal), the simulator doesn't see those messages.
         History = new VersionedHistory(World, Rules.OfHistory) { ChecksClerks = !IsReal };
     }
 
@@ -35,6 +36,7 @@ public sealed class KvCluster : ServiceCluster
     /// request to this list.</summary>
     internal List<string>? Asked { get; set; }
 
+    // Called at each start and restart of a server. The student's constructor calls startRaft to get its Raft.
     private protected override object Create(INode node, Server server, Func<IRaftHost, IRaft> startRaft) =>
         Subject.Create<IKeyValueServer>(node, startRaft, LogLimit);
 
@@ -48,6 +50,7 @@ public sealed class KvCluster : ServiceCluster
         _clients.AddRange(nodes.Select(node => new KvClient(node, this)));
         await LeaderAsync();
         var value = $"greeting {World.RandomFor("greeting").Next()}";
+        // Version 0 creates the key, which then has version 1. Unlike PutAsync and GetAsync, these two assert the stated result.
         await _clients[0].PutsAsync("greeting", value, 0, PutResult.Ok);
         foreach (var client in _clients)
             await client.GetsAsync("greeting", value, 1);
@@ -72,10 +75,11 @@ public sealed class KvCluster : ServiceCluster
         return WithinAsync(rule, RejoinedOperations, of, operations);
     }
 
-    /// <summary>Whether clients that began at <paramref name="start"/> still have time to complete the number of operations that
-    /// <see cref="Rules.UnderFaults"/> demands.</summary>
-    /// <remarks>They have <see cref="Limits.Faults"/>, extended after failed elections. Only a time rule gets that extension, but
-    /// <see cref="Rules.UnderFaults"/> is a count. So this borrows another time rule, and stretches its limit to that length.</remarks>
+    /// <summary>Whether a stress run that began at <paramref name="start"/> still has time to complete its required number of
+    /// operations.</summary>
+    /// <remarks>It has <see cref="Limits.Faults"/>, plus extra time after failed elections. <c>IsPastLimit</c> adds that extra time, but
+    /// needs a time rule. So this passes a copy of <see cref="Rules.AfterFaults"/> whose limit is raised to
+    /// <see cref="Limits.Faults"/>.</remarks>
     internal bool HasTimeUnderFaults(TimeSpan start) => !IsPastLimit(Rules.AfterFaults.Plus(Limits.Faults - Limits.AfterFaults), start);
 
     /// <summary>Lets a client put values until some server has created a snapshot. Fails the trial if a log grows too long first.</summary>
@@ -92,7 +96,9 @@ public sealed class KvCluster : ServiceCluster
     /// <param name="load">The running workload, which is stopped and awaited first; null if there is none.</param>
     internal async Task ConcludeAsync(KvWorkload? load = null)
     {
-        using var story = World.Announce("all faults end, and the pending operations must return", line: 0);
+        // Announce names the phase for failure reports; line: 0 makes them point to the scenario instead of this method. Disposing restores
+        // the scenario's own phase, which also ends the second phase below.
+        using var phase = World.Announce("all faults end, and the pending operations must return", line: 0);
         EndFaults();
         Patience = null;
         if (load is not null)
@@ -104,10 +110,11 @@ public sealed class KvCluster : ServiceCluster
         {
             var leader = await LeaderAsync();
             leader.Crash();
+            // Wait for the successor, and let the client reach no other server.
             _clients[0].ReachOnly(await LeaderAsync(Except(leader)));
             foreach (var key in History.KnownKeys.ToList())
                 await _clients[0].GetAsync(key);
-            EndFaults();
+            EndFaults(); // Restarts the old leader, and restores the client's links.
         }
 
         History.Check(SequentialModel.VersionedKv);

@@ -3,11 +3,16 @@ using Labs.RaftLab;
 namespace Labs.KvRaftLab.Tests;
 
 /// <summary>Tells <c>lab run</c> how to run the key/value service as real processes, with real connections and disks.</summary>
-/// <remarks>Each server runs the student's service on the student's Raft, which <see cref="DeployedRaft"/> starts. The user can work with
-/// the service at a prompt, put it under load with faults, or run the listed <see cref="Scenarios"/> against it.</remarks>
+/// <remarks>
+/// <para>The user can work with the service at a prompt, put it under load with faults, or run the listed <see cref="Scenarios"/> against
+/// it. Each server runs the student's service on the student's Raft, which <see cref="DeployedRaft"/> starts.</para>
+/// <para>Each process has its own instance of this class, and calls the <c>Start...</c> methods for its own node. Their <c>subject</c> is
+/// the loaded submission: <c>subject.Create&lt;T&gt;</c> constructs the student's class that implements <c>T</c>.</para>
+/// </remarks>
 public sealed class KvDeployment : Deployment
 {
-    // Values of --reads, for gets that bypass the log: by a read index, or by a read index that the leader's lease confirms.
+    // Values of --reads for gets that bypass the log. With Index, the leader asks a majority to confirm that it still leads (Raft's read
+    // index). With Lease, it relies on its clock instead.
     internal const string Index = "index";
     internal const string Lease = "lease";
 
@@ -15,9 +20,10 @@ public sealed class KvDeployment : Deployment
     // save, so the log should be short, but each snapshot rewrites all the data.
     private const long LogLimit = 32 * 1024;
 
+    /// <summary>The specification against which the clients' results are checked.</summary>
     public override SequentialModel Model => SequentialModel.VersionedKv;
 
-    /// <summary>The faults that the service must survive, each with the simulated scenarios that inject it, the simplest first.</summary>
+    /// <summary>The faults that the user may inject, each with the simulated scenarios to suggest for it, the simplest first.</summary>
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; } =
         new Dictionary<FaultKind, IReadOnlyList<string>>
         {
@@ -34,11 +40,13 @@ public sealed class KvDeployment : Deployment
                 nameof(ServiceFaultScenarios.A_deposed_leader_answers_no_get),
                 nameof(ServiceFaultScenarios.Clients_see_one_copy_while_majorities_alternate),
             ],
-            // No scenario of this lab changes the members; the suite of the raft lab does.
+            // The key alone enables the fault. No scenario of this lab changes the members; the suite of the raft lab does.
             [FaultKind.Members] = [],
         };
 
-    /// <summary>The scenarios that can also run against real processes, by way of <see cref="StandIns"/>.</summary>
+    /// <summary>The scenarios that can also run against real processes.</summary>
+    /// <remarks>Only crashes, pauses and cuts between servers are passed on to the processes. So don't list a scenario that depends on
+    /// anything else, such as lost messages or a crash at an exact step.</remarks>
     public override IReadOnlyList<string> Scenarios { get; } =
     [
         nameof(ServiceScenarios.A_put_needs_the_right_version),
@@ -54,8 +62,8 @@ public sealed class KvDeployment : Deployment
 
     public override IReadOnlyList<string> ReadModes => ["log", Index, Lease];
 
-    /// <summary>Finds the prompt commands and read modes that are unavailable because the submission lacks an optional part. Each comes
-    /// with a message that names the part.</summary>
+    /// <summary>Finds the prompt commands and read modes that are unavailable because the submission lacks an optional part of a lab, such
+    /// as part F of the raft lab. Each comes with a message that names the part.</summary>
     public override IReadOnlyDictionary<string, string> FindMissing(Subject subject)
     {
         var missing = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -77,27 +85,35 @@ public sealed class KvDeployment : Deployment
             $"{what} needs the optional part {part}, and your class {type} doesn't implement {contract}";
     }
 
+    /// <summary>Creates the proxy that one of the <see cref="Scenarios"/> uses in place of a student's object in another process.</summary>
     public override object CreateStandIn(Type contract, IReadOnlyList<object> arguments, RealRun run) =>
         StandIns.Create(contract, arguments, run);
 
+    /// <summary>Starts a server with the default options: all nodes are members, and gets go through the log.</summary>
     public override Func<ServerStatus> StartServer(Subject subject, INode node) =>
         StartServer(subject, node, new ServiceOptions(node.GroupSize, Reads: null));
 
+    /// <summary>Starts the student's server, and returns a function that reports its current status.</summary>
     public override Func<ServerStatus> StartServer(Subject subject, INode node, ServiceOptions options)
     {
-        // The student's constructor is expected to call startRaft. Until it does, raft is null.
+        // The student's constructor is expected to call startRaft. Until it does, raft is null. The constructor also registers the server's
+        // handlers with the node, so nothing here needs the server object.
         DeployedRaft? raft = null;
         Func<IRaftHost, IRaft> startRaft = host => (raft = new DeployedRaft(subject, node, host, options)).ForService;
         _ = subject.Create<IKeyValueServer>(node, startRaft, LogLimit);
         return () => raft?.Describe() ?? new ServerStatus("has no Raft");
     }
 
+    /// <summary>Starts the student's client library, and returns a function that carries out a get or put and fills in its
+    /// result.</summary>
     public override Func<Operation, Task<Operation>> StartClient(Subject subject, INode node, IReadOnlyList<string> servers)
     {
         var clerk = subject.Create<IClerk>(node, servers);
         return Contract.Answers.Client(clerk.GetAsync, clerk.PutAsync);
     }
 
+    /// <summary>Returns the function that carries out the prompt commands <c>transfer</c>, <c>add</c> and <c>remove</c>.</summary>
+    /// <remarks><paramref name="perform"/> is the function that <see cref="StartClient"/> has returned for this node.</remarks>
     public override Func<CommandCall, Task<CommandReply>> StartCommands(
         Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) =>
         new GroupOperator(node, servers, perform).DoAsync;

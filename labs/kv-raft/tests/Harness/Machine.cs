@@ -9,11 +9,12 @@ namespace Labs.KvRaftLab.Tests;
 /// later states. Its answer identifies the execution: if "c7" is the third command, the answer is "3 c7".</para>
 /// <para><see cref="ExecutionLog"/> uses the static methods to compute the answers and snapshots that it expects.</para>
 /// </remarks>
-/// <param name="watch">The tests' observer, which sees each executed command and restored snapshot.</param>
+/// <param name="watch">The tests' observer, which checks each executed command and restored snapshot against the other servers.</param>
 /// <param name="snapshotSize">The minimum size of a snapshot in bytes. Shorter snapshots are padded.</param>
 /// <param name="onSnapshot">Called when the machine creates a snapshot.</param>
 internal sealed class Machine(IMachineWatch watch, int snapshotSize, Action onSnapshot) : IStateMachine
 {
+    // Restore trims this character from the end of a snapshot, so it must not be a hex digit.
     private const char Padding = '.';
 
     private int _count;
@@ -30,7 +31,8 @@ internal sealed class Machine(IMachineWatch watch, int snapshotSize, Action onSn
     /// <summary>Returns the hash of the command sequence after one more command.</summary>
     public static ulong HashAfter(ulong hash, string command)
     {
-        // FNV-1a over the characters. The last step marks the end of the command, so that an empty command changes the hash too.
+        // FNV-1a over the characters. The last step, with an arbitrary odd multiplier, marks the end of the command, so that an empty
+        // command changes the hash too.
         foreach (var character in command)
             hash = unchecked((hash ^ character) * 0x100000001B3UL);
         return unchecked((hash + 1) * 0x9E3779B97F4A7C15UL);
