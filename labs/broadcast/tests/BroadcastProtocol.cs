@@ -2,18 +2,22 @@ namespace Labs.BroadcastLab.Tests;
 
 /// <summary>Specifies reliable, uniform and causal broadcast as properties of two event logs: the broadcasts and the deliveries.</summary>
 /// <remarks>
-/// <para>Labs generates most of the lab's scenarios, and the rules in its README, from the declarations in the constructor. An
-/// <c>Always</c> property is checked at each delivery. An <c>Eventually</c> property must hold at each <i>correct</i> server (one that
-/// never stops) within a time limit after the last fault and the last broadcast. <c>{}</c> in a sentence stands for the limit.</para>
-/// <para>The order of the declarations matters. <c>FromPart</c> applies to the properties after it, and the checks of delivery order assume
-/// that no-creation has passed.</para>
+/// <para>Labs generates most of the lab's scenarios, and the rules in its README, from the declarations in the constructor. After changing
+/// a rule, run <c>./lab rules broadcast --write</c>. A rule's first two arguments are its id and its sentence, in which <c>{}</c> stands
+/// for the limit.</para>
+/// <para>An <c>Always</c> property is checked at each delivery. An <c>Eventually</c> property must hold at each <i>correct</i> server (one
+/// that never stops) within a time limit after the last fault and the last broadcast. A check gets the new delivery or the server's number,
+/// and calls <c>Require</c> with a condition, the text for its failure, and optionally the event that the report should point to.</para>
+/// <para>The order of the declarations matters. The properties after <c>FromPart</c> apply only in that part of the lab and in later parts.
+/// And the checks of delivery order assume that no-creation has passed.</para>
 /// </remarks>
 public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
 {
-    /// <summary>All faults of the lab.</summary>
+    /// <summary>The lab's faults: messages are lost, late or duplicated, and servers are paused, cut off or stopped for good.</summary>
     public const Harm Faults = Harm.Messages | Harm.Pause | Harm.Cut | Harm.Stop;
 
-    // The reference solution needs up to 2.1 s. Another solution may first wait out a call's default timeout of 10 s.
+    // The time limit of the Eventually properties. The reference solution needs up to 2.1 s, but another solution may first wait out a
+    // call's default timeout of 10 s. The sentence of the rule "quiet" repeats this limit, and must be kept in step by hand.
     private static readonly TimeSpan Limit = 15.Seconds();
 
     /// <summary>Declares the protocol.</summary>
@@ -24,10 +28,11 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
         Broadcasts = Request("broadcast", NewNumber, (server, value) => server.Broadcast(value));
         Deliveries = Upcall<int>("deliver");
         AddServers(Faults, node => Subject.Create<IBroadcastServer>(node, Deliveries.Record));
+        // The numbers of servers to test with. The first is the default.
         GroupSizes = [3, 4, 5];
         // Generated faults last for times below, around and above this typical timeout of a solution.
         Timeout = 250.Milliseconds();
-        // The parts that get the generated scenarios without faults, with one fault, and with all faults.
+        // The parts of the lab under which the generated scenarios are graded: those without faults, with one fault, and with all faults.
         Parts = ("A", "A", "C");
 
         FromPart("A");
@@ -39,7 +44,7 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
         Eventually("agreement", "If a correct server delivers a value, all correct servers deliver it within {}.", Limit, server =>
             RequireDelivered(server, Correct.SelectMany(Deliveries.At)));
 
-        // The reference solution needs 6 calls.
+        // Each budget ends with its limit, its unit, and the counter to measure. The reference solution needs 6 calls for each value.
         BudgetPerRequest(
             "few-calls",
             "Without faults, a group of three servers makes a total of at most {} calls for each value that is broadcast.",
@@ -85,6 +90,7 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
 
     private void RequireFirstDelivery(ProtocolEvent<int> delivery)
     {
+        // Find returns the earliest match, and this delivery is already in the log.
         var first = Deliveries.Find(delivery.Value, at: delivery.Server);
         Require(first == delivery, "it has already delivered this value", because: first);
     }
@@ -96,8 +102,8 @@ public sealed class BroadcastProtocol : Protocol<IBroadcastServer>
             Require(Deliveries.Find(cause.Value, at: server) is not null, $"it has not delivered {cause.Value}", because: cause);
     }
 
-    // Requires that the delivering server has already delivered each value that the sender had in the given log before it broadcast this
-    // value. The log of broadcasts gives FIFO order, and the log of deliveries gives causal order.
+    // Requires that the delivering server has already delivered the value's predecessors. These are the sender's events in the given log
+    // before it broadcast the value: its own broadcasts for FIFO order, or its deliveries for causal order.
     private void RequirePredecessorsDelivered(ProtocolEvent<int> delivery, EventLog<int> log)
     {
         // Never null, because no-creation is checked first.

@@ -4,6 +4,7 @@ namespace Labs.BroadcastLab.Tests;
 /// <see cref="BroadcastProtocol"/>.</summary>
 internal static class Rules
 {
+    // "C" is the part of the lab whose table in the README lists the rule, and the limit replaces {} in the sentence.
     // The limit separates messages of a fixed size from messages that list all earlier values. The reference solution needs 312 bytes,
     // while just two copies of such a list need more than 9,000.
     public static readonly AmountRule FewBytes = Rule.AtMost(

@@ -1,18 +1,28 @@
 namespace Labs.BroadcastLab.Tests;
 
-/// <summary>Scenarios for situations that those generated from <see cref="BroadcastProtocol"/> may miss.</summary>
-/// <remarks>They need few assertions, because the protocol checks the rules of the scenario's part and of earlier parts. Safety rules are
-/// checked at each delivery. <c>FinishAsync</c> repairs all faults except stopped servers, and then checks that every value is delivered
-/// where it must be. <c>SearchAsync</c> makes random broadcasts under random faults of the given kinds.</remarks>
+/// <summary>Handwritten tests of reliable (part A), uniform (B) and causal (C) broadcast, for situations that the scenarios generated from
+/// <see cref="BroadcastProtocol"/> may miss.</summary>
+/// <remarks>
+/// <para>They need few assertions, because the <c>protocol</c> checks the rules of the scenario's part and of earlier parts. It checks the
+/// safety rules at each delivery. <c>FinishAsync</c> repairs all faults except stopped servers, and then checks that the <i>correct</i>
+/// servers (those that never stop) deliver every required value within 15 s. <c>SearchAsync</c> makes random broadcasts under random faults
+/// of the given kinds, and ends with the same check.</para>
+/// <para>The broadcast values are arbitrary, but none may be used twice in a trial. There are three servers, unless the seed picks a number
+/// from <c>ServersFrom</c>. <c>LimitSeconds</c> caps a trial's virtual time. If you change a scenario's steps, set its <c>ChangedIn</c> to
+/// the next release, because old seeds will give different trials.</para>
+/// </remarks>
 public sealed class Scenarios
 {
+    // The length of the long cut, and how much of it is simulated in full before the servers are paused: see PassHoursAsync.
     private const int CutHours = 12;
     private const int UnpausedMinutesMax = 60;
     private const int CallsDuringCutMax = 25_000;
+
+    // The values that are broadcast before and while the bytes are counted. A list of the earlier values must break Rules.FewBytes.
     private const int EarlierValues = 600;
     private const int MeasuredValues = 30;
 
-    // No value may be broadcast twice, so the chains start above the values that SearchAsync uses.
+    // The first value for BroadcastChainAsync, which is above the values that SearchAsync uses.
     private const int FirstChainValue = 1_000_000;
 
     /// <summary>A sender reaches only one of its two peers and then stops, as in the README's diagram. The other peer must still deliver
@@ -61,7 +71,7 @@ public sealed class Scenarios
 
     /// <summary>A value reaches only a minority of the servers, which then stop. None of them may have delivered it, because the correct
     /// servers will never get it.</summary>
-    /// <remarks>Most requests are duplicated, so that many copies of the value arrive although few servers have it.</remarks>
+    /// <remarks>Most requests are duplicated, which catches servers that count the copies of a value instead of its holders.</remarks>
     [Scenario(Part = "B", ServersFrom = [3, 5, 5])]
     public async Task A_minority_that_stops_has_delivered_nothing_on_its_own(BroadcastProtocol protocol)
     {
@@ -94,14 +104,15 @@ public sealed class Scenarios
         protocol.World.Announce("a server is cut off during one broadcast, and is back just before another server answers it");
         protocol.Isolate(servers[2]);
         await protocol.BroadcastAsync(servers[0], 7);
+        // Wait until server 1 has delivered the question. If the time runs out, PassUntilAsync just returns.
         await protocol.PassUntilAsync(15.Seconds(), () => protocol.Deliveries.At(servers[1].Id).Count > 0);
         await protocol.PassAsync(2.Milliseconds());
         protocol.Reconnect(servers[2]);
         await protocol.BroadcastAsync(servers[1], 3);
         await protocol.FinishAsync();
 
-        // The same again, but server 2 is connected only briefly. It can get the answer, and then nothing for a long time. So a solution
-        // can't pass by holding every value back for a fixed time.
+        // The same again, but server 2 is connected only briefly. A message takes at most 0.5 ms, so server 2 can get the answer, and then
+        // hears nothing for a long time. So a solution can't pass by holding every value back for a fixed time.
         protocol.World.Announce("a server is cut off during one broadcast, and is back for only 5 ms when another answers it");
         protocol.Isolate(servers[2]);
         await protocol.BroadcastAsync(servers[0], 8);
@@ -129,8 +140,9 @@ public sealed class Scenarios
         Rules.FewBytes.Check(protocol.World, bytesPerValue, $"bytes for each of the last {MeasuredValues} values");
     }
 
-    // Simulating hours of retries would be slow. So the servers really run only for a while, or until they have made very many calls. Then
-    // they are paused while their clocks advance by hours, and finally run for another minute so that they notice.
+    // Lets hours pass without simulating all their retries, which would be slow. First the servers run normally, so that any that give up
+    // after many attempts do so. Then they are paused while their clocks advance by hours. Finally they run for another minute, so that any
+    // that give up after a long time do so too.
     private static async Task PassHoursAsync(BroadcastProtocol protocol)
     {
         for (int minute = 0; minute < UnpausedMinutesMax && protocol.Network.Calls < CallsDuringCutMax; minute++)

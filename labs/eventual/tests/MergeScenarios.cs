@@ -2,10 +2,15 @@ namespace Labs.EventualLab.Tests;
 
 /// <summary>Part A: each server accepts changes to a shared set and a shared total on its own, and all servers must converge.</summary>
 /// <remarks>
-/// <para>A scenario makes changes directly on the servers, usually during faults. Then it calls <c>EndFaults</c>, which restores all links
-/// and restarts crashed servers, and waits for agreement. The cluster records every change, so its <c>AgreeOn...</c> methods also check
-/// that nothing was lost, invented or counted twice.</para>
-/// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers.</para>
+/// <para>A scenario calls the servers directly, usually during faults: <c>AddAsync</c> adds an element to the set, and <c>CountAsync</c>
+/// adds a number to the total. The cluster records every change. Its <c>AgreeOn...</c> methods fail the trial unless the servers agree
+/// within 5 s, with nothing lost, invented or counted twice. A change on a server that is down, or that crashes during the call, may or may
+/// not count.</para>
+/// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers. <c>EndFaults</c> restores the links and the reliable
+/// network, cancels planned crashes, and restarts crashed servers. <c>Draw(random, n)</c> picks n different servers, and <c>Announce</c>
+/// names the current phase for a failure's report.</para>
+/// <para>There are three servers by default. If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old
+/// seeds will give different trials.</para>
 /// </remarks>
 public sealed class MergeScenarios
 {
@@ -32,8 +37,9 @@ public sealed class MergeScenarios
         var random = cluster.RandomFor(0);
         foreach (var server in cluster.Servers)
         {
-            // Every server adds "common" twice, and must still show it only once. ShowsOnly expects exactly these changes, so isNeeded
-            // tells shrinking that the check means nothing without them.
+            // Every server adds "common" twice, and must still show it only once.
+            // Labs simplifies a failed trial by rerunning it with some changes left out. ShowsOnly below asserts that the server has
+            // exactly these changes, so isNeeded tells Labs to disregard that assertion in a rerun that lacks one of them.
             string[] elements = [$"{server.Id} a", $"{server.Id} b", "common"];
             foreach (var element in elements)
                 await cluster.AddAsync(server, element, isNeeded: true);
@@ -107,9 +113,14 @@ public sealed class MergeScenarios
     }
 
     /// <summary>A server that crashes and restarts still has all changes that it has accepted.</summary>
-    /// <remarks>Usual bugs: a server saves a change only after it has returned to the caller, or not at all; a restarted server numbers its
-    /// changes from 0 again, so the others ignore its new changes as old; changes that are loaded from disk count twice; adding an existing
-    /// element uses up a change number, but the number is not saved.</remarks>
+    /// <remarks>Usual bugs:
+    /// <list type="bullet">
+    /// <item>A server saves a change only after it has returned to the caller, or not at all.</item>
+    /// <item>A restarted server numbers its changes from 0 again, so the others ignore its new changes as old.</item>
+    /// <item>Changes that are loaded from disk count twice.</item>
+    /// <item>Adding an existing element uses up a change number, but the number is not saved.</item>
+    /// </list>
+    /// </remarks>
     [Scenario(Part = "A", Servers = 3)]
     public async Task Accepted_changes_survive_a_crash(EventualCluster cluster)
     {
@@ -122,20 +133,21 @@ public sealed class MergeScenarios
             var (change, pause) = (random.Next(1, 1000), random.Between(0.Milliseconds(), 500.Milliseconds()));
             if (random.Next(2) == 0)
             {
-                // Wait until the server has merged another server's element, and then cut all links. So its own changes come right after a
-                // merge, and if it loses them in a crash, no other server has a copy to give back.
+                // Give the server up to a second to merge another server's element, and then cut all links. The server's own changes then
+                // come right after a merge, and no other server gets a copy that could hide their loss in a crash.
                 var earlier = $"before element {round}";
                 await cluster.AddAsync(servers[1], earlier);
                 await cluster.PassUntilAsync(1.Seconds(), () => server.Elements?.Contains(earlier) == true);
                 cluster.ConnectOnly();
             }
 
-            // Sometimes plan a crash just before or after one of the server's next three effects, such as a save or a send (null means any
-            // kind). A change that the crash interrupts may or may not count.
+            // Sometimes plan a crash just before or after one of the server's next three effects (externally visible actions, such as a
+            // save or a send). null means any kind of effect.
             if (random.Next(2) == 0)
                 server.CrashAt(null, random.Next(1, 4), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             await cluster.CountAsync(server, change);
             await cluster.AddAsync(server, $"element {round}");
+            // Crash at once, or after the changes have had time to spread, or not at all. Crash does nothing if the server is down.
             if (random.Next(2) == 0)
                 server.Crash();
             await cluster.PassAsync(pause);
@@ -149,9 +161,9 @@ public sealed class MergeScenarios
         await cluster.AgreeOnTotalAsync();
 
         cluster.World.Announce("a server adds one element twice, restarts while it is cut off, adds another, and returns");
-        // The second Add leaves the set unchanged, but a server that numbers its changes may still use up a number, which the others soon
-        // learn. If the crash makes the server forget that number, it reuses it for the next element, and the others believe that they
-        // already have that change.
+        // This catches servers that number their changes. The second Add leaves the set unchanged, but may still use up a number, which the
+        // others learn during the following second. A server that hasn't saved that number reuses it after the crash. The others then
+        // ignore the new element, because they believe that they already have that change.
         var target = cluster.Servers[0];
         await cluster.AddAsync(target, "twice");
         await cluster.AddAsync(target, "twice");

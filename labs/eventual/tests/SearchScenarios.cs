@@ -1,9 +1,14 @@
 namespace Labs.EventualLab.Tests;
 
-/// <summary>The randomized tests, one for each part, which look for bugs that no handwritten scenario covers.</summary>
-/// <remarks>In each trial, a subclass of <see cref="ReplicaSearch"/> generates a random plan of operations and faults. The seed picks the
-/// number of servers from <c>ServersFrom</c>, where repeating a number makes it more likely. <c>LimitSeconds</c> is virtual time, and is so
-/// high because a plan can let hours pass.</remarks>
+/// <summary>The randomized tests of the eventually consistent store, one for each part of the lab, which look for bugs that no handwritten
+/// scenario covers.</summary>
+/// <remarks>
+/// <para>In each trial, a subclass of <see cref="ReplicaSearch"/> runs a random sequence of operations and faults, and then checks that the
+/// servers converge. The seed picks the number of servers from <c>ServersFrom</c>, where repeating a number makes it more likely.
+/// <c>LimitSeconds</c> caps the virtual time, and is so high because a trial can let hours pass.</para>
+/// <para><c>AddedIn</c> and <c>ChangedIn</c> are releases of Labs. If a change makes old seeds give different trials, set <c>ChangedIn</c>
+/// to the next release.</para>
+/// </remarks>
 public sealed class SearchScenarios
 {
     /// <summary>No element and no change of the total is lost or counted twice, even if individual messages are lost, delayed or
@@ -11,8 +16,9 @@ public sealed class SearchScenarios
     [Scenario(Part = "A", ServersFrom = [2, 3, 3, 3, 3, 3, 2, 4, 5], LimitSeconds = 90_000, AddedIn = "1.2.0", ChangedIn = "1.8.0")]
     public Task Search_in_sets_and_totals(EventualCluster cluster) => new MergeSearch(cluster).RunAsync();
 
-    /// <summary>All servers settle on the put with the highest stamp, even if values are empty or several puts have the same
-    /// value.</summary>
+    /// <summary>All servers settle on the put with the highest stamp (version number), even if values are empty or several puts have the
+    /// same value.</summary>
+    /// <remarks>There are no clients, so the test calls the servers directly.</remarks>
     [Scenario(Part = "B", ServersFrom = [2, 3, 3, 3, 3, 3, 2, 4, 5], LimitSeconds = 90_000, AddedIn = "1.2.0", ChangedIn = "1.8.0")]
     public Task Search_in_puts(EventualCluster cluster) => new StoreSearch(cluster, clients: 0).RunAsync();
 

@@ -2,17 +2,22 @@ namespace Labs.EventualLab.Tests;
 
 /// <summary>Part C: a client that moves between servers still sees its own puts, and never a state older than one it has seen.</summary>
 /// <remarks>
-/// <para>Each client has a <i>session</i>, which keeps track of what the client has seen. A server that lacks any of that must answer
-/// <c>Behind</c> instead of serving the request. Every get and put is recorded, and <c>History.Check</c> verifies the session guarantees
-/// afterwards, so a get whose result is ignored here is still checked. <c>least</c> is the number of gets that must have been able to
-/// reveal a violation, so that a submission can't pass by refusing requests.</para>
+/// <para>Each client has a <i>session</i>, which keeps track of the puts that the client has made or read. A server that lacks any of them
+/// must answer <c>Behind</c> instead of serving the request. Among the puts of a key, the one with the highest <i>stamp</i> wins.</para>
 /// <para>Mind the "s": <c>GetAsync</c> and <c>PutAsync</c> make one attempt, which may be refused. <c>GetsAsync</c> and <c>PutsAsync</c>
-/// retry until they succeed, and fail the trial if that takes too long. <c>ConnectOnly()</c> without arguments cuts all links between the
-/// servers, but clients still reach every server.</para>
+/// retry until they succeed, and fail the trial after 5 s (30 s on a lossy network). <c>AgreeOnKeysAsync</c> fails it unless all servers
+/// show the winning puts within 5 s.</para>
+/// <para>Every get and put is recorded, even if its result is ignored here, and <c>History.Check</c> verifies the session guarantees. So
+/// that a submission can't pass by refusing requests, it also demands <c>least</c> successful gets of keys that their session had already
+/// seen. Every correct submission must reach that number.</para>
+/// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers, but clients still reach every server.
+/// <c>Network.Heal</c> restores the links. <c>EndFaults</c> also makes the network reliable, and restarts crashed servers.</para>
+/// <para><c>Announce</c> names the current phase for a failure's report. The phase ends at the next call, or with a <c>using</c> block. If
+/// you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old seeds will give different trials.</para>
 /// </remarks>
 public sealed class SessionScenarios
 {
-    // How the servers are separated in a round of A_session_that_moves_sees_nothing_older. StoryOf describes each kind.
+    // How the servers are separated in a round of A_session_that_moves_sees_nothing_older. DescribeSplit describes each kind.
     private enum Split
     {
         ForMinutes,
@@ -22,9 +27,13 @@ public sealed class SessionScenarios
 
     /// <summary>A client that puts a key on one server never reads an older value on another server. The other server may answer
     /// <c>Behind</c>, but only until it has caught up.</summary>
-    /// <remarks>Usual bugs: a server answers with the old value; it answers <c>Behind</c> although it has everything; it never answers,
-    /// because it waits for a put that it already has; when it receives a put that loses to a newer put, it doesn't save that it has seen
-    /// the loser.</remarks>
+    /// <remarks>Usual bugs:
+    /// <list type="bullet">
+    /// <item>A server answers with the old value, or answers <c>Behind</c> although it has everything.</item>
+    /// <item>A server never answers, because it waits for a put that it already has.</item>
+    /// <item>A server receives a put that loses to a newer put, and doesn't save that it has seen the loser.</item>
+    /// </list>
+    /// </remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task A_session_reads_its_own_puts_on_every_server(EventualCluster cluster)
     {
@@ -51,12 +60,15 @@ public sealed class SessionScenarios
     /// <summary>While servers can't reach each other, a client that changes servers never sees an older value, and a client that stays with
     /// its server is always served.</summary>
     /// <remarks>
-    /// <para>In each round, a put reaches servers[0] while the links are cut, and clients that have seen it move to servers[1], which may
-    /// lack it.</para>
-    /// <para>Usual bugs: a session forgets what it has seen when it changes servers, or after some time; it remembers only its last key, or
-    /// only its puts; it updates what it has seen from a <c>Behind</c> reply; a server that is behind accepts a put; a server that can
-    /// reach no other server refuses all clients; a server asks the others before it answers; a server doesn't save the puts of
-    /// sessions.</para>
+    /// <para>In each round, servers[0] gets a put while the links are cut. Clients that have seen the put then move to servers[1], which
+    /// may lack it. Usual bugs:</para>
+    /// <list type="bullet">
+    /// <item>A session forgets what it has seen when it changes servers, or after some time.</item>
+    /// <item>A session remembers only its last key, or only its puts.</item>
+    /// <item>A session updates what it has seen from a <c>Behind</c> reply.</item>
+    /// <item>A server accepts a put although it is behind, or doesn't save the puts of sessions.</item>
+    /// <item>A server asks the others before it answers, or refuses all clients if it can reach no other server.</item>
+    /// </list>
     /// </remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task A_session_that_moves_sees_nothing_older(EventualCluster cluster)
@@ -71,12 +83,13 @@ public sealed class SessionScenarios
         Split[] splits = [Split.ForMinutes, Split.OneWay, Split.Brief, Split.OneWay, Split.Brief, Split.OneWay];
         foreach (var (round, split) in splits.Index())
         {
-            using var story = cluster.World.Announce("all servers are connected; a client puts a key, and another reads it elsewhere");
+            using var phase = cluster.World.Announce("all servers are connected; a client puts a key, and another reads it elsewhere");
             var servers = cluster.Shuffled(cluster.RandomFor(round));
             await mover.PutsAsync(servers[0], "first", $"{round}, whole");
+            // Repeat the get until servers[1] shows this value. It is the older value that the moving clients must not see later.
             await stayer.GetsAsync(servers[1], "first", answer => answer.Value == $"{round}, whole");
 
-            cluster.World.Announce(StoryOf(split));
+            cluster.World.Announce(DescribeSplit(split));
             cluster.ConnectOnly();
             // A call to an unreachable server takes up to several seconds to fail.
             cluster.Profile = cluster.Reliable.WithLongDelays();
@@ -101,7 +114,7 @@ public sealed class SessionScenarios
                 await CheckIsServedAsync(newcomer, servers[0], "new");
             }
 
-            // Give servers[1] a put that servers[0] lacks, and then let the other clients try servers[1].
+            // Give servers[1] a put that servers[0] lacks. Then mover tries servers[1], which must refuse unless it has mover's put.
             await stayer.PutsAsync(servers[1], "third", $"{round}");
             var get = await mover.GetAsync(servers[1], "first");
             var put = await mover.PutAsync(servers[1], "second", $"{round}");
@@ -109,6 +122,7 @@ public sealed class SessionScenarios
             // session has seen, and must serve it.
             if (get.Status == AnswerStatus.Behind && put.Status == AnswerStatus.Behind)
                 await CheckIsServedAsync(mover, servers[0], $"returned {round}");
+            // The history check fails if viewer gets the older value, or if reader finds "second" beside the older value of "first".
             await viewer.GetAsync(servers[1], "first");
             await reader.GetAsync(servers[1], "second");
             await reader.GetAsync(servers[1], "first");
@@ -143,6 +157,7 @@ public sealed class SessionScenarios
             cluster.Network.Heal();
             // The question can reach servers[2] only through servers[1], where the answer is put.
             cluster.Separate(servers[0], servers[2]);
+            // Client 0 asks, client 1 answers, and client 2 reads both. IsThere makes a get repeat until the key has a value.
             await clients[0].PutsAsync(servers[0], $"question {round}", "why?");
             await clients[1].GetsAsync(servers[1], $"question {round}", IsThere);
             await clients[1].PutsAsync(servers[1], $"answer {round}", "because");
@@ -178,7 +193,8 @@ public sealed class SessionScenarios
             var put = writer.PutAsync(server, key, "value");
             while (!put.IsCompleted)
             {
-                // Once the put is visible, its reply has been lost. Restore the link, so that a resent put would succeed.
+                // The reader polls, so that the history has the stamp of the put's first execution. Once the put is visible, its reply has
+                // been lost. Then restore the link, so that a resent put would succeed.
                 if ((await reader.GetAsync(server, key)).Value == "value")
                     cluster.Network.Heal();
                 await cluster.PassAsync(random.Between(1.Milliseconds(), 10.Milliseconds()));
@@ -203,21 +219,25 @@ public sealed class SessionScenarios
     public async Task Sessions_keep_their_guarantees_in_a_storm(EventualCluster cluster)
     {
         var clients = cluster.StartClients(5);
-        var load = new SessionWorkload(cluster);
-        load.Start(clients);
+        // Until it is stopped, each client keeps getting and putting "key 0" to "key 3" in the background.
+        var workload = new SessionWorkload(cluster);
+        workload.Start(clients);
         // The README promises that the network never duplicates a session's messages.
         var faults = cluster.Faults(hasDuplicates: false);
+        // Each round injects one random fault or repair, and lets up to 1.5 s pass.
         for (var round = 1; round <= 20; round++)
             await faults.InjectAsync(cluster.RandomFor(round));
 
+        // Let the workload go on without faults for the time that servers have to catch up.
         cluster.EndFaults();
         await cluster.PassAsync(5.Seconds());
-        await load.StopAsync();
+        await workload.StopAsync();
         // With the faults over, every client must be served again, whatever it has seen.
         foreach (var client in clients)
             await client.GetsAsync(cluster.Servers[client.Id], "key 0");
         await cluster.AgreeOnKeysAsync();
         const int GetsMin = 30;
+        // This is History.Check without the minimum: it verifies the guarantees, and returns the number that Check compares with "least".
         if (cluster.History.CheckAndCountGets() >= GetsMin)
             return;
 
@@ -228,7 +248,7 @@ public sealed class SessionScenarios
         cluster.History.Check(GetsMin);
     }
 
-    private static string StoryOf(Split split) => split switch
+    private static string DescribeSplit(Split split) => split switch
     {
         Split.ForMinutes => "the servers are apart for two minutes; one restarts after a put, and its clients move on",
         Split.OneWay => "a server restarts after a put; its clients move to one that hears it, but can't reply",
@@ -252,15 +272,15 @@ public sealed class SessionScenarios
         await cluster.AgreeOnKeysAsync();
     }
 
-    // A server receives a put that loses to its own newer put of the same key, so none of its values change. It must still remember, across
-    // a crash, that it has seen the losing put. Otherwise it would answer Behind to a session that has stayed with it.
+    // Checks that a server saves having seen a put that changes none of its values. The other client's put loses to a newer put of the same
+    // key on Servers[1]. If that server forgets the losing put in a crash, it answers Behind to a session that has stayed with it.
     private static async Task RestartAfterLosingPutAsync(EventualCluster cluster, SessionClient client, SessionClient other)
     {
         await cluster.PassAsync(1.Seconds());
-        using var story = cluster.World.Announce("two clients put the same key on servers that can't reach each other");
+        using var phase = cluster.World.Announce("two clients put the same key on servers that can't reach each other");
         cluster.ConnectOnly();
         await other.PutsAsync(cluster.Servers[0], "apart", "older");
-        // This server can't get the put, however long the session waits, so it must not return a value.
+        // Servers[2] can't receive that put, however long the session waits. So the trial fails if this get returns a result.
         await other.GetAsync(cluster.Servers[2], "apart");
         var server = cluster.Servers[1];
         // Two puts, so that this server's stamp should be higher than that of the other server's single put.

@@ -6,12 +6,15 @@ namespace Labs.EventualLab.Tests;
 /// <para>A read returns the siblings and a <i>context</i> that describes them. The client passes that context to its next write, which must
 /// replace exactly the values that the client has read. A client is not a node here, but only a <see cref="SeenValues"/>: the result of its
 /// last read.</para>
-/// <para><c>ReplaceAsync(from, to, ...)</c> reads on the first server, and writes on the second with that context. <c>AgreeAsync</c> waits
-/// until every server has exactly the values that no write has replaced. <c>ConnectOnly()</c> without arguments cuts all links between the
-/// servers, and <c>EndFaults</c> restores them.</para>
+/// <para><c>ReplaceAsync(from, to, ...)</c> reads on the first server, and writes on the second with that context. The cluster records
+/// every write, and <c>AgreeAsync</c> fails the trial unless, within 5 s, every server has exactly the values that no write has
+/// replaced.</para>
+/// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers. <c>EndFaults</c> restores the links, and restarts or
+/// resumes the servers. <c>Announce</c> names the current phase for a failure's report.</para>
 /// </remarks>
 public sealed class SiblingScenarios
 {
+    // The only key that these scenarios use.
     private const string Cart = "cart";
 
     /// <summary>A write replaces the values that its client has read, whichever server it read them from, and no other values.</summary>
@@ -75,7 +78,8 @@ public sealed class SiblingScenarios
     public async Task No_value_is_lost_and_none_comes_back_in_a_storm(SiblingCluster cluster)
     {
         var kinds = new ServerFaults<SiblingServer>(cluster);
-        // Every trial uses the two repairs in the first list, and a random selection of the faults in the second.
+        // The injector always uses the two repairs in the first list, and a random selection of the faults in the second. CrashAtEffect
+        // plans a crash at one of a server's next actions, such as a send or a save.
         var faults = new FaultInjector(
             cluster,
             cluster.RandomFor(0),
@@ -89,7 +93,8 @@ public sealed class SiblingScenarios
         {
             var random = cluster.RandomFor(round);
             var client = random.Next(lastReads.Length);
-            // Skip paused servers, because a call would block the scenario until the server resumes.
+            // The client tries two random servers. Skip paused ones, because a call would block the scenario until the server resumes. A
+            // call to a crashed server is harmless: a read returns null, and a write counts as "may have happened".
             foreach (var server in cluster.Draw(random, 2).Where(server => !server.Node.IsPaused))
             {
                 if (random.Next(2) == 0)
@@ -98,6 +103,7 @@ public sealed class SiblingScenarios
                     await cluster.WriteAsync(server, Cart, $"{round} on {server}", lastReads[client]);
             }
 
+            // Inject one fault or repair, and let up to 1.5 s pass.
             await faults.InjectAsync(random);
         }
 

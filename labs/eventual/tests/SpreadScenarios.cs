@@ -1,8 +1,16 @@
 namespace Labs.EventualLab.Tests;
 
 /// <summary>Part A: changes must reach all servers, even indirectly, and without wasting requests or bytes.</summary>
-/// <remarks>Sending all data to everyone all the time would make the servers agree, so two of these scenarios measure the
-/// traffic.</remarks>
+/// <remarks>
+/// <para>The servers replicate a set, to which <c>AddAsync</c> adds an element, and a total, to which <c>CountAsync</c> adds a number. The
+/// <c>AgreeOn...</c> methods fail the trial unless all servers have all these changes in time, by default within 5 s. <c>Announce</c> names
+/// the current phase for a failure's report.</para>
+/// <para>Sending all data to everyone all the time would make the servers agree too, so two scenarios measure the traffic. The budgets in
+/// <see cref="Rules"/> are for one second or one element. <c>Times</c> and <c>Plus</c> scale them, and <c>Check</c> fails the trial if the
+/// measured amount is higher.</para>
+/// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old seeds will give different
+/// trials.</para>
+/// </remarks>
 public sealed class SpreadScenarios
 {
     /// <summary>All changes reach all servers by being passed on, although only one link works at a time.</summary>
@@ -30,14 +38,16 @@ public sealed class SpreadScenarios
         var links = chain.Zip(chain.Skip(1)).ToList();
         foreach (var (one, other) in links.Concat(links.AsEnumerable().Reverse()))
         {
-            // Link cuts every other link. NoteEnd checks nothing, but lets a later failure name the first link that missed an element.
+            // Link connects these two servers, and cuts all other links. NoteEnd never fails the trial, but remembers the first link that
+            // didn't carry an element across, for the message of a later failure.
             var link = cluster.Link(one, other);
             await cluster.PassAsync(Limits.Link);
             cluster.NoteEnd(link);
         }
 
         cluster.ConnectOnly();
-        // Every link has had the time that the rule allows, so the servers must agree already, without any further waiting.
+        // Every link has had the time that Rules.Link allows, so the servers must agree already: check that rule with a time limit of zero.
+        // WithHints only picks the section of FAILURES.md to which a failure links.
         var immediately = EventualCluster.With(Rules.Link, TimeSpan.Zero);
         await cluster.AgreeOnSetAsync(immediately);
         await cluster.AgreeOnTotalAsync(immediately.WithHints("different-totals"));
@@ -54,6 +64,7 @@ public sealed class SpreadScenarios
         // A correct server may resend an element until the receiver acknowledges it, even if the receiver already got it from a third
         // server. Let that finish before the partition, or these long elements would be counted when it ends.
         await cluster.PassAsync(2.Seconds());
+        // Two random servers form one side, and the remaining three the other.
         var half = cluster.Draw(cluster.RandomFor(0), 2);
         cluster.World.Announce("the servers are split for half a minute, and each side gets ten elements");
         cluster.Partition(half, cluster.Except(half));
@@ -71,7 +82,7 @@ public sealed class SpreadScenarios
         var start = cluster.World.Now;
         await cluster.AgreeOnSetAsync();
         await cluster.PassAsync(1.Seconds());
-        // The budget is an allowance for each element that differed, plus the idle traffic of every second that has begun.
+        // The budget is an allowance for each element that differed, plus the allowance for idle traffic for each second, rounded up.
         var seconds = (long)Math.Ceiling((cluster.World.Now - start).TotalSeconds);
         Rules.BytesPerElement.Times(2 * ElementsPerSide).Plus(seconds * Limits.QuietBytes).Check(
             cluster.World, cluster.Network.Bytes - bytesBefore, "bytes to reconcile two partitions that differed in 20 elements");
@@ -96,8 +107,8 @@ public sealed class SpreadScenarios
         await cluster.AgreeOnSetAsync();
     }
 
-    // Makes the set so large that resending it breaks the budgets. In particular, five copies of the whole set must exceed the budget for
-    // reconnecting two halves.
+    // Makes the set so large (about 30,000 bytes) that resending it breaks the budgets. In particular, five copies of the whole set must
+    // exceed the budget for reconnecting two halves.
     private static async Task AddLongElementsAsync(EventualCluster cluster)
     {
         var padding = new string('.', 300);

@@ -3,11 +3,16 @@ namespace Labs.EventualLab.Tests;
 /// <summary>Part B: a replicated key/value store in which the last put wins.</summary>
 /// <remarks>
 /// <para>A server gives each put a number, its <i>stamp</i>, and all servers must settle on the put with the highest stamp. A put of
-/// <c>null</c> deletes the key. Most checks are in the cluster: <c>PutAsync</c> first reads the key on the same server, and records both
-/// results. <c>AgreeOnKeysAsync</c> waits for agreement, and then checks that each put got a new stamp, higher than the stamp it
-/// replaced.</para>
+/// <c>null</c> deletes the key. The servers also keep the set (<c>AddAsync</c>) and the total (<c>CountAsync</c>) of part A.</para>
+/// <para>Most checks are in the cluster, which calls the servers directly and records every change. A change on a server that is down, or
+/// that crashes during the call, may or may not count. The <c>AgreeOn...</c> methods fail the trial unless the servers agree with each
+/// other and with that record within 5 s. <c>AgreeOnKeysAsync</c> also checks that each put got a new stamp, higher than the stamp that the
+/// key had on that server just before.</para>
 /// <para><c>ConnectOnly()</c> without arguments cuts all links between the servers. <c>EndFaults</c> restores the links, and restarts
-/// crashed servers.</para>
+/// crashed servers. <c>Draw(random, n)</c> picks n different servers, out of three by default. <c>Announce</c> names the current phase for
+/// a failure's report.</para>
+/// <para>If you change a scenario's steps, set its <c>ChangedIn</c> to the next release, because old seeds will give different
+/// trials.</para>
 /// </remarks>
 public sealed class StoreScenarios
 {
@@ -72,7 +77,7 @@ public sealed class StoreScenarios
             var random = cluster.RandomFor(round);
             foreach (var server in cluster.Servers)
             {
-                // Each clock jumps by up to 5,000 s, and runs up to 10 % fast or slow (the drift is in parts per million).
+                // Each time of day jumps by up to 5,000 s, and each clock runs up to 10 % fast or slow (the drift is in parts per million).
                 server.Node.JumpClock(random.Between(-5.Seconds(), 5.Seconds()) * 1000);
                 server.ClockDrift = random.Next(-100_000, 100_001);
             }
@@ -132,7 +137,8 @@ public sealed class StoreScenarios
         {
             var random = cluster.RandomFor(round);
             cluster.ConnectOnly();
-            // In about half of the rounds, the server crashes at its next save. Otherwise, it crashes as soon as the put has returned.
+            // In about half of the rounds, plan a crash just before or after the server's next save. Otherwise, the server crashes as soon
+            // as the put has returned. Crash does nothing if the server is already down.
             if (random.Next(2) == 0)
                 server.CrashAt(EffectKind.Save, 1, random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             await cluster.PutAsync(server, "key", $"value {round}");
@@ -148,10 +154,15 @@ public sealed class StoreScenarios
         await PutAfterMergeAndRestartAsync(cluster, server);
     }
 
-    /// <summary>A server that starts late, with an empty disk, catches up with the others, and then its own puts win. The scenario also
-    /// checks the byte budgets of a store with large values and many deletions.</summary>
-    /// <remarks>Usual bugs: servers send only new changes; a message carries only some of the missing changes, but a version vector that
-    /// covers them all; a new server makes low stamps, so its puts lose to old puts; servers send all values if anything differs.</remarks>
+    /// <summary>A server that starts late, with an empty disk, catches up with the others, and then its own puts win.</summary>
+    /// <remarks>The scenario also checks the byte budgets of a store with large values and many deletions. Usual bugs:
+    /// <list type="bullet">
+    /// <item>Servers send only new changes.</item>
+    /// <item>A message carries only some of the missing changes, but its version vector claims that it has them all.</item>
+    /// <item>A new server makes low stamps, so its puts lose to old puts.</item>
+    /// <item>Servers send all values if anything differs.</item>
+    /// </list>
+    /// </remarks>
     [Scenario(Part = "B")]
     public async Task A_server_that_starts_late_catches_up(EventualCluster cluster)
     {
@@ -189,7 +200,8 @@ public sealed class StoreScenarios
         await cluster.AgreeOnKeysAsync();
 
         cluster.World.Announce("nothing changes after many puts and deletions, and the bytes are counted");
-        // Servers that keep resending the long values, or the deletions with their long keys, exceed the budget.
+        // Let the last exchanges finish, and then measure for 5 s against five times the budget for one idle second. Servers that keep
+        // resending the long values, or the deletions with their long keys, exceed that.
         await cluster.PassAsync(1.Seconds());
         var bytesBefore = cluster.Network.Bytes;
         await cluster.PassAsync(5.Seconds());
@@ -215,6 +227,7 @@ public sealed class StoreScenarios
                 await cluster.CountAsync(server, random.Next(-50, 50));
             }
 
+            // Inject one random fault or repair, and let up to 1.5 s pass.
             await faults.InjectAsync(random);
         }
 
@@ -237,7 +250,7 @@ public sealed class StoreScenarios
         }
 
         await cluster.AgreeOnKeysAsync();
-        // The budget is an allowance for each put, plus the idle traffic of every second that has begun.
+        // The budget is an allowance for each put, plus the allowance for idle traffic for each second, rounded up.
         var seconds = (long)Math.Ceiling((cluster.World.Now - start).TotalSeconds);
         Rules.BytesPerPut.Times(Puts).Plus(seconds * Limits.QuietBytes).Check(
             cluster.World, cluster.Network.Bytes - bytesBefore, "bytes while 20 short values were put");
@@ -256,7 +269,7 @@ public sealed class StoreScenarios
         server.Crash();
         server.Restart();
         var stamp = await cluster.PutAsync(server, "key", "newest");
-        // The stamp is null if shrinking has left the put out of a failed trial. The comparison is then false.
+        // Labs simplifies a failed trial by rerunning it without some puts. Such a put returns null, which makes the comparison false.
         if (stamp <= stampBeforeCrash)
             throw Rules.Stamps.Fail(
                 cluster.World,

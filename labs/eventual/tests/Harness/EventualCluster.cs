@@ -7,9 +7,12 @@ namespace Labs.EventualLab.Tests;
 /// <remarks>
 /// <para>Agreement alone is not enough, since all servers could have lost the same change. So the cluster records every change, and
 /// compares the servers with that record. A change is <i>confirmed</i> if its call has returned, and must then end up on every server. If
-/// the server was down, or crashed during the call, the change may or may not have happened, and both outcomes are accepted.</para>
+/// the server was down, or crashed during the call, the change is <i>uncertain</i>, and may or may not have happened. A server gives each
+/// put a number, its <i>stamp</i>, and the put with the highest stamp must win.</para>
 /// <para>A failed trial is <i>shrunk</i> by repeating it with faults and changes left out. So each method that makes a change must first
 /// ask <see cref="ShouldInclude"/>, and must record nothing if the change is left out.</para>
+/// <para>The base class provides the network faults and the polling waits. Each wait takes its time limit from one of the lab's
+/// <see cref="Rules"/>, which a failure quotes. A <c>within</c> parameter overrides that limit.</para>
 /// </remarks>
 public sealed class EventualCluster : Cluster<Server>
 {
@@ -18,11 +21,12 @@ public sealed class EventualCluster : Cluster<Server>
     private readonly List<long> _confirmedCounts = [];
     private readonly List<long> _uncertainCounts = [];
 
-    // For the message of a timeout: why the servers did not agree at the latest poll (null if they did), and a suffix that says what was
-    // expected instead.
+    // Why the servers did not agree at the latest poll (null if they did), and a suffix that says what was expected instead. Both belong to
+    // the current wait, so two AgreeOn... calls must not overlap.
     private string? _problem;
     private Func<string>? _describeExpected;
 
+    // Whether this trial has called CountAsync.
     private bool _usesTotal;
 
     // The first link that was open for the time that Rules.Link allows, but failed to carry an element across.
@@ -32,9 +36,11 @@ public sealed class EventualCluster : Cluster<Server>
     public EventualCluster(Trial trial)
         : base(trial)
     {
+        // The callback creates the student's server each time a node starts or restarts.
         var nodes = World.AddGroup("server", trial.Servers, (node, _) => Subject.Create<IEventualServer>(node));
         Servers = [.. nodes.Select(node => new Server(node))];
         History = new StoreHistory(World);
+        // Tell the failure report how to display a server's data. Clients have nothing to show.
         World.ShowState(node => nodes.Contains(node) ? ShownState.Of(Servers[node.Id], History.Keys, _usesTotal) : null);
     }
 
@@ -48,7 +54,7 @@ public sealed class EventualCluster : Cluster<Server>
     /// <summary>The record of all gets and puts, which checks their stamps and the session guarantees.</summary>
     internal StoreHistory History { get; }
 
-    /// <summary>Starts clients, each with its own session.</summary>
+    /// <summary>Starts clients, each with the student's session of part C, through which a scenario gets and puts keys.</summary>
     public IReadOnlyList<SessionClient> StartClients(int count)
     {
         var nodes = World.AddClients("client", count, (node, _) => Subject.Create<ISession>(node));
@@ -89,11 +95,13 @@ public sealed class EventualCluster : Cluster<Server>
         var what = DescribePut(key, value);
         if (!ShouldInclude(server, what))
             return null;
+        // The history groups operations by session, so the direct calls of a server count as a session of that server.
         var call = History.BeginPut(server, StoreHistory.SessionOf(server), key, value, $"{server} {what}");
         // Read the key in the same call as the put, so that the history can check that the new stamp is higher than the old stamp.
         var put = server.Node.InvokeAsync((IEventualServer target) => new PutOnServer(target.Find(key), target.Put(key, value)));
         if (!await TryAsync(put))
         {
+            // A null stamp records the put as uncertain.
             History.AddPut(call, value, null);
             return null;
         }
@@ -104,8 +112,9 @@ public sealed class EventualCluster : Cluster<Server>
         return result.Stamp;
     }
 
-    /// <summary>Creates a fault injector that mixes faults of all kinds.</summary>
-    /// <param name="hasDuplicates">Whether requests may arrive twice, so that a server may execute a session's put twice.</param>
+    /// <summary>Creates an injector of random cuts, pauses, clock drift, crashes and changes of the network's quality.</summary>
+    /// <param name="hasDuplicates">Whether requests may arrive twice. Pass false if sessions are running, because the lab promises that
+    /// their messages are never duplicated.</param>
     public FaultInjector Faults(bool hasDuplicates = true)
     {
         var faults = new ServerFaults<Server>(this);
@@ -134,6 +143,7 @@ public sealed class EventualCluster : Cluster<Server>
         History.CheckKeys();
     }
 
+    /// <summary>Says why the servers don't agree, which the base class appends to the message of a timeout.</summary>
     public override string Describe() => _problem is null ? "" : $"{_problem}{_describeExpected?.Invoke()}";
 
     internal static string DescribePut(string key, string? value) =>
@@ -149,8 +159,8 @@ public sealed class EventualCluster : Cluster<Server>
         return new OpenLink(one, other, World.Now, [.. one.Elements ?? [], .. other.Elements ?? []]);
     }
 
-    /// <summary>Notes that a link has been open for long enough. This never fails the trial, but if an element has not got across, a later
-    /// timeout of <see cref="Rules.Link"/> names this link as the cause.</summary>
+    /// <summary>Remembers the link if it has failed to carry an element across in the time that <see cref="Rules.Link"/> allows.</summary>
+    /// <remarks>Call this when that time is over. It never fails the trial, but a later timeout of that rule blames the link.</remarks>
     internal void NoteEnd(OpenLink link)
     {
         foreach (var server in new[] { link.One, link.Other })
@@ -165,7 +175,7 @@ public sealed class EventualCluster : Cluster<Server>
         AgreeAsync(rule, "all servers to hold the same set", () => (ProblemOfSet(), "set"), findLate: ServersLackingElements);
 
     internal Task AgreeOnTotalAsync(TimeRule rule) =>
-        AgreeAsync(rule, "all servers to show the same total", () => (ProblemOfTotal(), "total"), ExpectedTotal);
+        AgreeAsync(rule, "all servers to show the same total", () => (ProblemOfTotal(), "total"), DescribeExpectedTotal);
 
     /// <summary>Waits until all servers have the same elements, total and values.</summary>
     /// <remarks>It reads the total and the keys only if the trial has used them, because the student may not have written those methods
@@ -178,24 +188,28 @@ public sealed class EventualCluster : Cluster<Server>
         await AgreeOnKeysAsync();
     }
 
-    // These servers must converge even if no majority is ever connected, as when the links work one after the other. So the lack of a
-    // majority doesn't excuse a timeout.
+    // By default, a timeout without a connected majority makes the trial inconclusive instead of failed. But these servers must converge
+    // even if no majority is ever connected, as when the links work one after the other.
     protected override bool NeedsMajority => false;
 
-    // If NoteEnd has found a link that missed an element, report that link, which says more than the final disagreement.
+    // Creates the exception when a wait reaches its limit. If NoteEnd has found a link that missed an element, report that link, which says
+    // more than the final disagreement.
     protected override Exception TimedOut(TimeRule rule, string what)
     {
         if (rule.Id != Rules.Link.Id || _missedLink is not var (link, end, server, element))
             return base.TimedOut(rule, what);
         var partner = server == link.One ? link.Other : link.One;
+        // Add a row to the failure's timeline, at the time when the link was connected.
         server.Node.Remark(link.Start, $"is connected with {partner} until {TraceText.Seconds(end)}, but doesn't get \"{element}\"");
         string when = $"from {TraceText.Seconds(link.Start)} to {TraceText.Seconds(end)}";
         return rule.Broken(
             $"{link.One} and {link.Other} were connected {when}, but {server} did not get \"{element}\". At the end, {Describe()}");
     }
 
-    // Polls until findProblem returns a null problem, and fails the trial at the rule's time limit. StateName is the name under which
-    // ShownState displays the data in question. findLate lists the servers that lag behind, so that the report can start with them.
+    // Polls until findProblem returns a null Problem, and fails the trial at the rule's time limit. The rest is only for the report:
+    // - what: completes "waiting for ...".
+    // - StateName: the name under which ShownState displays the data in question, so that the report can compare it between servers.
+    // - findLate: lists the servers that lag behind, so that the report can start with them.
     private Task AgreeAsync(
         TimeRule rule,
         string what,
@@ -207,10 +221,10 @@ public sealed class EventualCluster : Cluster<Server>
         return UntilAsync(rule, what, Name(Servers), () =>
         {
             (_problem, string stateName) = findProblem();
-            // Finding the late servers is worth the cost only in the traced run from which a report is made.
+            // Finding the late servers is costly, so do it only when a trial is rerun with logging to make its report.
             var late = _problem is not null && World.Tester.IsLogging ? findLate?.Invoke() : null;
-            // The result is true exactly if there is no problem. The rest only tells the report which servers are late: those that findLate
-            // has named, or else all servers.
+            // AllHave works like All, and also tells the report which servers fail the condition. If there is a problem, those are the late
+            // servers, or all servers if none is known to be late. So the result is true exactly if there is no problem.
             return AllHave(Servers, server => _problem is null || (late is [_, ..] && !late.Contains(server)), stateName);
         });
     }
@@ -237,12 +251,13 @@ public sealed class EventualCluster : Cluster<Server>
         var totals = Servers.Select(server => server.Total).ToList();
         if (totals.Distinct().Count() > 1)
             return $"the totals are {string.Join(", ", totals)}";
-        return totals[0] is { } total && Possible().Contains(total) ? null : $"all show {totals[0]}";
+        return totals[0] is { } total && AllowedTotals().Contains(total) ? null : $"all show {totals[0]}";
     }
 
-    private PossibleTotals Possible() => new(_confirmedCounts, _uncertainCounts);
+    // Each allowed total is the sum of all confirmed changes and any subset of the uncertain ones.
+    private PossibleTotals AllowedTotals() => new(_confirmedCounts, _uncertainCounts);
 
-    private string ExpectedTotal() => $", but the changes add up to {Possible()}";
+    private string DescribeExpectedTotal() => $", but the changes add up to {AllowedTotals()}";
 
     private (string? Problem, string State) ProblemOfKeys() => History.Keys
         .Select(key => (Problem: History.ProblemOf(key, Servers), State: ShownState.NameOf(key)))

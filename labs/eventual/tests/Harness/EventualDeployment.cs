@@ -1,13 +1,16 @@
 namespace Labs.EventualLab.Tests;
 
 /// <summary>Tells <c>labs run</c> how to run the student's servers and sessions as real processes, outside the simulator.</summary>
-/// <remarks>The service can be used in two ways: a load test calls the function from <see cref="StartClient"/>, and commands typed at the
-/// prompt go to a <see cref="PromptClient"/>. Both use the same session for a given client node. All client nodes run in one process, and
-/// share an instance of this class.</remarks>
+/// <remarks>
+/// <para>A <i>session</i> is the student's client, which may move between servers but never goes back to older data. A server that lacks
+/// something the session has seen answers <c>Behind</c>. A load test calls the function from <see cref="StartClient"/>, and commands typed
+/// at the prompt go to a <see cref="PromptClient"/>. Both use the same session for a given client node.</para>
+/// <para>Each process has its own instance of this class. All clients run in one process and on one thread, so they share the fields
+/// without locks.</para>
+/// </remarks>
 public sealed class EventualDeployment : Deployment
 {
-    // The delay before a client retries on the next server.
-    private static readonly TimeSpan Pause = 10.Milliseconds();
+    private static readonly TimeSpan RetryDelay = 10.Milliseconds();
 
     // The keys that any client has used at the prompt. A server can't list its keys, so the command "show" asks for these.
     private readonly SortedSet<string> _usedKeys = new(StringComparer.Ordinal);
@@ -15,12 +18,14 @@ public sealed class EventualDeployment : Deployment
 
     public override IReadOnlyList<ServiceCommand> Commands => PromptClient.Commands;
 
+    /// <summary>Lets the user choose the client (<c>session N</c>) and the server (<c>at N</c>) at the prompt.</summary>
     public override bool HasSessions => true;
 
+    /// <summary>The clients' results may be stale, but must keep the session guarantees, such as read your writes.</summary>
     public override ServiceModel Model => ServiceModel.Sessions;
 
-    /// <summary>The faults that <c>labs run</c> may inject, each with the scenarios that simulate it, which are suggested to the student
-    /// for debugging.</summary>
+    /// <summary>The faults that <c>labs run</c> may inject.</summary>
+    /// <remarks>Each fault maps to the scenarios that simulate it. The student is pointed to those scenarios for debugging.</remarks>
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; } =
         new Dictionary<FaultKind, IReadOnlyList<string>>
         {
@@ -34,6 +39,7 @@ public sealed class EventualDeployment : Deployment
         };
 
     /// <summary>Creates the student's server, and adds the handler through which the prompt calls its methods.</summary>
+    /// <returns>A function that gives the server's text for the command <c>status</c>. No server has a special role.</returns>
     public override Func<ServerStatus> StartServer(Subject subject, INode node)
     {
         PromptServer.Serve(node, subject.Create<IEventualServer>(node));
@@ -46,26 +52,29 @@ public sealed class EventualDeployment : Deployment
     /// reply, and then moves on to the next.</remarks>
     public override Func<Operation, Task<Operation>> StartClient(Subject subject, INode node, IReadOnlyList<string> servers)
     {
-        var server = node.Id % servers.Count;
+        var serverIndex = node.Id % servers.Count;
         return async operation =>
         {
             var session = SessionOf(subject, node);
             while (true)
             {
                 var answer = operation.IsRead
-                    ? await session.GetAsync(servers[server], operation.Key)
-                    : await session.PutAsync(servers[server], operation.Key, operation.Value);
+                    ? await session.GetAsync(servers[serverIndex], operation.Key)
+                    : await session.PutAsync(servers[serverIndex], operation.Key, operation.Value);
+                // The stamp is the number by which the servers order the puts of a key. The check of the results reads it from Version.
                 if (answer.Status == AnswerStatus.Ok)
                     return operation with { Value = operation.IsRead ? answer.Value : operation.Value, Version = answer.Stamp };
-                server = (server + 1) % servers.Count;
+                serverIndex = (serverIndex + 1) % servers.Count;
                 // A put without a reply may have been executed. Retrying could execute it twice, so report its outcome as unknown.
                 if (answer.Status == AnswerStatus.NoAnswer && !operation.IsRead)
                     return operation with { Result = OperationResult.Maybe };
-                await node.Delay(Pause);
+                await node.Delay(RetryDelay);
             }
         };
     }
 
+    /// <summary>Returns the function that carries out a client's commands from the prompt.</summary>
+    /// <remarks><paramref name="perform"/>, the result of <see cref="StartClient"/>, is unused: it can't ask a chosen server.</remarks>
     public override Func<CommandCall, Task<CommandReply>> StartCommands(
         Subject subject, INode node, IReadOnlyList<string> servers, Func<Operation, Task<Operation>> perform) =>
         new PromptClient(node, servers, () => SessionOf(subject, node), _usedKeys).DoAsync;

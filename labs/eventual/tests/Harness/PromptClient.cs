@@ -5,9 +5,14 @@ namespace Labs.EventualLab.Tests;
 
 /// <summary>Carries out the commands that a user types at the prompt of <c>labs run</c>, such as <c>put x 1</c>, on behalf of one
 /// client.</summary>
-/// <remarks>Gets, puts and deletes go through the student's <see cref="ISession"/>. All other commands go straight to a server, where
-/// <see cref="PromptServer"/> handles them. The prompt must work with a half-finished lab, so if the session (part C) throws
-/// <see cref="NotImplementedException"/>, its commands go straight to a server too.</remarks>
+/// <remarks>
+/// <para>Gets, puts and deletes go through the student's <see cref="ISession"/>, which a server refuses as <i>behind</i> if it lacks
+/// something that the session has seen. All other commands go straight to a server, where <see cref="PromptServer"/> handles them. The
+/// prompt must work with a half-finished lab, so if the session (part C) throws <see cref="NotImplementedException"/>, its commands go
+/// straight to a server too.</para>
+/// <para>A command's outcome is <c>Done</c>, <c>NotDone</c> (refused, or no reply) or <c>Invalid</c> (a wrong argument, or a method that
+/// the student hasn't implemented). Only <c>NotDone</c> can lead to a retry.</para>
+/// </remarks>
 /// <param name="node">The client's node.</param>
 /// <param name="servers">The servers' addresses.</param>
 /// <param name="session">Returns the student's session, creating it on first use.</param>
@@ -20,7 +25,9 @@ public sealed class PromptClient(INode node, IReadOnlyList<string> servers, Func
     // The index of the server to ask if the user doesn't choose one with "at N".
     private int _defaultServer = node.Id % servers.Count;
 
-    /// <summary>The usage and help text of each command. <c>EndsWithText</c> lets the last argument contain spaces.</summary>
+    /// <summary>The usage and help text of each command.</summary>
+    /// <remarks>The prompt checks the number of arguments against the usage. <c>EndsWithText</c> lets the last argument contain spaces. A
+    /// new command also needs a case in <see cref="PromptServer"/>, which treats any unknown name as a put.</remarks>
     public static IReadOnlyList<ServiceCommand> Commands =>
     [
         new("add ELEMENT", "adds an element to the set", EndsWithText: true),
@@ -101,7 +108,8 @@ public sealed class PromptClient(INode node, IReadOnlyList<string> servers, Func
         };
     }
 
-    // Bypasses the session. If the student hasn't implemented the server's method yet, the outcome is Invalid, and the text says so.
+    // Bypasses the session. CallAsync returns null if no reply comes. IsWritten is false if the student hasn't implemented the server's
+    // method yet, and the reply's text then says so.
     private async Task<Result> AskServerAsync(int server, PromptRequest request) =>
         await node.Connect(servers[server]).CallAsync(request, Patience) is { } reply
             ? new Result(reply.IsWritten ? CommandOutcome.Done : CommandOutcome.Invalid, reply.Text)

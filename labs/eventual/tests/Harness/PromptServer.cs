@@ -18,8 +18,8 @@ public static class PromptServer
         }
     });
 
-    /// <summary>Formats a key's value for the prompt. Stamp 0 means that the key was never put; otherwise a null value means
-    /// deleted.</summary>
+    /// <summary>Formats a key's value and stamp (the number that orders the key's puts) for the prompt.</summary>
+    /// <remarks>Stamp 0 means that the key was never put. Otherwise a null value means that the key was deleted.</remarks>
     public static string Describe(string key, string? value, long stamp) =>
         stamp == 0 ? $"{key} has no value" : value is null ? $"{key} is deleted (stamp {stamp})" : $"{key} = {value} (stamp {stamp})";
 

@@ -17,12 +17,13 @@ public sealed class Server(SimulatedNode node) : NodeHandle(node, $"server {node
     /// <summary>Returns a key's current value and stamp on this server; <see langword="null"/> while the server is down.</summary>
     public StampedValue? Find(string key) => Node.Inspect<IEventualServer, StampedValue>(server => server.Find(key));
 
-    /// <summary>Checks that a server that is cut off from the others shows exactly these elements and this total: its own
-    /// changes.</summary>
+    /// <summary>Fails the trial unless the server shows exactly these elements and this total.</summary>
+    /// <remarks>Use it for a server that is cut off from the others, and pass that server's own changes.</remarks>
     public void ShowsOnly(IReadOnlyCollection<string> elements, long total)
     {
         var expected = elements.ToHashSet();
-        // The convergence check numbers the replicas in its list, so it calls this server "server 0", whatever its real number is.
+        // ProblemOfSet takes a list of replicas, the required elements and the allowed elements, and describes the first mismatch. It names
+        // a replica by its index in the list, so it calls this server "server 0", whatever its real number is.
         var problem = Convergence.ProblemOfSet([Elements ?? []], expected, expected)?.Replace("server 0", "it", StringComparison.Ordinal);
         Rules.Alone.Check(problem is null, $"{this} could reach no other server, but {problem}");
         Rules.Alone.Check(Total == total, $"{this} shows {Total} instead of {total} while it is partitioned from the other servers");
