@@ -2,10 +2,13 @@ namespace Labs.KvRaftLab.Tests;
 
 /// <summary>The requirements that this lab's tests check. Every failed check cites one of them.</summary>
 /// <remarks>
+/// <para>The lab builds on Raft: a replicated state machine (part A), a key/value service with versioned puts (B), snapshots (C), and gets
+/// that bypass the log (D). The <i>clerk</i> is the service's client library. A <i>search</i> is a scenario with random steps.</para>
 /// <para>The arguments of a rule are its id, the README table that lists it (a part, or "all"), its text, its limit if it has one, and
-/// optionally the anchor of its hints in FAILURES.md. The limit replaces <c>{}</c> in the text, and all times are virtual. After changing a
-/// rule, run <c>./lab rules kv-raft --write</c> to update the README's tables. If you relax a check, set <see cref="Rule.LoosenedIn"/> to
-/// the release, so that older grades can still be verified.</para>
+/// optionally the anchor of its hints in FAILURES.md. The limit replaces <c>{}</c> in the text, and all times are virtual. Any other number
+/// in a text must be kept in step with the scenarios by hand.</para>
+/// <para>After changing a rule, run <c>./lab rules kv-raft --write</c> to update the README's tables. If you relax a check, set
+/// <see cref="Rule.LoosenedIn"/> to the next release, so that older grades can still be verified.</para>
 /// <para>In the comments, "Reference" is the reference solution's worst value in 2,000 trials of each scenario other than the searches
 /// (<c>soak kv-raft --trials 2000</c>). It shows how much slack a limit leaves. 6.5840 is MIT's course in distributed systems.</para>
 /// </remarks>
@@ -26,7 +29,7 @@ internal static class Rules
     public static readonly TimeRule Election = Rule.Within(
         "election", "all", "Once a majority is up and connected, its servers agree on one leader within {}.", 5.Seconds(), "no-leader") with
     {
-        AllowsForElections = true,
+        AllowsForElections = true, // The time starts again whenever an election fails.
         LoosenedIn = "1.14.0",
     };
 
@@ -128,7 +131,7 @@ internal static class Rules
         60.Seconds(),
         "no-answer") with
     {
-        IsAdvice = true,
+        IsAdvice = true, // Breaking the rule only gives a warning, and costs no points.
     };
 
     // ---- Part B --------------------------------------------------------------------------------------------------------------
@@ -225,9 +228,8 @@ internal static class Rules
         LoosenedIn = "1.14.0",
     };
 
-    // Each scenario requires its own number of operations, through UnderFaults.Times(n), so the limit must be 1. But the text should show
-    // the highest number that any scenario requires. So the rule is created with 40, and Plus then lowers the limit without changing the
-    // text.
+    // The text shows 40, the most operations that any scenario requires. But each scenario checks its own number n, as
+    // UnderFaults.Times(n), which multiplies the limit. So Plus lowers the limit from 40 to 1, and leaves the text unchanged.
     public static readonly AmountRule UnderFaults = Rule.AtLeast(
         "under-faults",
         "B",
@@ -237,6 +239,7 @@ internal static class Rules
         "no-answer").Plus(1 - 40) with
     {
         LoosenedIn = "1.14.0",
+        // OnlyStaged says why only hand-written scenarios, and no search, can check a rule.
         OnlyStaged = "the faults of a search can prevent all progress until they end",
     };
 
@@ -323,7 +326,8 @@ internal static class Rules
     public static AmountRule LogSizeAt2000 => LogSize.Times(3);
 
     /// <summary>Maps the name of a check on the clients' history of operations to the rule that its failure cites.</summary>
-    /// <remarks>The history checker, <c>VersionedHistory</c>, is shared between labs, so it knows its checks only by these names.</remarks>
+    /// <remarks>The history checker, <c>VersionedHistory</c>, is shared between labs, so it knows its checks only by these names. A
+    /// name that is not listed here is cited as a wrong answer.</remarks>
     public static Rule OfHistory(string check) => check switch
     {
         "old-values" or "lost-keys" => NewestValue,

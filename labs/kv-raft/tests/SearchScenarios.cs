@@ -2,8 +2,12 @@ namespace Labs.KvRaftLab.Tests;
 
 /// <summary>The searches: scenarios that choose operations and faults at random, to find bugs that no hand-written scenario
 /// anticipates.</summary>
-/// <remarks><see cref="GroupSearch"/> chooses the faults, and its subclasses add the workload and the checks. Each trial picks its number
-/// of servers from <c>ServersFrom</c>, where repeating a number makes it more likely.</remarks>
+/// <remarks>
+/// <para><see cref="GroupSearch"/> chooses the faults, and its subclasses add the workload and the checks. A <see cref="MachineCluster"/>
+/// submits commands directly to the replicated state machine, while a <see cref="KvCluster"/> tests the key/value service on top of it.
+/// Each trial picks its number of servers from <c>ServersFrom</c>, where repeating a number makes it more likely.</para>
+/// <para>If you change what a scenario does, old seeds give other runs, so set its <c>ChangedIn</c> to the next release.</para>
+/// </remarks>
 public sealed class SearchScenarios
 {
     /// <summary>Each caller gets the answer to its own command, or null once its server no longer leads, even if several callers submit
@@ -11,7 +15,7 @@ public sealed class SearchScenarios
     [Scenario(Part = "A", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 1], AddedIn = "1.2.0")]
     public async Task Search_in_the_state_machine(MachineCluster cluster)
     {
-        await cluster.LeaderAsync();
+        await cluster.LeaderAsync(); // Waits for the first election.
         await new MachineSearch(cluster).RunAsync();
     }
 
@@ -20,7 +24,7 @@ public sealed class SearchScenarios
     [Scenario(Part = "B", ServersFrom = [3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 1], AddedIn = "1.2.0")]
     public async Task Search_in_the_service(KvCluster cluster)
     {
-        await cluster.StartAsync(4);
+        await cluster.StartAsync(4); // Starts four clients, and checks that the service works without faults.
         await new ServiceSearch(cluster).RunAsync();
     }
 
@@ -30,6 +34,8 @@ public sealed class SearchScenarios
     {
         cluster.LogLimit = DrawLogLimit(cluster, 1, 40, 100, 200, 600, 600);
         await Search_in_the_state_machine(cluster);
+        // Let the last messages arrive. Then each server's saved state must soon be within Rules.LogSize, which is stated for a LogLimit
+        // of up to 600.
         await cluster.PassAsync(Limits.InFlight);
         await cluster.CheckLogsSoonAsync(Rules.LogSize);
 
@@ -43,10 +49,11 @@ public sealed class SearchScenarios
     {
         cluster.LogLimit = DrawLogLimit(cluster, 1, 1, 150, 400);
         await Search_in_the_service(cluster);
-        await cluster.ForceSnapshotAsync();
+        await cluster.ForceSnapshotAsync(); // As above, but with puts.
     }
 
-    // Picks the size of Raft's saved state, in bytes, at which a snapshot is due. With a limit of 1, a snapshot is due after every command.
+    // Picks one of the limits at random: the size of Raft's saved state, in bytes, at which a snapshot is due. With a limit of 1, a
+    // snapshot is due after every command. Servers read LogLimit when they start, so set it before the scenario's first await.
     private static long DrawLogLimit(Cluster cluster, params ReadOnlySpan<long> limits) =>
         new Dice(cluster.World.RandomFor("log limit")).OneOf(limits);
 }

@@ -1,10 +1,16 @@
 namespace Labs.KvRaftLab.Tests;
 
 /// <summary>Part B: tests the key/value service with deposed leaders, lost replies, client crashes and many faults at once.</summary>
-/// <remarks>The <i>clerk</i> is the student's client library. <c>PatienceRule</c> sets the time limit for operations that start afterwards,
-/// and <c>Patience = null</c> lifts it. Each scenario ends with <see cref="KvCluster.ConcludeAsync"/>, directly or through
-/// <see cref="StressRun"/>. That method crashes two leaders in a row, reads all keys from each successor, and checks that the whole history
-/// is linearizable ("clients see one copy"). Numbers such as (5.3) are sections of the Raft paper.</remarks>
+/// <remarks><para>A put succeeds only if it names the key's current version (0 for a new key), which it then raises. So a resent put may be
+/// refused because its own first request succeeded. The <i>clerk</i>, the student's client library, reports that doubt as Maybe.</para>
+/// <para><c>StartAsync(n)</c> starts n clients, and puts the key "greeting". <c>GetsAsync</c> and <c>PutsAsync</c>, with an s, also assert
+/// the result in their last arguments. <c>PatienceRule</c> sets the time limit for later operations, and <c>Patience = null</c> lifts it
+/// until the next setting. <c>RejoinAsync</c> and <c>ReturnAsync</c> await pending operations, with a time limit. <c>Announce</c> names a
+/// phase for reports. <c>ConcludeAsync</c> crashes two leaders in a row, reads all keys from each successor, and checks that the history is
+/// linearizable ("clients see one copy"). A <see cref="StressRun"/> keeps five clients busy, calls <c>Strike</c> at intervals in the range
+/// <c>Round</c>, demands <c>Least</c> completed operations (no more than <see cref="Rules.UnderFaults"/> states), and concludes.</para>
+/// <para>Numbers such as (5.3) are sections of the Raft paper. If you change a scenario, set <c>ChangedIn</c> to the next release.</para>
+/// </remarks>
 public sealed class ServiceFaultScenarios
 {
     private static readonly TimeSpan LateReplies = 2500.Milliseconds(); // From the followers to a leader that is about to be cut off.
@@ -16,8 +22,8 @@ public sealed class ServiceFaultScenarios
     // When the deposed leader is asked, relative to its followers' delayed replies. WithoutReplies: no such replies are in flight.
     private enum Asking { WithoutReplies, BeforeLateReplies, AfterLateReplies }
 
-    // How a put's reply is lost: the leader crashes just before sending it, or the link is cut. While it is cut, either a copy of an
-    // earlier put arrives (Late: after RequestDelay, Latest: after LongRequestDelay), or the leader is replaced.
+    // How a put's reply is lost. ByCrash: the leader crashes just before sending it. Otherwise, the link to the client is cut. During the
+    // cut, a delayed copy of an earlier put arrives (Late: after RequestDelay, Latest: after LongRequestDelay), or the leader is replaced.
     private enum Loss { ByCrash, WithLateCopy, WithLatestCopy, WithNewLeader }
 
     /// <summary>A leader that is cut off from the other servers, but not from its client, never returns a stale value (8).</summary>
@@ -46,17 +52,16 @@ public sealed class ServiceFaultScenarios
             var withLateReplies = timing != Asking.WithoutReplies;
             var earlier = withLateReplies ? await StartWithDelayedRepliesAsync(cluster, leader, $"earlier {round}") : Task.CompletedTask;
             var cutAt = cluster.World.Now;
-            // Cut off the leader with the asker on its side, and let the writer change the key through the successor.
-            cluster.ConnectOnly(others);
+            cluster.ConnectOnly(others); // Cuts the leader off from the other servers. The writer changes the key through the successor.
             asker.ReachOnly(leader);
             writer.ReachOnly(others);
             await cluster.PassAsync(Limits.InFlight);
             cluster.PatienceRule = Rules.AfterFaults;
-            // The old leader will propose identical gets at these indexes. It must not pass on these results, which predate the put.
+            // The asker's attempts will take the next few indexes in the old leader's log. Fill these indexes in the successor's log with
+            // identical gets that precede the put. If the old leader later takes one of them for the asker's, it returns a stale value.
             for (var i = 0; i < 10; i++)
                 await writer.GetAsync("k");
             await writer.PutAsync("k", $"newer {round}", found.Version);
-
             cluster.Patience = null;
             // Time the get so that it reaches the old leader just before the delayed replies, or just after them.
             var askAfter = LateReplies + (timing == Asking.AfterLateReplies ? 20.Milliseconds() : -100.Milliseconds());
@@ -75,26 +80,26 @@ public sealed class ServiceFaultScenarios
         await cluster.ConcludeAsync();
     }
 
-    // Starts a put and a get, and delays the followers' replies until the leader has been replaced. The inner task is the two operations.
+    // Starts a put and a get on the last two clients, and delays the followers' replies. Returns a task for the two pending operations.
     private static async Task<Task> StartWithDelayedRepliesAsync(KvCluster cluster, Server leader, string key)
     {
         var clients = cluster.Clients.Skip(2).ToList();
         foreach (var client in clients)
-            await client.GetAsync(key);
+            await client.GetAsync(key); // So that the clerk knows the leader.
         foreach (var follower in cluster.Except(leader))
             cluster.Network.SetLatency(follower.Node, leader.Node, LateReplies, LateReplies);
         var put = clients[0].PutAsync(key, "done or not", 0);
-        await cluster.PassAsync(5.Milliseconds());
+        await cluster.PassAsync(5.Milliseconds()); // Enough to reach the leader and its followers: a message takes at most 0.5 ms.
         var get = clients[1].GetAsync("k");
         await cluster.PassAsync(5.Milliseconds());
         return Task.WhenAll(put, get);
     }
 
     /// <summary>If the reply to a committed put is lost, the clerk doesn't report that the put was refused.</summary>
-    /// <remarks>A resent put finds the version that its first copy has raised. Usual bugs: the clerk returns that mismatch, always or until
-    /// it has asked every server; it has resent the put, but still trusts a refusal of its first request; the service executes the resent
-    /// put again; it mistakes a late copy of an older request for a new request; the clerk keeps waiting for a crashed server; it returns
-    /// Maybe for the next put, too; it numbers its requests by the time of day.</remarks>
+    /// <remarks>Usual bugs of the clerk: it returns the mismatch that its own first request caused, always or until it has asked every
+    /// server; it trusts a refusal of its first request after resending; it keeps waiting for a crashed server; it returns Maybe for the
+    /// next put, too; it numbers its requests by the time of day.
+    /// Usual bugs of the service: it executes the resent put again; it mistakes a late copy of an older request for a new one.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.13.0")]
     public async Task A_put_whose_answer_was_lost_is_not_refused(KvCluster cluster)
     {
@@ -112,21 +117,20 @@ public sealed class ServiceFaultScenarios
                 Loss.WithNewLeader => "the reply to a put is lost, and the leader crashes while the client is paused",
                 _ => "the first request of one put is very late, and the replies to the next put are lost for a while",
             });
-            // Set the clock back, so that a request numbered by the time of day looks older than the previous request.
-            client.Node.JumpClock(-10.Seconds());
+            client.Node.JumpClock(-10.Seconds()); // A request that is numbered by the time of day now looks older than the previous one.
             var hasLateCopy = loss is Loss.WithLateCopy or Loss.WithLatestCopy;
             var delay = loss == Loss.WithLatestCopy ? LongRequestDelay : RequestDelay;
             var arrival = hasLateCopy ? await PutWithALateCopyAsync(cluster, leader, client, $"early {round}", delay) : TimeSpan.Zero;
             if (loss == Loss.ByCrash)
-                leader.CrashAt(EffectKind.Reply, 1, Boundary.Before);
+                leader.CrashAt(EffectKind.Reply, 1, Boundary.Before); // Plans a crash just before the leader's next reply.
             else
-                cluster.Network.Cut(leader.Node, client.Node);
+                cluster.Network.Cut(leader.Node, client.Node); // Only in this direction, so requests still arrive.
             cluster.Patience = null;
             var put = client.PutAsync("k", $"round {round}", found.Version);
             if (loss == Loss.WithNewLeader)
                 await ReplaceLeaderWhileClientIsPausedAsync(cluster, leader, client);
             else
-                await cluster.PassAsync(300.Milliseconds());
+                await cluster.PassAsync(300.Milliseconds()); // Ample time to commit the put and lose its reply.
             // Keep losing the replies until the late copy of the earlier put has arrived, if there is one.
             if (cluster.World.Now <= arrival)
                 await cluster.PassAsync(arrival - cluster.World.Now + 10.Milliseconds());
@@ -140,10 +144,10 @@ public sealed class ServiceFaultScenarios
         }
 
         cluster.World.Announce("the first request of a put is very late, and the leader's replies are lost until it arrives");
-        // Try two delays: by the time a slow clerk resends, a fast clerk may have stopped listening for its first reply.
+        // The delay must last until the clerk resends. But after a delay that suits the slowest clerk, a fast clerk may have stopped
+        // listening for its first reply. So try a shorter delay, too.
         await OvertakeTheFirstRequestAsync(cluster, client, "overtaken", 1310.Milliseconds());
         await OvertakeTheFirstRequestAsync(cluster, client, "overtaken late", LongRequestDelay);
-
         await cluster.ConcludeAsync();
     }
 
@@ -156,17 +160,16 @@ public sealed class ServiceFaultScenarios
         var clients = await cluster.StartAsync(5);
         cluster.World.Announce("four clients reach no server for three seconds, and are then connected again");
         foreach (var client in clients.Take(4))
-            client.ReachOnly();
+            client.ReachOnly(); // No server at all.
         await cluster.PassAsync(Limits.InFlight);
         cluster.Patience = null;
         var put = clients[0].PutAsync("k", "patience", 0);
         var get = clients[1].GetAsync("greeting");
-        var (tooEarly, tooLate) = (clients[2].PutAsync("no key", "too early", 2), clients[3].PutAsync("other", "equal", 0));
+        var (missingKeyPut, equalPut) = (clients[2].PutAsync("no key", "too early", 2), clients[3].PutAsync("other", "equal", 0));
         await cluster.PassAsync(1.Seconds());
-        // The one connected client makes the same put as tooLate, and wins.
-        await clients[4].PutsAsync("other", "equal", 0, PutResult.Ok);
+        await clients[4].PutsAsync("other", "equal", 0, PutResult.Ok); // The one connected client wins the race with equalPut.
         await cluster.PassAsync(2.Seconds());
-        Task[] pending = [put, get, tooEarly, tooLate];
+        Task[] pending = [put, get, missingKeyPut, equalPut];
         Rules.NeedsMajority.Check(
             !pending.Any(operation => operation.IsCompleted),
             $"an operation returned, but its client could reach no server: {cluster.History.LastAnswer([.. clients.Take(4)])}");
@@ -177,11 +180,11 @@ public sealed class ServiceFaultScenarios
             result == PutResult.Ok,
             $"a put returned {result} after a partition of three seconds, but no other client puts this key: {cluster.History.LastAnswer(clients[0])}");
         Rules.Maybe.Check(
-            await tooEarly == PutResult.NoKey,
-            $"a put with version 2 returned {await tooEarly}, but the key did not exist: {cluster.History.LastAnswer(clients[2])}");
+            await missingKeyPut == PutResult.NoKey,
+            $"a put with version 2 returned {await missingKeyPut}, but the key did not exist: {cluster.History.LastAnswer(clients[2])}");
         Rules.Maybe.Check(
-            await tooLate is PutResult.Maybe or PutResult.VersionMismatch,
-            $"a put returned {await tooLate}, but another client had already made the same put: {cluster.History.LastAnswer(clients[3])}");
+            await equalPut is PutResult.Maybe or PutResult.VersionMismatch,
+            $"a put returned {await equalPut}, but another client had already made the same put: {cluster.History.LastAnswer(clients[3])}");
 
         cluster.World.Announce("a client gets a key while all servers are down for minutes; then they restart");
         cluster.CrashAll();
@@ -230,7 +233,7 @@ public sealed class ServiceFaultScenarios
         cluster.RestartAll();
         cluster.ConnectOnly([cluster.Servers[0]]);
         cluster.Patience = null;
-        var before = client.Node.Calls;
+        var before = client.Node.Calls; // The number of requests that the client has sent so far.
         var get = client.GetAsync("greeting");
         await cluster.PassAsync(3.Seconds());
         Rules.RequestsWithoutLeader.Check(cluster.World, client.Node.Calls - before, "requests from one clerk in 3 s without a leader");
@@ -240,7 +243,7 @@ public sealed class ServiceFaultScenarios
 
         cluster.World.Announce("all servers are down for three seconds, in which a client's calls fail immediately");
         cluster.CrashAll();
-        cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, 1.Milliseconds()) };
+        cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, 1.Milliseconds()) }; // The time until a call fails.
         before = client.Node.Calls;
         get = client.GetAsync("greeting");
         await cluster.PassAsync(3.Seconds());
@@ -264,7 +267,7 @@ public sealed class ServiceFaultScenarios
         await CheckRequestCountAsync("puts of a missing key", _ => client.PutAsync("missing", "too early", 1));
         await cluster.ConcludeAsync();
 
-        // Operation 0 finds the new leader and isn't counted. It is of the same kind as the rest, because another kind could hide a bug.
+        // Operation 0 finds the new leader and isn't counted. It is like the other 50, because a clerk may learn only from some results.
         async Task CheckRequestCountAsync(string operations, Func<int, Task> operation)
         {
             var oldLeader = await cluster.LeaderAsync();
@@ -292,7 +295,7 @@ public sealed class ServiceFaultScenarios
         var clients = await cluster.StartAsync(3);
         var leader = await cluster.LeaderAsync();
         var slow = cluster.Draw(cluster.RandomFor(0), 3).Where(server => server != leader).Take(2).ToList();
-        cluster.RequireMajority(cluster.Except(slow));
+        cluster.RequireMajority(cluster.Except(slow)); // Ends the trial as inconclusive unless these are up and connected.
         // Only the messages that these servers send are slow. They still receive heartbeats in time, so they start no election.
         foreach (var server in slow)
             cluster.SlowDown(server, 2.Seconds(), 4.Seconds());
@@ -317,8 +320,7 @@ public sealed class ServiceFaultScenarios
             cluster.EndFaults();
             foreach (var server in slow)
                 cluster.Network.SetLatency(server.Node, client.Node, 2.Seconds(), 2.Seconds());
-            // The restart creates a new clerk, and the address of each of its requests is recorded in this list.
-            var asked = cluster.Asked = [];
+            var asked = cluster.Asked = []; // The new clerk that the restart creates will add the address of each request to this list.
             client.Crash();
             client.Restart();
 
@@ -343,7 +345,7 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public Task Clients_see_one_copy_while_majorities_alternate(KvCluster cluster) => new StressRun(cluster)
     {
-        Opening = ReplacedLeader.CutOffAsync,
+        Opening = ReplacedLeader.CutOffAsync, // Runs once, before the rounds: sends a get to a leader that has just been replaced.
         Round = (200.Milliseconds(), 1200.Milliseconds()),
         Least = 2,
         StrikeText = "bare majorities take turns",
@@ -378,7 +380,7 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "B", Servers = 5, ChangedIn = "1.8.0")]
     public Task Clients_see_one_copy_while_leaders_pause(KvCluster cluster) => new StressRun(cluster)
     {
-        Opening = ReplacedLeader.PauseAsync,
+        Opening = ReplacedLeader.PauseAsync, // Runs once, before the rounds: a replaced leader resumes and finds a get waiting.
         Round = (200.Milliseconds(), 1200.Milliseconds()),
         Least = 7,
         StrikeText = "leaders are paused and clocks drift",
@@ -391,22 +393,21 @@ public sealed class ServiceFaultScenarios
                     server.Node.Resume();
             }
 
-            // Pause a leader only if that leaves a majority running.
-            if (cluster.Servers.Count(server => server.Node.IsPaused) < 2)
+            if (cluster.Servers.Count(server => server.Node.IsPaused) < 2) // So that a majority keeps running after one more pause.
                 cluster.Servers.FirstOrDefault(server => server.Leads && !server.Node.IsPaused)?.Node.Pause();
         },
     }.RunAsync();
 
     /// <summary>Requests and replies that arrive twice, or seconds late, cause no repeated put and no stale answer.</summary>
-    /// <remarks>The reply to a duplicate may overtake the reply to the original. Only a service with a table of past requests could handle
-    /// that, so this scenario treats VersionMismatch like Maybe. It therefore doesn't notice a table that forgets requests too soon. Usual
+    /// <remarks>A duplicate's refusal may overtake the original's Ok. Only a service that remembers the results of past requests could
+    /// avoid that, so this scenario treats VersionMismatch like Maybe, and doesn't notice if such a service forgets results too soon. Usual
     /// bugs: the service doesn't compare versions; a request that arrives twice causes an exception.</remarks>
     [Scenario(Part = "B", Servers = 5)]
     public Task Duplicated_and_late_messages_execute_nothing_twice(KvCluster cluster) => new StressRun(cluster)
     {
         Least = 3,
         StrikeText = "messages arrive twice or late",
-        Strike = random => cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(100, 400)),
+        Strike = random => cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(100, 400)), // Per mille.
     }.RunAsync();
 
     /// <summary>If a client crashes during a put, the put is executed once or not at all, and the other clients aren't disturbed.</summary>
@@ -414,8 +415,8 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "B")]
     public Task Puts_of_crashed_clients_are_executed_once_or_never(KvCluster cluster) => new StressRun(cluster)
     {
-        IsUnreliable = true,
-        PauseMax = 60.Milliseconds(),
+        IsUnreliable = true, // Messages are lost, too.
+        PauseMax = 60.Milliseconds(), // Between two operations of a client.
         Round = (50.Milliseconds(), 400.Milliseconds()),
         Least = 25,
         StrikeText = "clients crash",
@@ -423,7 +424,7 @@ public sealed class ServiceFaultScenarios
         {
             foreach (var client in cluster.Clients.Where(client => !client.Node.IsUp))
                 client.Node.Start();
-            var victim = cluster.Clients[random.Next(cluster.Clients.Count)].Node;
+            var victim = cluster.Clients[random.Next(cluster.Clients.Count)].Node; // Will crash around one of its next five sends.
             _ = victim.CrashAtEffect(EffectKind.Send, random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
         },
     }.RunAsync();
@@ -451,7 +452,7 @@ public sealed class ServiceFaultScenarios
         cluster.Network.SetLatency(client.Node, leader.Node, delay, delay);
         var put = client.PutAsync(key, "early", 0);
         await cluster.PassAsync(1.Milliseconds());
-        cluster.Network.Heal();
+        cluster.Network.Heal(); // Resets the latency for later requests. The request in flight keeps its delay.
         await put;
         return arrival;
     }
@@ -461,14 +462,14 @@ public sealed class ServiceFaultScenarios
     private static async Task OvertakeTheFirstRequestAsync(KvCluster cluster, KvClient client, string key, TimeSpan delayMin)
     {
         var leader = await cluster.LeaderAsync();
-        var delay = cluster.RandomFor(8).Between(delayMin, delayMin + 80.Milliseconds());
+        var delay = cluster.RandomFor(8).Between(delayMin, delayMin + 80.Milliseconds()); // The 8 only selects a random sequence.
         cluster.Network.SetLatency(client.Node, leader.Node, delay, delay);
         cluster.Patience = null;
         var put = client.PutAsync(key, "once", 0);
         await cluster.PassAsync(1.Milliseconds());
         cluster.Network.Heal();
         cluster.Network.Cut(leader.Node, client.Node);
-        await cluster.PassAsync(delay - 6.Milliseconds());
+        await cluster.PassAsync(delay - 6.Milliseconds()); // Until 5 ms before the first request arrives.
         cluster.Network.Heal();
         await IsNotRefusedAsync(cluster, client, put, "a put whose retry overtook its first request");
         await client.GetsAsync(key, "once", 1);
@@ -488,8 +489,7 @@ public sealed class ServiceFaultScenarios
     // With the client paused during the election, its clerk finds the new leader among the first servers that it asks afterwards.
     private static async Task ReplaceLeaderWhileClientIsPausedAsync(KvCluster cluster, Server leader, KvClient client)
     {
-        // Long enough to commit the put, but usually too short for the clerk to notice that the reply is lost.
-        await cluster.PassAsync(10.Milliseconds());
+        await cluster.PassAsync(10.Milliseconds()); // Enough to commit the put, but usually not for the clerk to miss the reply.
         client.Node.Pause();
         leader.Crash();
         await cluster.LeaderAsync(cluster.Except(leader));

@@ -6,14 +6,14 @@ namespace Labs.EventualLab.Tests;
 /// <para>A session may ask a different server each time, but must never go back to older data. A server that lacks something the session
 /// has seen answers <c>Behind</c> instead. Each put has a <i>stamp</i>, a number by which the puts of a key are ordered.</para>
 /// <para>This class checks what a single answer reveals, such as a late answer or an unjustified <c>Behind</c>. It also records the
-/// operations in <see cref="StoreHistory"/>, which checks the guarantees that span several operations. A session is promised one operation
-/// at a time, so overlapping calls are queued.</para>
+/// operations in <see cref="StoreHistory"/>, which checks the guarantees that span several operations. An operation is entered there before
+/// it is sent, and completed with its result. The lab promises a session one operation at a time, so overlapping calls are queued.</para>
 /// </remarks>
 public sealed class SessionClient : NodeHandle
 {
     private readonly EventualCluster _cluster;
 
-    // The server that is known to have everything this session has seen, because it gave the last result; null if none is known.
+    // The server that is known to have everything this session has seen, because it gave the last answer, an Ok; null if none is known.
     private Server? _upToDateServer;
 
     // True until the first answer other than Behind. Until then, no server can be behind this session.
@@ -29,7 +29,7 @@ public sealed class SessionClient : NodeHandle
     private long Session => Id;
 
     // The time that a server has to catch up with this session. On a lossy network, the lab allows six times as long, because a server that
-    // asks the others only once a second may lose several exchanges in a row.
+    // asks the others only once a second may lose several exchanges in a row. The rule's text states both limits.
     private TimeRule CatchUp => _cluster.Profile.RequestLossPerMille > 0 ? Rules.CatchUp.Plus(5 * Rules.CatchUp.Limit) : Rules.CatchUp;
 
     /// <summary>Gets a key from a server, with a single attempt.</summary>
@@ -60,6 +60,7 @@ public sealed class SessionClient : NodeHandle
             answer => IsDone(answer.Status),
             answer => $"{this} puts \"{key}\" on {server}, and the last answer is {Describe(answer)}");
 
+        // UntilAsync calls this once after each attempt, so it also counts the missing answers.
         bool IsDone(AnswerStatus status)
         {
             unanswered += status == AnswerStatus.NoAnswer ? 1 : 0;
@@ -111,16 +112,19 @@ public sealed class SessionClient : NodeHandle
     private static string Describe(Answer answer) =>
         $"{answer.Status}, with {(answer.Value is null ? "no value" : TraceText.Excerpt(answer.Value, 0))} and stamp {answer.Stamp}";
 
+    // Runs an operation on the client's node, and checks that it returns in time and that its answer can have come from the given server.
     private async Task<Answer> AskAsync(Server server, string key, string what, Func<ISession, Task<Answer>> ask)
     {
-        var incarnationAtCall = server.Node.Incarnation;
+        var incarnationAtCall = server.Node.Incarnation; // Grows with each restart.
         var pendingAnswer = Node.InvokeAsync(ask);
+        // Fails the trial after Limits.Answer, which is slightly above the rule's limit, in case that is the session's own timeout.
         await _cluster.WithinAsync(EventualCluster.With(Rules.Answer, Limits.Answer), "an operation to return", what, pendingAnswer);
         var answer = await pendingAnswer
             ?? throw Rules.Stamps.WithHints("no-answer").Fail(_cluster.World, $"{what} and is told null instead of an answer");
 
         // A session could keep its guarantees trivially by always using the same server, whichever one the scenario names. So check that
-        // the named server really has the stamp that was returned, or a higher one, unless that server has crashed meanwhile.
+        // the named server really has the stamp that was returned, or a higher one, unless that server has crashed meanwhile. Find reads
+        // the server's state directly, and returns null while the server is down.
         var isOkWithoutRestart = answer.Status == AnswerStatus.Ok && server.Node.Incarnation == incarnationAtCall;
         if (isOkWithoutRestart && server.Find(key) is { } onServer && onServer.Stamp < answer.Stamp)
             throw Rules.Alone.Fail(

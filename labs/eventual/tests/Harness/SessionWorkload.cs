@@ -8,6 +8,7 @@ internal sealed class SessionWorkload(EventualCluster cluster) : Workload<Sessio
 {
     private int _lastValueNumber;
 
+    // Each client alternates between StepAsync and PauseAsync, with its own random numbers.
     protected override async Task StepAsync(SessionClient client, Random random)
     {
         var server = cluster.Servers[random.Next(cluster.Servers.Count)];
@@ -15,7 +16,8 @@ internal sealed class SessionWorkload(EventualCluster cluster) : Workload<Sessio
         // Most puts have a unique value. The others delete the key (null), or put the empty string, which must not count as a deletion.
         var value = random.Next(6) switch { 0 => null, 1 => "", _ => $"{client.Id}.{++_lastValueNumber}" };
         var what = isGet ? $"gets \"{key}\" from {server}" : $"{EventualCluster.DescribePut(key, value)} on {server}";
-        // Shrinking a failed trial may skip the operation. The history is told, because scenarios demand a minimum number of gets.
+        // ShouldInclude is false only during shrinking, which reruns a failed trial without some operations to simplify it. No check relies
+        // on this particular operation (isNeeded), but scenarios demand a minimum number of gets, so the history counts a skipped one.
         if (ShouldInclude(client, what, isNeeded: false))
             await (isGet ? client.GetAsync(server, key) : client.PutAsync(server, key, value));
         else

@@ -1,8 +1,9 @@
 namespace Labs.EventualLab.Tests;
 
 /// <summary>Formats a server's set, total and keys as short texts, for the trace and the failure report.</summary>
-/// <remarks>An empty text means that there is no value to show. Long data is abridged, so <c>Elements</c> and <c>Whole</c> carry the full
-/// data, with which a report compares the servers.</remarks>
+/// <remarks>Each <see cref="StateValue"/> has a name and a text, which is empty if there is no value to show. Long data is abridged in the
+/// text, so <see cref="StateValue.Elements"/> and <see cref="StateValue.Whole"/> carry the full data, with which a report compares the
+/// servers. A key is shown with its <i>stamp</i>, the number that orders its puts. All reads of a crashed server return null.</remarks>
 internal static class ShownState
 {
     private const int ShownKeysMax = 12;

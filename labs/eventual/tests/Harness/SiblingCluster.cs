@@ -7,9 +7,12 @@ namespace Labs.EventualLab.Tests;
 /// first, the key has both values. A client that then reads both and writes "book, lamp" replaces them.</para>
 /// <para>The cluster records the writes of each key in a <see cref="SiblingHistory"/>, which knows the values that must remain. So all
 /// writes must go through this class: any other value counts as invented by the server.</para>
+/// <para>An invented value fails the trial at once. A missing or outdated value fails it only in <see cref="AgreeAsync"/>, because the
+/// servers need time to exchange their writes.</para>
 /// </remarks>
 public sealed class SiblingCluster : Cluster<SiblingServer>
 {
+    // Part A's rule, but its failures link to the hints about siblings.
     private static readonly Rule NothingInvented = Rules.NothingInvented.WithHints("different-siblings");
 
     private readonly Dictionary<string, SiblingHistory> _histories = [];
@@ -21,8 +24,10 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
     public SiblingCluster(Trial trial)
         : base(trial)
     {
+        // Each start or restart of a node creates a new instance of the student's store.
         var nodes = World.AddGroup("server", trial.Servers, (node, _) => Subject.Create<ISiblingStore>(node));
         Servers = [.. nodes.Select(node => new SiblingServer(node))];
+        // Traces and failure reports show each server's values of each key.
         World.ShowState(node => _histories.Keys.Select(key =>
             new StateValue($"\"{key}\"", string.Join(", ", Servers[node.Id].ValuesOf(key).Order(StringComparer.Ordinal)))));
     }
@@ -37,19 +42,20 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
             return null;
         var history = HistoryOf(key);
         Check(history, server, found.Values);
-        history.Happened(found.Values);
+        history.Happened(found.Values); // A value that a server shows proves that its write happened, even if that write never returned.
         return history.Seen(server.Id, found.Values, found.Context);
     }
 
     /// <summary>Writes a key on a server, and checks that this server shows the value immediately.</summary>
     /// <remarks>The write replaces the values in <paramref name="seen"/>, which is the client's last read of this key, or
-    /// <see cref="SeenValues.None"/>. If the server crashes, the write may or may not have happened. Shrinking a failed trial may skip the
-    /// write.</remarks>
+    /// <see cref="SeenValues.None"/>. If the server crashes, the write may or may not have happened.</remarks>
     public async Task WriteAsync(SiblingServer server, string key, string value, SeenValues seen)
     {
         var what = $"{server} writes \"{value}\" in \"{key}\"";
+        // Shrinking reruns a failed trial without some writes, to simplify it. The checks stay valid without this write (isNeeded).
         if (!World.ShouldInclude(server.Node.Address, () => what, isNeeded: false))
             return;
+        // Until recordReturn is called, the history allows for both outcomes of the write.
         var recordReturn = HistoryOf(key).Begin(server.Id, value, seen);
         var readBack = await TryCallAsync(server, key, what, store => Write(store, key, value, seen.Context), _ => "done");
         if (readBack is null)
@@ -72,15 +78,16 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
         EventualCluster.With(Rules.SameSiblings, within),
         "all servers to have the values that no write has replaced",
         Name(Servers),
-        () => (_problem = Problem()) is null);
+        () => (_problem = FindProblem()) is null);
 
+    // The base class adds this text to the message of a wait that times out.
     public override string Describe() => _problem ?? "";
 
     // Each server answers from its own data, so progress doesn't depend on a connected majority.
     protected override bool NeedsMajority => false;
 
     // Describes the first server that lacks a value or has one too many; null if all are right. An invented value fails the trial at once.
-    private string? Problem()
+    private string? FindProblem()
     {
         foreach (var (key, history) in _histories)
         {
@@ -93,7 +100,7 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
             }
 
             var problems = found.ToDictionary(one => one.Server, one => history.ProblemOf(one.Values));
-            // AllHave also notes which servers are late, for the failure report.
+            // AllHave works like All, but also notes for the failure report which servers lag behind on this key.
             if (!AllHave(Servers, server => problems[server] is null, $"\"{key}\""))
                 return Servers.Where(server => problems[server] is not null).Select(one => $"\"{key}\": {one} {problems[one]}").First();
         }
@@ -108,6 +115,7 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
         return history;
     }
 
+    // Fails the trial if the server shows a value that no client wrote.
     private static void Check(SiblingHistory history, SiblingServer server, IReadOnlyList<string> values)
     {
         var invented = history.InventedIn(values);
@@ -125,6 +133,7 @@ public sealed class SiblingCluster : Cluster<SiblingServer>
     private async Task<Siblings?> TryCallAsync(
         SiblingServer server, string key, string what, Func<ISiblingStore, Siblings> call, Func<Siblings, string> describe)
     {
+        // Only a traced run (IsLogging) records operations. The number of the call's event links the return to the call.
         var invokeEvent = World.Tester.IsLogging ? World.NoteOperation(server.Node, "invoke", what, key) : 0;
         try
         {

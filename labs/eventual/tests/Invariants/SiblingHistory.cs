@@ -5,8 +5,8 @@ namespace Labs.EventualLab.Tests;
 /// <para>A write replaces the writes that its client has read, and those that they had replaced. All other values must remain side by side,
 /// as <i>siblings</i>.</para>
 /// <para>Two things can be unknown. A write whose server crashed before it returned may or may not have happened. And a read shows only
-/// values, so if two writes both have the value "x", it may be unclear which of them the client has seen. So each write has a set of writes
-/// that it certainly replaces, and a superset of those that it possibly replaces.</para>
+/// values, so if two writes both have the value "x", it may be unclear which of them the client has seen. So each write has the numbers of
+/// the writes that it certainly replaces (<c>Seen.Certain</c>), and a superset that it possibly replaces (<c>Seen.Possible</c>).</para>
 /// <para>Any doubt must favor the submission: a value may be missing if it was possibly replaced, and may be present unless it was
 /// certainly replaced.</para>
 /// </remarks>
@@ -32,21 +32,22 @@ internal sealed class SiblingHistory
     }
 
     /// <summary>Returns the first value that no client wrote; <see langword="null"/> if there is none.</summary>
-    public string? InventedIn(IEnumerable<string> values) => values.FirstOrDefault(value => !Of(value).Any());
+    public string? InventedIn(IEnumerable<string> values) => values.FirstOrDefault(value => !WritesOf(value).Any());
 
     /// <summary>Returns what a client has seen by reading these values on a server: their writes, and all writes that those
     /// replaced.</summary>
+    /// <remarks><paramref name="context"/> is the store's own, opaque account of the read. It is just kept for the next write.</remarks>
     public SeenValues Seen(int server, IReadOnlyList<string> values, string context)
     {
         // A value that only one write has identifies that write. Of several writes with the same value, the client has certainly seen those
         // that this server accepted itself, because a server knows its own writes.
-        var acceptedHere = values.SelectMany(Of).Where(write => write.Server == server && write.HasHappened);
+        var acceptedHere = values.SelectMany(WritesOf).Where(write => write.Server == server && write.HasHappened);
         var certain = UnambiguousWrites(values).Union(acceptedHere)
             .SelectMany(write => write.Seen.Certain.Append(write.Number)).ToHashSet();
         return new SeenValues(certain.Select(number => _writes[number].Value).ToHashSet(), context)
         {
             Certain = certain,
-            Possible = values.SelectMany(Of).SelectMany(write => write.Seen.Possible.Append(write.Number)).ToHashSet(),
+            Possible = values.SelectMany(WritesOf).SelectMany(write => write.Seen.Possible.Append(write.Number)).ToHashSet(),
         };
     }
 
@@ -56,31 +57,31 @@ internal sealed class SiblingHistory
     public string? ProblemOf(IReadOnlyList<string> values)
     {
         // Siblings may be equal, but a value can't appear more often than it was written.
-        if (values.CountBy(value => value).Any(shown => shown.Value > Of(shown.Key).Count()))
+        if (values.CountBy(value => value).Any(shown => shown.Value > WritesOf(shown.Key).Count()))
             return "has a value twice";
         foreach (var write in _writes.Where(write => write.HasHappened))
         {
+            // A value must be present unless some write may have replaced it.
             if (!values.Contains(write.Value)
                 && !_writes.Exists(other => MayHaveHappened(other) && other.Seen.Possible.Contains(write.Number)))
                 return $"lacks \"{write.Value}\", which no write has replaced";
             // A value must be gone only if every write of that value was certainly replaced.
-            if (values.Contains(write.Value) && Of(write.Value).All(sameValue => CertainReplacementOf(sameValue) is not null))
+            if (values.Contains(write.Value) && WritesOf(write.Value).All(sameValue => CertainReplacementOf(sameValue) is not null))
                 return $"has \"{write.Value}\", which was replaced by \"{CertainReplacementOf(write)!.Value}\"";
         }
 
         return null;
     }
 
-    // All writes that have this value.
-    private IEnumerable<Write> Of(string value) => _writes.Where(write => write.Value == value);
+    private IEnumerable<Write> WritesOf(string value) => _writes.Where(write => write.Value == value);
 
     // The writes of those values that were written exactly once.
     private IEnumerable<Write> UnambiguousWrites(IEnumerable<string> values) =>
-        values.Select(Of).Where(sameValue => sameValue.Count() == 1).SelectMany(single => single);
+        values.Select(WritesOf).Where(sameValue => sameValue.Count() == 1).SelectMany(single => single);
 
-    // A write with a unique value is marked as soon as a server shows it, so an unmarked one has left no trace. A write that shares its
-    // value is never marked in this way, and gets the benefit of the doubt.
-    private bool MayHaveHappened(Write write) => write.HasHappened || Of(write.Value).Count() > 1;
+    // Happened sets HasHappened as soon as a server shows a unique value, so without the flag, such a write has left no trace. Happened
+    // can't identify a write that shares its value with another, so that write gets the benefit of the doubt.
+    private bool MayHaveHappened(Write write) => write.HasHappened || WritesOf(write.Value).Count() > 1;
 
     private Write? CertainReplacementOf(Write write) =>
         _writes.Find(other => other.HasHappened && other.Seen.Certain.Contains(write.Number));

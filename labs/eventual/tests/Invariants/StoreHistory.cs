@@ -9,13 +9,18 @@ namespace Labs.EventualLab.Tests;
 /// the lab's matching rule.</para>
 /// <para>In part B there are no clients, and the scenario calls the servers directly. To use the same checker, those calls count as a
 /// session of the server, which gets a new session after each restart.</para>
-/// <para>The history is also checked whenever the trial ends, even in the middle of an operation. So a put must be recorded before it is
-/// sent: another client may see its value before the put returns.</para>
+/// <para>An operation is recorded in two calls: <see cref="Begin"/> or <see cref="BeginPut"/> before it is sent, and <see cref="AddGet"/>,
+/// <see cref="AddPut"/> or <see cref="Refuse"/> when it ends. The history is also checked whenever the trial ends, even in the middle of an
+/// operation, and by then another client may have seen the value of a put that has not returned.</para>
 /// </remarks>
 internal sealed class StoreHistory
 {
     private readonly World _world;
+
+    // The finished operations. An Operation has a session, a kind, a key, and the ticks of its call and return. The return is null if the
+    // outcome is unknown. Version holds the stamp.
     private readonly List<Operation> _operations = [];
+
     private readonly List<(StoreCall Call, Operation Put)> _pendingPuts = [];
     private readonly Dictionary<long, string> _sessionNames = [];
 
@@ -29,6 +34,7 @@ internal sealed class StoreHistory
     public StoreHistory(World world)
     {
         _world = world;
+        // This also runs after a timeout, so it must be valid at any moment, and may demand no progress.
         _world.AtAnyEnd(() =>
         {
             if (_hasClientSessions)
@@ -62,6 +68,7 @@ internal sealed class StoreHistory
         _sessionNames[session] = $"{client}";
         _hasClientSessions |= client is SessionClient;
         var invokeEvent = _world.Tester.IsLogging ? _world.NoteOperation(client.Node, "invoke", what, key) : 0;
+        // NextMoment is the virtual time, but strictly increasing, so that consecutive operations at one instant don't look concurrent.
         return new StoreCall(client, session, key, _world.NextMoment(), invokeEvent);
     }
 
@@ -104,7 +111,7 @@ internal sealed class StoreHistory
         return Convergence.ProblemOfKey([.. found], [.. Puts.Where(put => put.Key == key)]) is { } problem ? $"\"{key}\": {problem}" : null;
     }
 
-    /// <summary>Records that shrinking has skipped an operation of a failed trial.</summary>
+    /// <summary>Records that an operation was skipped by shrinking, which reruns a failed trial with fewer operations and faults.</summary>
     /// <remarks>The operation counts toward the minimum of <c>Check</c>. Otherwise, skipping operations would itself fail the
     /// trial.</remarks>
     public void LeaveOut() => _skippedOperations++;
@@ -118,6 +125,7 @@ internal sealed class StoreHistory
         if (gets >= least)
             return;
         string seen = $"only {gets} gets returned a result that can be checked, but this scenario needs at least {least}";
+        // DependsOnEarlierFaults: if shrinking has removed faults, this failure only makes the rerun inconclusive.
         throw new FailureException(FailureKind.Liveness, Rules.CatchUp.Describe(seen)) { DependsOnEarlierFaults = true };
     }
 
@@ -140,6 +148,7 @@ internal sealed class StoreHistory
         var result = SessionChecker.Check(operations);
         if (result.Anomaly is { } anomaly)
         {
+            // Mark the operations that prove the anomaly in the trace.
             foreach (var operation in anomaly.Operations)
             {
                 if (_tracedOperations.TryGetValue(operation, out var traced))
@@ -160,6 +169,7 @@ internal sealed class StoreHistory
     {
         _operations.Add(operation);
         _pendingPuts.RemoveAll(pending => pending.Call == call);
+        // The rest only writes the trace, which most runs don't keep.
         if (!_world.Tester.IsLogging)
             return;
         var resultText = operation.IsUncertain
@@ -167,7 +177,7 @@ internal sealed class StoreHistory
         _tracedOperations.Add(operation, (call, Note(call, "return", resultText)));
     }
 
-    // Adds an event about a call to the trace, and returns the event's number.
+    // Adds an event about a call to the trace, and returns the event's number. cause is the number of the event that led to this one.
     private int Note(StoreCall call, string kind, string text, int cause = 0) =>
         _world.NoteOperation(call.Client.Node, kind, text, call.Key, call.Event, cause);
 

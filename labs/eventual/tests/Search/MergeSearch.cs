@@ -2,9 +2,12 @@ namespace Labs.EventualLab.Tests;
 
 /// <summary>The randomized test of part A: adds elements to the replicated set and changes the replicated total during faults, to find
 /// changes that a merge loses or counts twice.</summary>
-/// <remarks><see cref="ReplicaSearch"/> mixes the operations with faults. This class defines the operations as steps, chooses
-/// (<i>draws</i>) among them, and finally demands that all servers agree. Saved plans refer to steps by their text, so keep each step, even
-/// one that is never drawn.</remarks>
+/// <remarks>
+/// <para>The base class generates the faults, and calls the <c>Draw</c> methods below to choose the operations in between. They must act
+/// only through <i>steps</i>. <c>Steps.Define</c> takes a step's text, the type of each <c>{}</c> in it, and an action. It returns a
+/// delegate that records the step in the trial's <i>plan</i> and runs the action.</para>
+/// <para>Plans are saved as text and replayed, so never reword or remove a step, even one that no <c>Draw</c> method calls.</para>
+/// </remarks>
 internal sealed class MergeSearch : ReplicaSearch
 {
     private const int NumbersPerStepMax = 300;
@@ -22,6 +25,7 @@ internal sealed class MergeSearch : ReplicaSearch
     {
         _cluster = cluster;
         var servers = StepWord.OneOf(cluster.Servers);
+        // Operate starts an operation in the background, unless the server is down, paused or busy.
         _addStep = Steps.Define("{} adds {}", servers, StepWord.Text, (server, element) =>
             Operate(server, () => AddAsync(server, element)));
         // Only for saved plans. The search itself creates a large set by repeating an ordinary addition.
@@ -33,9 +37,9 @@ internal sealed class MergeSearch : ReplicaSearch
             }));
         _countStep = Steps.Define("{} counts {}", servers, StepWord.Number(-int.MaxValue, int.MaxValue), (server, change) =>
             Operate(server, () => cluster.CountAsync(server, change)));
-        // Only for saved plans. The search itself covers this case with one of the StoreEndings.
+        // Only for saved plans. The search itself covers this case with one of the StoreEndings. A passive step calls no node.
         Steps.Passive.Define("after the repair, the others must first agree without {}", servers, server => _absentServer = server);
-        // A small, fixed situation, in which the exhaustive search tries faults systematically.
+        // Random trials don't use this. The exhaustive search replays this short script again and again, with faults at different moments.
         DefineStart("two servers change the total, and exchange their changes", () =>
         {
             _countStep(cluster.Servers[0], 5);
@@ -44,14 +48,18 @@ internal sealed class MergeSearch : ReplicaSearch
             _countStep(cluster.Servers[0], -4);
             Time.Wait(300.Milliseconds());
         });
+        // Some trials get extra final checks, such as agreement over bad links.
         new StoreEndings(cluster, () => Operations, hasPuts: false).Define(Endings);
+        // Some trials are stress tests, with much data, many losses or a long duration. This call must come last.
         Scale.Allow(Dimensions.All, ReplicaOdds.LargePercent);
     }
 
+    // The chance that hundreds of DrawWrite steps pile up while a server is cut off.
     protected override int CrowdPercent => ReplicaOdds.CrowdOfElementsPercent;
 
     protected override void DrawWrite(SimulatedNode server) => _addStep(_cluster.Servers[server.Id], DrawValue());
 
+    // Called when the base class wants this particular server to have a change that the others lack.
     protected override void DrawGrowth(SimulatedNode server) => DrawWrite(server);
 
     protected override void DrawOperation()
@@ -63,6 +71,7 @@ internal sealed class MergeSearch : ReplicaSearch
             _countStep(server, DrawChange());
     }
 
+    // Runs after the plan: ends all faults, waits for the operations under way, and demands that all servers agree on the right data.
     protected override async Task FinishAsync()
     {
         Repair();
@@ -70,7 +79,7 @@ internal sealed class MergeSearch : ReplicaSearch
         if (_absentServer is not null)
             await AgreeWithoutAsync(_absentServer);
         // A faulty server may reuse a sequence number after a crash, so that the others take its next change for one that they already
-        // have. One last change of each kind on each server exposes this.
+        // have. One last change of each kind on each server exposes this. The amounts differ, so the total shows which one is lost.
         foreach (var server in _cluster.Servers)
         {
             await AddAsync(server, $"last of {server}");
@@ -90,9 +99,10 @@ internal sealed class MergeSearch : ReplicaSearch
     {
         var connected = _cluster.Except(absent);
         _cluster.Isolate(absent);
-        await _cluster.PassAsync(Limits.Link);
+        await _cluster.PassAsync(Limits.Link); // The time in which connected servers must exchange their earlier changes.
         foreach (var server in connected)
             await AddAsync(server, $"of {server} without {absent}");
+        // Fails the trial after the rule's time limit. AllHave is like All, but also tells the report which servers lag behind in "set".
         await _cluster.UntilAsync(
             Rules.SameSet,
             "the connected servers to have each other's elements",
@@ -102,7 +112,8 @@ internal sealed class MergeSearch : ReplicaSearch
         _cluster.EndFaults();
     }
 
-    // Adds an element, and checks that the server shows it immediately, unless the server has crashed meanwhile.
+    // Adds an element, and checks that the server shows it immediately, unless the server has restarted (a new incarnation) or is down
+    // (Elements is null).
     private async Task AddAsync(Server server, string element)
     {
         int incarnationBefore = server.Node.Incarnation;

@@ -3,11 +3,14 @@ namespace Labs.EventualLab.Tests;
 /// <summary>The base of this lab's randomized tests: generates a random mix of operations, waits and faults, to find changes that the
 /// servers lose or merge wrongly.</summary>
 /// <remarks>
-/// <para>To <i>draw</i> a step is to choose it at random and run it at once. The steps of a trial are its <i>plan</i>. A subclass supplies
-/// the operations and the final checks, and <see cref="ReplicaOdds"/> has the probabilities. Servers may suffer every kind of fault. Some
-/// plans also contain a <i>split</i>, in which one server is cut off while all servers keep accepting changes.</para>
-/// <para>A failed plan is replayed and shrunk without running the <c>Draw</c> methods. So they may change the simulated world only by
-/// calling steps, and no check may depend on the fields that they set.</para>
+/// <para>A <i>step</i> is an action that is recorded as text when it runs, such as <c>Time.Wait</c>, <c>Faults.Crash</c>,
+/// <c>Messages.Lose</c>, or a delegate from <c>Steps.Define</c>. To <i>draw</i> a step is to choose it with <c>Dice</c> and run it at once.
+/// A trial calls <see cref="Draw"/>, whose steps form the trial's <i>plan</i>, and then the subclass's final checks.</para>
+/// <para>A failed plan is replayed, and shrunk to fewer steps, without running the <c>Draw</c> methods. So these may change the simulated
+/// world only by calling steps, and no check may depend on the fields that they set.</para>
+/// <para>Some plans contain a <i>split</i>, in which one server is cut off while all servers keep accepting changes. <c>Scale</c> makes a
+/// few trials stress tests in one dimension (<c>Scale.Drawn</c>), such as many repetitions of a step, or a long duration.
+/// <see cref="ReplicaOdds"/> has the probabilities.</para>
 /// </remarks>
 internal abstract class ReplicaSearch : PlanSearch
 {
@@ -24,25 +27,27 @@ internal abstract class ReplicaSearch : PlanSearch
         : base(cluster)
     {
         _servers = [.. servers.Select(server => server.Node)];
+        // Servers and their messages may suffer every kind of fault, except that a crashed server always comes back.
         Faults.Allow(Harm.All, _servers);
+        // A typical solution's timeout. The durations of random faults are drawn below, around and above it.
         RandomFaults.Timeout = 600.Milliseconds();
-        // Only for saved plans. The search itself lets a long time pass through Scale.
+        // Never drawn, because Scale has its own step for long sleeps. Keep it, because saved plans refer to it by its text.
         Steps.Define("all machines sleep for {} minutes", StepWord.Number(1, 120), Sleep);
-        // Coverage goals: situations that some trials should reach.
+        // Coverage goals: situations that some trials should reach. They fail no trial. A held message is one that a fault delays.
         Sometimes("a server crashes while a message to it is held", _ => Messages.Held.Any(message => !message.To.IsUp));
         Sometimes("two servers hear of each other only through a third", _ => _servers.Any(one => _servers.Any(other =>
             !World.Network.IsConnected(one, other)
             && _servers.Any(third => World.Network.IsConnected(one, third) && World.Network.IsConnected(third, other)))));
     }
 
-    /// <summary>The percentage of splits in which more changes pile up than fit into a small message.</summary>
+    /// <summary>The percentage of splits with a backlog (a <i>crowd</i>): more changes than fit into a small message.</summary>
     protected virtual int CrowdPercent => ReplicaOdds.CrowdPercent;
 
     protected sealed override void Draw()
     {
         _keys = Dice.Chance(ReplicaOdds.UnusualKeysPercent) ? Dice.Pick(UnusualTexts.Groups) : Dice.OneOf<string[]>(["k"], ["k", "l"]);
         _odds = ReplicaOdds.Draw(Dice);
-        RandomFaults.DrawStyle();
+        RandomFaults.DrawStyle(); // Chooses this trial's mix of faults, and enables the faults in base.DrawAt.
         DrawStyle();
         // Many plans are short, because later operations can hide the damage that a bug has done.
         int operationCount = Dice.Between(ReplicaOdds.OperationsMin, Dice.Pick(ReplicaOdds.OperationsMax));
@@ -62,7 +67,8 @@ internal abstract class ReplicaSearch : PlanSearch
         }
     }
 
-    // Called within a step, just before a message arrives or just after a node has done something, such as a send or a save.
+    // Can inject a fault in the middle of a step. It is called just before a message (point.Message) arrives, and just after a node has
+    // done something, such as a send or a save. Messages.Lose drops that message, and the base class draws random faults.
     protected override void DrawAt(SearchPoint point)
     {
         if (_oneWayLoss is var (server, losesOwn) && point.Message is { IsReply: false } sent && (losesOwn ? sent.From : sent.To) == server)
@@ -83,7 +89,8 @@ internal abstract class ReplicaSearch : PlanSearch
     /// data.</summary>
     protected virtual void DrawWrite(SimulatedNode server) => DrawGrowth(server);
 
-    /// <summary>Draws an operation that should give a server new data. By default, this is any operation on any server.</summary>
+    /// <summary>Draws an operation that should give the server a change that the others lack.</summary>
+    /// <remarks>Unlike <see cref="DrawWrite"/>, this is only a wish: the default draws any operation on any server.</remarks>
     protected virtual void DrawGrowth(SimulatedNode server) => DrawOperation();
 
     protected string DrawKey() => Dice.Pick(_keys);
@@ -102,7 +109,7 @@ internal abstract class ReplicaSearch : PlanSearch
         Time.Wait(TimeSpan.FromMinutes(minutes));
         foreach (var node in World.Nodes)
             node.Resume();
-        Time.Settle();
+        Time.Settle(); // Lets the messages arrive that the resumed nodes send.
     }
 
     // Cuts one server off, lets operations continue on all servers, and reconnects it. A long time or many changes in between may tempt a
@@ -121,16 +128,17 @@ internal abstract class ReplicaSearch : PlanSearch
             _oneWayLoss = null;
         }
 
-        Faults.Separate([isolated], _servers, SearchFaults.Forever);
+        Faults.Separate([isolated], _servers, SearchFaults.Forever); // Until Recover, below.
         DrawOperations(Dice.Pick(ReplicaOdds.OperationsInSplit));
         if (Dice.Chance(ReplicaOdds.SleepInSplitPercent))
-            Scale.DrawSleep(World.Nodes, ReplicaOdds.SleepSecondsMax.Seconds());
+            Scale.DrawSleep(World.Nodes, ReplicaOdds.SleepSecondsMax.Seconds()); // Pauses all nodes for a random time up to this limit.
         var writer = Dice.Pick(_servers);
         DrawGrowth(writer);
         bool hasBacklog = Dice.Chance(CrowdPercent);
         if (hasBacklog)
         {
-            // DrawFill repeats the last step, so that step must be a write. Repeating a read or a refused put would create no data.
+            // DrawFill repeats the last step with new keys and values, and aims later faults at large messages. The step must be a write,
+            // because repeating a read or a refused put would create no data.
             DrawWrite(writer);
             Scale.DrawFill(ReplicaOdds.CrowdMax);
         }
@@ -153,6 +161,8 @@ internal abstract class ReplicaSearch : PlanSearch
             DrawOperation();
     }
 
+    // Delivers an old message to the server (a duplicate or a held one), or restarts the server at once, or else draws any fault of the
+    // server, its links or its clock.
     private void DrawFault(SimulatedNode server)
     {
         if (Dice.Chance(ReplicaOdds.OldMessagePercent) && RandomFaults.OldMessage(server) is { } old)

@@ -2,9 +2,13 @@ namespace Labs.EventualLab.Tests;
 
 /// <summary>The randomized test of part D: clients read a key on one server and write it on another during faults, to check that each write
 /// replaces exactly what its client has read.</summary>
-/// <remarks>The values of concurrent writes must remain side by side, as <i>siblings</i>. <see cref="ReplicaSearch"/> mixes the operations
-/// with faults. This class defines the operations as steps, and chooses (<i>draws</i>) among them. A client is not a node here, but only a
-/// number under which its last read of each key is remembered.</remarks>
+/// <remarks>
+/// <para>The values of concurrent writes must remain side by side, as <i>siblings</i>. A client is not a node here, but only a number under
+/// which its last read of each key is remembered.</para>
+/// <para>The base class generates the faults, and calls the <c>Draw</c> methods below to choose the operations in between. A replay skips
+/// these methods, and only repeats the <i>steps</i> that they called: the delegates from <c>Steps.Define</c>, which record their text and
+/// arguments. So only steps may change the servers or the remembered reads, and the text of a step must never change.</para>
+/// </remarks>
 internal sealed class SiblingSearch : ReplicaSearch
 {
     private const int Clients = 3;
@@ -25,27 +29,30 @@ internal sealed class SiblingSearch : ReplicaSearch
     {
         _cluster = cluster;
         var (clients, servers, text) = (StepWord.Number(0, Clients - 1), StepWord.OneOf(cluster.Servers), StepWord.Text);
-        // A read fails if the server is down. The client then keeps its previous read.
+        // Operate starts an operation in the background, unless the server is down, paused or busy. If the server crashes during a read,
+        // the client keeps its previous read.
         _readStep = Steps.Define("client {} reads {} on {}", clients, text, servers, (client, key, server) =>
             Operate(server, async () => _lastReads[(client, key)] = await cluster.ReadAsync(server, key) ?? Seen(client, key)));
         _writeStep = Steps.Define("client {} writes {} in {} on {}", clients, text, text, servers, (client, value, key, server) =>
             Operate(server, () => cluster.WriteAsync(server, key, value, Seen(client, key))));
-        // A coverage goal: a situation that some trials should reach.
+        // A coverage goal: a situation that some trials should reach. DrawKey returns "k" in most trials.
         Sometimes("a server has three siblings", _ => cluster.Servers.Any(server => server.ValuesOf("k").Count >= 3));
-        // Some trials first demand agreement without the last writes of FinishAsync, which could get a stuck exchange going again.
+        // The writes in FinishAsync could get a stuck exchange going again. So some trials demand agreement before these writes, too.
         Endings.Quiet(percent: 30, async () =>
         {
             await Operations;
             await cluster.AgreeAsync();
         });
         // Some trials are stress tests, but none repeats steps: the check of siblings takes cubic time in the number of equal writes.
+        // This call must come last.
         Scale.Allow(Dimensions.All & ~Dimensions.Repetitions, ReplicaOdds.LargePercent);
     }
 
-    // In some trials, clients mostly read just before they write. In others, they mostly read after a write, so that their next write is
-    // based on an old read.
+    // Runs once per trial. In some trials, clients mostly read just before they write. In others, they mostly read after a write, so that
+    // their next write is based on an old read.
     protected override void DrawStyle() => _readFirstPercent = Dice.OneOf(0, 10, 55, 80);
 
+    // The step that the base class repeats to build up a backlog while a server is cut off. Client 0 does the writing.
     protected override void DrawWrite(SimulatedNode server) => _writeStep(0, DrawValue(), DrawKey(), _cluster.Servers[server.Id]);
 
     protected override void DrawOperation()
@@ -61,6 +68,7 @@ internal sealed class SiblingSearch : ReplicaSearch
             _readStep(client, key, server);
     }
 
+    // Runs after the last step: ends all faults, waits for the operations under way, and demands the right siblings on all servers.
     protected override async Task FinishAsync()
     {
         Repair();

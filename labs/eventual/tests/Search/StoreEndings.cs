@@ -1,26 +1,31 @@
 namespace Labs.EventualLab.Tests;
 
 /// <summary>Extra checks of progress (<i>endings</i>) for the last phase of the randomized tests of parts A to C.</summary>
-/// <remarks>Every trial ends by repairing all faults, making new changes and demanding agreement. That can hide a bug: a new change or a
-/// returning server may get a stuck exchange going again. So some trials must also converge without a new change, without some servers, or
-/// over bad links, or must send little once all servers agree.</remarks>
+/// <remarks>
+/// <para>Every trial ends by repairing all faults, making new changes and demanding agreement. That can hide a bug: a new change or a
+/// returning server may get a stuck exchange going again. So between the repair and the new changes, some trials must also converge in one
+/// of three harder situations: without a new change, without some servers, or over bad links. Independently, a few trials check at the very
+/// end that idle servers send little.</para>
+/// <para><see cref="SearchEndings"/> picks a trial's endings and injects their faults. This class supplies the checks.</para>
+/// </remarks>
 /// <param name="cluster">The cluster.</param>
 /// <param name="operations">Returns a task for the operations that are still under way.</param>
 /// <param name="hasPuts">Whether to test the key/value store of part B too, and not only the set.</param>
 internal sealed class StoreEndings(EventualCluster cluster, Func<Task> operations, bool hasPuts)
 {
-    // The size of the set whose idle traffic is measured. With this many elements, servers that keep sending all their data exceed the
-    // budget only if they do so often. The scenario Servers_that_agree_send_little has longer elements, and also catches slower senders.
+    // The size of the set whose idle traffic is measured. A server that keeps sending all its data exceeds the budget with this set only if
+    // it sends often. Slower senders are left to the scenario Servers_that_agree_send_little, which has longer elements.
     private const int Elements = 100;
-    private const int IdleSeconds = 5;
+    private const int IdleSeconds = 5; // Also written out in the messages of CheckIdleTrafficAsync.
 
     /// <summary>Defines the endings, with their shares of the trials in percent.</summary>
     public void Define(SearchEndings endings)
     {
         IReadOnlyList<SimulatedNode> servers = [.. cluster.Servers.Select(server => server.Node)];
-        endings.Quiet(percent: 30, AgreeAsync);
+        endings.Quiet(percent: 30, AgreeAsync); // The check must make no new change.
         // This lab needs no majority, so any servers may be unavailable, as long as two remain to exchange changes.
         endings.WithoutMinority(percent: 8, servers, unavailable => servers.Count - unavailable.Count >= 2, AgreeWithoutAsync);
+        // One server's links stay lossy, or slow by up to this one-way delay. The delay must not exceed the one that Rules.BadLinks states.
         endings.OverBadLinks(
             percent: 3, servers, 200.Milliseconds(), _ => CheckSpreadAsync(Rules.BadLinks, cluster.Servers, "over bad links"));
         endings.HealthyAgain(percent: 2, CheckIdleTrafficAsync);
@@ -34,7 +39,7 @@ internal sealed class StoreEndings(EventualCluster cluster, Func<Task> operation
 
     private async Task AgreeWithoutAsync(IReadOnlyList<SimulatedNode> unavailable)
     {
-        await cluster.PassAsync(Limits.Link);
+        await cluster.PassAsync(Limits.Link); // The time in which connected servers must exchange their earlier changes.
         await CheckSpreadAsync(
             Rules.SameSet, [.. cluster.Servers.Where(server => !unavailable.Contains(server.Node))], "without the others");
     }
@@ -45,6 +50,7 @@ internal sealed class StoreEndings(EventualCluster cluster, Func<Task> operation
     {
         foreach (var server in servers)
             await cluster.AddAsync(server, $"of {server} {situation}");
+        // AllHave is like All, but also tells the failure report which servers lag behind. Elements and Find are null on a crashed server.
         await cluster.UntilAsync(
             rule,
             $"the connected servers to have each other's elements {situation}",
@@ -60,6 +66,7 @@ internal sealed class StoreEndings(EventualCluster cluster, Func<Task> operation
             rule == Rules.SameSet ? Rules.SameValues : rule,
             $"the connected servers to have each other's puts {situation}",
             cluster.Name(servers),
+            // A key has stamp 0 on a server that knows no put of it.
             () => cluster.AllHave(servers, server => servers.All(other => server.Find($"of {other} {situation}")?.Stamp > 0)));
     }
 

@@ -3,10 +3,12 @@ namespace Labs.EventualLab.Tests;
 /// <summary>The randomized test of parts B and C: puts and deletes keys during faults, to check that the servers converge on the put with
 /// the highest stamp, and that sessions keep their guarantees.</summary>
 /// <remarks>
-/// <para>With no clients (part B), the operations are made directly on the servers. With clients (part C), they go through the clients'
-/// sessions, which move between the servers.</para>
-/// <para><see cref="ReplicaSearch"/> mixes the operations with faults. This class defines the operations as steps, chooses (<i>draws</i>)
-/// among them, and has the final checks. Saved plans refer to steps by their text, so don't reword a step.</para>
+/// <para>A <i>stamp</i> is the number that orders the puts of a key. With no clients (part B), the operations are made directly on the
+/// servers. With clients (part C), they go through the clients' <i>sessions</i>. A session moves between the servers, but must never go
+/// back to older data, so a server that lacks something the session has seen answers <c>Behind</c>.</para>
+/// <para>The base class generates the faults, and calls the <c>Draw</c> methods below to choose the operations in between. They must act
+/// only through <i>steps</i>: <c>Time.Wait</c>, <c>Faults.Crash</c>, and the delegates from <c>Steps.Define</c>. A trial's steps form its
+/// <i>plan</i>, which is saved as text and replayed without the <c>Draw</c> methods, so don't reword a step.</para>
 /// </remarks>
 internal sealed class StoreSearch : ReplicaSearch
 {
@@ -38,9 +40,11 @@ internal sealed class StoreSearch : ReplicaSearch
         : base(cluster, cluster.Servers)
     {
         (_cluster, _clients) = (cluster, cluster.StartClients(clients));
-        // Clients suffer only network faults, and no duplicates: the lab promises that a session's messages are never duplicated.
+        // A client's messages may be lost or delayed, and its links cut. The lab promises that a session's messages are never duplicated.
         Faults.Allow(Harm.Lose | Harm.Hold | Harm.Cut, _clients);
         var (servers, sessions, text) = (StepWord.OneOf(cluster.Servers), StepWord.OneOf(_clients), StepWord.Text);
+        // Each {} is an argument of the step. Operate starts an operation in the background if its server or client IsReady, that is, up,
+        // not paused and not busy. Otherwise, the step does nothing.
         _put = Steps.Define(
             "{} puts {} in {}", servers, text, text, (server, value, key) => Operate(server, () => cluster.PutAsync(server, key, value)));
         _delete = Steps.Define("{} deletes {}", servers, text, (server, key) => Operate(server, () => cluster.PutAsync(server, key, null)));
@@ -56,10 +60,13 @@ internal sealed class StoreSearch : ReplicaSearch
             cluster.Servers.Select(server => server.Find(key)?.Stamp).Where(stamp => stamp > 0).Distinct().Count() > 1));
         if (clients > 0)
             Sometimes("a session meets a server that is behind", _ => _hasSeenBehind);
+        // Some trials get extra final checks, such as agreement over bad links.
         new StoreEndings(cluster, () => Operations, hasPuts: true).Define(Endings);
+        // Some trials are stress tests, with much data, many losses or a long duration. This call must come after the clients have started.
         Scale.Allow(Dimensions.All, ReplicaOdds.LargePercent);
     }
 
+    // The step that the base class repeats to build up a backlog while a server is cut off.
     protected override void DrawWrite(SimulatedNode server) => _put(_cluster.Servers[server.Id], DrawValue(), DrawKey());
 
     protected override void DrawOperation()
@@ -81,7 +88,7 @@ internal sealed class StoreSearch : ReplicaSearch
         // Wait for the client's previous operation. A slow session would otherwise be busy for most of the plan, and begin hardly any
         // operation during the faults.
         if (!IsReady(client))
-            Time.Wait(Rules.Answer.Limit);
+            Time.Wait(Rules.Answer.Limit); // The longest that an operation may take.
         // A burst of operations in one session makes a put depend on earlier gets and puts, which the guarantees are about.
         for (int left = Dice.OneOf(1, 2, 2, 3); left > 0 && IsReady(client); left--)
         {
@@ -92,11 +99,12 @@ internal sealed class StoreSearch : ReplicaSearch
             else
                 _sessionPuts(client, DrawValue(), key, server);
             if (left > 1 && Dice.Chance(CrashBetweenPercent))
-                Faults.Crash(server.Node, TimeSpan.Zero);
+                Faults.Crash(server.Node, TimeSpan.Zero); // Restarts immediately.
             (server, key) = (Dice.Chance(SameServerPercent) ? server : Dice.Pick(_cluster.Servers), DrawKey());
         }
     }
 
+    // Runs after the plan: ends all faults, waits for the operations under way, and demands that all servers agree on the right data.
     protected override async Task FinishAsync()
     {
         Repair();
@@ -106,10 +114,11 @@ internal sealed class StoreSearch : ReplicaSearch
             await _cluster.PutAsync(server, $"last of {server}", "done");
         await _cluster.AgreeOnKeysAsync();
         await _cluster.AgreeOnSetAsync();
-        // The servers agree, so every session must be able to get a result again. Any key will do.
+        // The servers agree, so every session must be able to get a result again, for any key. GetsAsync retries until it does, and fails
+        // the trial if that takes too long.
         foreach (var client in _clients)
             await client.GetsAsync(_cluster.Servers[client.Id % _cluster.Servers.Count], _cluster.History.Keys[0]);
-        // A random plan may contain no get that could show a violation, so demand no minimum.
+        // Check the session guarantees. A random plan may contain no get that could show a violation, so demand no minimum of such gets.
         if (_clients.Count > 0)
             _cluster.History.Check(least: 0);
     }
