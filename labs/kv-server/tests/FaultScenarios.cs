@@ -3,10 +3,14 @@ namespace Labs.KvServerLab.Tests;
 /// <summary>Part B: tests the server and the clerk (its client library) with duplicated, late and slow messages, client crashes and pauses,
 /// first separately and then all together.</summary>
 /// <remarks>
-/// <para>Most scenarios run a <see cref="KvWorkload"/> in the background, whose clients get and put a few shared keys, and inject faults
-/// meanwhile. <c>PassUntilAsync</c> gives a slow solution extra time to do enough work, and never fails.</para>
-/// <para>Each result is checked when it returns, and <c>CheckHistory</c> checks that the operations of all clients together are
-/// linearizable.</para>
+/// <para>A put names the version that it replaces (0 creates the key), and is refused if the key has another version. A clerk that has
+/// resent a put may return Maybe: the put may or may not have been executed.</para>
+/// <para><c>StartAsync(n)</c> starts n clients, and creates the key "greeting". Call <c>ExpectFaults</c> before the first fault: it permits
+/// Maybe, and lifts the time limit of each operation. <c>ExpectFaultsWithin</c> sets a new limit instead.</para>
+/// <para>Most scenarios inject faults while a <see cref="KvWorkload"/> gets and puts a few shared keys in the background.
+/// <c>PassUntilAsync</c> gives a slow solution extra time for enough successful puts (<c>Oks</c>), and never fails. <c>FinishAsync</c>
+/// fails unless the pending operations return in time. Each result is checked when it returns, and <c>CheckHistory</c> checks that all
+/// operations together are linearizable.</para>
 /// </remarks>
 public sealed class FaultScenarios
 {
@@ -17,6 +21,7 @@ public sealed class FaultScenarios
     {
         var clients = await cluster.StartAsync(5);
         cluster.ExpectFaultsWithin(Rules.UnreliableOperation);
+        // This network loses some messages, and delivers others a second time, one to three seconds later.
         cluster.Profile = Networks.Twice;
         var load = new KvWorkload(cluster, "a", "b") { PauseMax = 50.Milliseconds() };
         load.Start(clients);
@@ -35,6 +40,7 @@ public sealed class FaultScenarios
     {
         var clients = await cluster.StartAsync(5);
         cluster.ExpectFaults();
+        // This network loses some messages, and delays others by up to 25 s. The wait of 30 s below must be longer than that.
         cluster.Profile = Networks.Late;
         var load = new KvWorkload(cluster, "a", "b") { PauseMax = 500.Milliseconds() };
         load.Start(clients);
@@ -63,13 +69,15 @@ public sealed class FaultScenarios
         var clients = await cluster.StartAsync(3);
         cluster.ExpectFaultsWithin(Rules.SlowOperation);
         cluster.World.Announce("three clients get and put values; two have slow links, and one of those makes many calls at once");
+        // These are ranges of one-way delays. The lab promises students that a slow link takes at most 2 s each way.
         clients[0].SlowDown(1500.Milliseconds(), 2000.Milliseconds());
         clients[1].SlowDown(100.Milliseconds(), 2000.Milliseconds());
+        // Five steps in ten only get the key. The others also put it.
         var load = new KvWorkload(cluster, "a") { PauseMax = 100.Milliseconds(), GetsInTen = 5 };
         load.Start(clients);
         // The delays of client 1 vary widely, so its requests can overtake each other.
         var soleWriterPuts = Task.WhenAll(Enumerable.Range(0, 10).Select(key => PutAsSoleWriterAsync(clients[1], $"alone {key}")));
-        // Each of these gets has the usual time limit, so a clerk must not make them wait for each other.
+        // Each of these gets must keep the limit of SlowOperation, so a clerk must not make them wait for each other.
         var simultaneousGets = Task.WhenAll(Enumerable.Range(0, 100).Select(_ => clients[1].GetAsync("greeting")));
         await cluster.PassAsync(60.Seconds());
         await load.FinishAsync();
@@ -77,7 +85,7 @@ public sealed class FaultScenarios
         await simultaneousGets;
 
         cluster.World.Announce("a slow link loses the first requests of a get and a put, and stays slow");
-        // These two operations have no time limit of their own. FinishAsync limits them once the link is back.
+        // Without Patience, the next two operations have no time limit of their own. FinishAsync limits them once the link is back.
         cluster.Patience = null;
         clients[0].CutRequests();
         var get = clients[0].GetAsync("greeting");
@@ -102,6 +110,7 @@ public sealed class FaultScenarios
         for (var round = 0; round < 30; round++)
         {
             var random = cluster.RandomFor(round);
+            // A random client crashes, either now, or just before or after it sends one of its next five requests.
             var victim = cluster.Draw(random);
             if (random.Next(3) == 0)
                 victim.Node.Crash();
@@ -129,8 +138,8 @@ public sealed class FaultScenarios
         cluster.ExpectFaults();
         var load = new KvWorkload(cluster, "a", "b") { PauseMax = 150.Milliseconds() };
         load.Start(clients);
-        // Each round lets the clients' clocks drift by up to 10 % (the unit is parts per million), and pauses one node. Some pauses outlast
-        // the timeout of a call.
+        // Each round lets the clients' clocks drift by up to 10 % (the unit is parts per million), and pauses the server or a random
+        // client. Some pauses outlast the default timeout of a call, which is 10 s.
         for (var round = 0; round < 12; round++)
         {
             var random = cluster.RandomFor(round);
@@ -159,6 +168,7 @@ public sealed class FaultScenarios
         cluster.ExpectFaults();
         var load = new KvWorkload(cluster, "a", "b", "c") { PauseMax = 100.Milliseconds() };
         load.Start(clients);
+        // Each InjectAsync injects or repairs one random fault, and lets some time pass. The server never crashes, because it has no disk.
         var faults = cluster.Faults();
         cluster.World.Announce("six clients get and put values while random faults come and go");
         for (var round = 1; round <= 40; round++)
@@ -167,6 +177,8 @@ public sealed class FaultScenarios
         cluster.World.Announce("all faults end; the pending operations must return, and then each client puts a new key");
         cluster.EndFaults();
         await load.FinishAsync();
+        // The time limit of a fast link applies again. PutsAsync and GetsAsync also fail unless they get the result in their last
+        // arguments.
         cluster.PatienceRule = Rules.Operation;
         foreach (var client in clients)
         {

@@ -2,26 +2,32 @@ namespace Labs.KvServerLab.Tests;
 
 /// <summary>Part C: tests the lock while links fail in one direction and clients crash.</summary>
 /// <remarks>
-/// <para>A <i>holder</i> is one object of the student's lock class; a client can have several. The cluster fails the trial as soon as two
-/// holders have the same lock, counted from the return of Acquire until the call of Release. So a scenario checks that a client has to wait
-/// simply by starting its Acquire and letting time pass.</para>
-/// <para><see cref="LockUsers"/> runs clients that acquire and release a lock in a loop, and its <c>Sections</c> counts their critical
-/// sections. Maybe is the result of a put that may or may not have been executed.</para>
+/// <para>The student's lock is stored in one key of the key/value server. The hard case is a put that returns <c>Maybe</c>: after a lost
+/// message, the put may or may not have been executed.</para>
+/// <para>A <i>holder</i> is one lock object. Here a client has one per lock, so the word also means that client. The cluster fails the
+/// trial as soon as two holders have the same lock, counted from the return of Acquire until the call of Release. So a scenario checks that
+/// a client has to wait simply by starting its Acquire in the background (<c>RunAsync</c>) and letting time pass.</para>
+/// <para><c>StartWithLocksAsync(n)</c> starts n clients. <c>GetsLockAsync</c> and <c>ReleasesLockAsync</c> are <c>AcquireAsync</c> and
+/// <c>ReleaseAsync</c> with the time limit for a free lock (<c>FreeLock</c>). <see cref="LockUsers"/> runs clients that acquire and release
+/// a lock in a loop, and <c>Sections</c> counts their critical sections. <c>PassUntilAsync</c> waits, but never fails.</para>
+/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release, because old seeds then give other runs.</para>
 /// </remarks>
 public sealed class LockFaultScenarios
 {
     /// <summary>A client that is cut off in one direction while it acquires or releases the lock finds out whether it succeeded.</summary>
-    /// <remarks>Usual bugs: a client treats Maybe as success, so the lock has two holders; it treats Maybe as a refusal, and waits for
-    /// itself; it repeats a release, and frees another client's lock, or its own next one; a release returns although no request can
-    /// reach the server.</remarks>
+    /// <remarks>Usual bugs: treating <c>Maybe</c> as success, which gives the lock two holders; treating <c>Maybe</c> as a refusal, and
+    /// waiting for a lock that the client already has; repeating a release, which frees the lock after it was acquired again; returning
+    /// from a release although no request can reach the server.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task A_client_finds_out_what_a_maybe_means(KvCluster cluster)
     {
         var clients = await cluster.StartWithLocksAsync(4);
+        // Permits Maybe, and lifts the time limit of each get and put.
         cluster.ExpectFaults();
         foreach (var client in clients)
             client.SlowDown(1.Milliseconds(), 12.Milliseconds());
         cluster.World.Announce("four clients take turns with a lock while their links keep failing in one direction");
+        // StayMax is the longest sleep in the critical section.
         var users = new LockUsers(cluster, "l") { StayMax = 60.Milliseconds() };
         users.Start(clients);
         // Each round briefly cuts some links in one direction. Most cuts hit the replies, because a put that is executed but not answered
@@ -66,6 +72,7 @@ public sealed class LockFaultScenarios
     {
         var clients = await cluster.StartWithLocksAsync(3);
         var random = cluster.RandomFor(0);
+        // Draw picks a random client.
         var holder = cluster.Draw(random);
         await cluster.GetsLockAsync(holder, "l");
         cluster.World.Announce("a lock's holder crashes and restarts, and all clients wait five minutes for that lock");
@@ -81,6 +88,7 @@ public sealed class LockFaultScenarios
         foreach (var client in clients)
             client.SlowDown(1500.Milliseconds(), 2000.Milliseconds());
         await cluster.PassAsync(300.Seconds());
+        // Makes the links fast again, as GetsLockAsync requires.
         cluster.Network.Heal();
         cluster.World.Announce("each client acquires a new lock while it still waits for that of the crashed holder");
         foreach (var client in clients)
@@ -118,7 +126,7 @@ public sealed class LockFaultScenarios
             await cluster.PassAsync(random.Between(20.Milliseconds(), 100.Milliseconds()));
             // One victim is back before the release, without asking for the lock again. The other stays down until the round ends.
             victims[0].Restart();
-            // Check once, with a longer wait, that the crashes have not freed the lock.
+            // Check once that the crashes have not freed the lock: KeepWaitingAsync waits longer than acquiring a free lock may take.
             if (round == 0)
                 await cluster.KeepWaitingAsync();
             await holder.ReleaseAsync(name);
@@ -134,11 +142,13 @@ public sealed class LockFaultScenarios
     {
         var clients = await cluster.StartWithLocksAsync(5);
         cluster.ExpectFaults();
+        // Each InjectAsync injects or repairs one random fault, and lets some time pass.
         var faults = cluster.Faults();
         cluster.World.Announce("five clients take turns with locks while random faults come and go");
         // A holder that crashes keeps its lock forever. So each epoch uses a new lock, and doesn't wait for its users to finish.
         for (var epoch = 0; epoch < 6; epoch++)
         {
+            // IsGuarding would make the holders write and check a shared key, in which a crashed holder could leave its value behind.
             var users = new LockUsers(cluster, $"lock {epoch}") { StayMax = 300.Milliseconds(), IsGuarding = false };
             users.Start(clients.Where(client => client.Node.IsUp));
             for (var round = 1; round <= 8; round++)
@@ -162,18 +172,21 @@ public sealed class LockFaultScenarios
     private static async Task ReleaseWhileCutOffAsync(KvCluster cluster, KvClient holder, KvClient other)
     {
         await cluster.GetsLockAsync(holder, "kept");
-        using var story = cluster.World.Announce("a client releases a lock while its requests are lost for some seconds");
+        using var phase = cluster.World.Announce("a client releases a lock while its requests are lost for some seconds");
         holder.CutRequests();
         var releasing = cluster.RunAsync(() => holder.ReleaseAsync("kept"));
+        // The caller's rounds have used the random sequences 0 to 59.
         await cluster.PassAsync(cluster.RandomFor(60).Between(3.Seconds(), 15.Seconds()));
         if (releasing.IsCompleted)
         {
+            // Highlights the release in the failure report, and returns its time as text.
             string returned = cluster.Locks.MarkRelease(cluster.Locks.LastRelease("kept", holder), "the lock is still taken");
             throw Rules.Released.Broken(
                 $"{holder} can't reach the server, but its release of \"kept\" returned at {returned}, although the lock is still taken");
         }
 
         holder.Reconnect();
+        // Fails the trial unless the release now returns in time.
         await cluster.FinishAsync(releasing);
         cluster.World.Announce("a client acquires a lock after a release whose first requests were lost");
         await cluster.GetsLockAsync(other, "kept");
@@ -185,8 +198,8 @@ public sealed class LockFaultScenarios
         await client.ReleaseAsync(name);
     }
 
-    // Waits for the lock on a client that is going to crash. Shrinking a failed trial may leave out the crash, and the client must then
-    // release the lock like the others.
+    // Waits for the lock on a client that is going to crash. A failed trial is rerun with fewer faults to simplify it. Such a rerun may
+    // leave out the crash, and the client must then release the lock like the others.
     private static async Task WaitUntilCrashedAsync(KvClient client, string name)
     {
         try
@@ -205,9 +218,10 @@ public sealed class LockFaultScenarios
     {
         const string name = "again";
         await cluster.GetsLockAsync(holder, name);
-        using var story = cluster.World.Announce("a client releases a lock, and the replies to it are lost for a moment");
+        using var phase = cluster.World.Announce("a client releases a lock, and the replies to it are lost for a moment");
         // With a fixed delay, there is time to cut the link after one reply has arrived, and before the server sends the next.
         holder.SlowDown(5.Milliseconds(), 5.Milliseconds());
+        // A node's CallsAnswered counts the replies that it has received, and its Calls the requests that it has sent.
         long repliesAtCut = holder.Node.CallsAnswered + repliesBeforeLoss;
         var release = cluster.RunAsync(() => holder.ReleaseAsync(name));
         await cluster.PassUntilAsync(Limits.FreeLock, () => release.IsCompleted || holder.Node.CallsAnswered >= repliesAtCut);

@@ -2,29 +2,34 @@ namespace Labs.KvServerLab.Tests;
 
 /// <summary>Part C: tests the lock with clients that don't crash, on reliable and on lossy networks.</summary>
 /// <remarks>
-/// <para>A <i>holder</i> is one object of the student's lock class; a client can have several. The cluster fails the trial as soon as two
-/// holders have the same lock, counted from the return of Acquire until the call of Release. So a scenario checks that a client has to wait
-/// simply by starting its Acquire and letting time pass.</para>
-/// <para><see cref="LockUsers"/> runs clients that acquire and release a lock in a loop, and its <c>Sections</c> counts their critical
-/// sections. Maybe is the result of a put that may or may not have been executed.</para>
+/// <para>The student's lock is stored in one key of the key/value server, which it reaches through a <i>clerk</i> (the client library). The
+/// hard case is a put that returns <c>Maybe</c>: after a lost message, the put may or may not have been executed.</para>
+/// <para>A <i>holder</i> is one lock object. A client can have several, which scenarios select by number. The cluster fails the trial as
+/// soon as two holders have the same lock, counted from the return of Acquire until the call of Release. So a scenario checks that a client
+/// has to wait simply by starting its Acquire in the background (<c>RunAsync</c>) and letting time pass.</para>
+/// <para><c>StartWithLocksAsync(n)</c> starts n clients. <c>GetsLockAsync</c> and <c>ReleasesLockAsync</c> are <c>AcquireAsync</c> and
+/// <c>ReleaseAsync</c> with the time limit for a free lock (<c>FreeLock</c>). <see cref="LockUsers"/> runs clients that acquire and release
+/// a lock in a loop, and <c>Sections</c> counts their critical sections. <c>PassUntilAsync</c> waits, but never fails.</para>
+/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release, because old seeds then give other runs.</para>
 /// </remarks>
 public sealed class LockScenarios
 {
     /// <summary>A client can acquire and release a lock many times, and must wait when another client has acquired it.</summary>
-    /// <remarks>Usual bugs: a lock can be acquired only once; it isn't free after the release; each acquisition leaves a timer
+    /// <remarks>Usual bugs: a lock can be acquired only once; the lock isn't free after the release; each acquisition leaves a timer
     /// behind.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task One_client_acquires_the_lock_repeatedly(KvCluster cluster)
     {
         var clients = await cluster.StartWithLocksAsync(2);
-        // The baseline for the check at the end, that the acquisitions have left no timers running.
+        // Count how often the nodes' code runs while they are idle. StaysIdleAsync fails if that count has grown much, which means that the
+        // acquisitions have left timers running.
         var idle = await cluster.CountIdleTurnsAsync();
         await RepeatThenHandOverAsync(cluster, clients, 2.Seconds(), 20);
         await cluster.StaysIdleAsync(idle);
     }
 
     /// <summary>Ten clients that want the same lock take turns.</summary>
-    /// <remarks>Usual bugs: a client checks and takes the lock in two steps, and another client comes between them; it takes a refused put
+    /// <remarks>Usual bugs: checking and taking the lock in two steps, between which another client can take it; mistaking a refused put
     /// for success.</remarks>
     [Scenario(Part = "C")]
     public async Task Ten_clients_take_turns(KvCluster cluster)
@@ -39,7 +44,8 @@ public sealed class LockScenarios
     }
 
     /// <summary>A client can acquire and release a lock many times although messages are lost.</summary>
-    /// <remarks>Usual bug: a client that was told Maybe has the lock, and waits for itself.</remarks>
+    /// <remarks>Usual bug: a put that takes the lock is executed but returns <c>Maybe</c>, and the client then waits for a lock that it
+    /// already has.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.8.0")]
     public async Task One_client_acquires_the_lock_on_an_unreliable_network(KvCluster cluster)
     {
@@ -49,8 +55,9 @@ public sealed class LockScenarios
     }
 
     /// <summary>Ten clients that want the same lock take turns although messages are lost.</summary>
-    /// <remarks>Usual bugs: a client treats Maybe as success, or as a refusal; it repeats a release that returned Maybe, when another
-    /// client already has the lock; all holders put the same value, so a client can't tell whether it holds the lock.</remarks>
+    /// <remarks>Usual bugs: treating <c>Maybe</c> as success, or as a refusal; repeating a release that returned <c>Maybe</c>, when another
+    /// client already has the lock; putting the same value for all holders, so that a client can't tell whether it holds the
+    /// lock.</remarks>
     [Scenario(Part = "C")]
     public async Task Ten_clients_take_turns_on_an_unreliable_network(KvCluster cluster)
     {
@@ -83,12 +90,14 @@ public sealed class LockScenarios
             await cluster.PassAsync(500.Milliseconds());
         }
 
+        // Waits longer than acquiring a free lock may take, so that even a slow solution would get a lock that it believes to be free.
         await cluster.KeepWaitingAsync();
     }
 
     /// <summary>A lock has only one holder at a time, even if several holders run on the same client.</summary>
-    /// <remarks>Usual bugs: the client's number, or its clerk, identifies the holder, which in some locks matters only after Maybe; a
-    /// holder's mark is a random number from a small range.</remarks>
+    /// <remarks>A <i>mark</i> is the value by which a holder identifies itself in the lock's key. Usual bugs: holders with the same client
+    /// or clerk share a mark, which in some solutions matters only after <c>Maybe</c>; marks are random numbers from a small
+    /// range.</remarks>
     [Scenario(Part = "C")]
     public async Task Two_holders_on_one_client_exclude_each_other(KvCluster cluster)
     {
@@ -97,12 +106,11 @@ public sealed class LockScenarios
         // Relax the time limit from the start, because operations that are under way when the losses begin can take longer, too.
         cluster.ExpectFaultsWithin(Rules.UnreliableOperation);
         cluster.World.Announce("two clients with three holders each take turns with one lock, without faults");
-        for (var holder = 0; holder < 3; holder++)
-            users.Start(clients.Take(2), holder);
+        for (var holderNumber = 0; holderNumber < 3; holderNumber++)
+            users.Start(clients.Take(2), holderNumber);
         await cluster.PassAsync(2.Seconds());
         cluster.World.Announce("two clients with three holders each take turns with one lock while messages are lost");
-        // After Maybe, a holder must not mistake the mark of another holder on its client for its own. A mark is the value by which a
-        // holder identifies itself in the lock's key.
+        // After a put has returned Maybe, a holder must not mistake the mark of another holder on its client for its own.
         cluster.Profile = cluster.Unreliable;
         await cluster.PassAsync(8.Seconds());
         await cluster.PassUntilAsync(Limits.SlowWork, () => users.Sections >= 10);
@@ -110,12 +118,12 @@ public sealed class LockScenarios
 
         cluster.World.Announce("one holder acquires a lock, and then 1,000 other holders on its client ask for it");
         // If marks come from a small range, one of these holders probably has the same mark as the first, and believes that it holds the
-        // lock. The delay and the final wait leave each holder time for just one read of the key.
+        // lock. A round trip takes 100 to 120 ms on this link, so the final wait leaves each holder time for just one read of the key.
         cluster.Profile = cluster.Reliable;
         await cluster.GetsLockAsync(clients[2], "crowded");
         clients[2].SlowDown(50.Milliseconds(), 60.Milliseconds());
-        foreach (var holder in Enumerable.Range(1, 1000))
-            _ = cluster.RunAsync(() => clients[2].AcquireAsync("crowded", holder));
+        foreach (var holderNumber in Enumerable.Range(1, 1000))
+            _ = cluster.RunAsync(() => clients[2].AcquireAsync("crowded", holderNumber));
         await cluster.PassAsync(125.Milliseconds());
 
         cluster.CheckHistory();
@@ -133,7 +141,7 @@ public sealed class LockScenarios
         await HandOverAfterLongWaitAsync(cluster, clients[0], clients[1], 60.Seconds());
         cluster.World.Announce("one client holds a lock, and no client waits for one");
         await cluster.PassAsync(15.Seconds());
-        // After the 15 s of grace above, there must be silence: holding a lock takes no requests.
+        // Rules.Quiet gives clients the 15 s above to stop sending. After that, it allows no request, even from a client that holds a lock.
         var before = cluster.Network.Calls;
         await cluster.PassAsync(15.Seconds());
         Rules.Quiet.Check(cluster.World, cluster.Network.Calls - before, "requests in 15 s while no client waits for a lock");
@@ -145,6 +153,7 @@ public sealed class LockScenarios
         var waiting = clients.Skip(1).Select(client => cluster.RunAsync(() => client.AcquireAsync("l"))).ToList();
         var calls = cluster.Network.Calls;
         await cluster.PassAsync(10.Seconds());
+        // The rule's budget is for one client, so Times scales it to the four that wait.
         Rules.RequestsWhileWaiting.Times(4).Check(
             cluster.World, cluster.Network.Calls - calls, "requests from four clients that wait 10 s for a lock");
         cluster.World.Announce("a client releases a lock for which four others have waited ten seconds");
@@ -154,18 +163,19 @@ public sealed class LockScenarios
 
     // One client waits for the lock for so long that an unbounded backoff would have grown large, and must still get it soon after the
     // release.
-    private static async Task HandOverAfterLongWaitAsync(KvCluster cluster, KvClient holder, KvClient other, TimeSpan time)
+    private static async Task HandOverAfterLongWaitAsync(KvCluster cluster, KvClient releaser, KvClient waiter, TimeSpan time)
     {
-        await cluster.GetsLockAsync(holder, "alone");
-        var waiting = cluster.RunAsync(() => other.AcquireAsync("alone"));
+        await cluster.GetsLockAsync(releaser, "alone");
+        var waiting = cluster.RunAsync(() => waiter.AcquireAsync("alone"));
         await cluster.PassAsync(time);
-        // On this slower link, the other client can acquire the lock before the holder could read the key again. The release must return
-        // all the same.
-        holder.SlowDown(30.Milliseconds(), 60.Milliseconds());
-        var releasing = cluster.RunAsync(() => holder.ReleaseAsync("alone"));
+        // On this slower link, the waiter can acquire the lock before the releaser could read the key again. The release must return all
+        // the same.
+        releaser.SlowDown(30.Milliseconds(), 60.Milliseconds());
+        var releasing = cluster.RunAsync(() => releaser.ReleaseAsync("alone"));
         // Allow the limit twice: once for the release, and once for the acquisition.
         await cluster.WithinAsync(Rules.FreeLock.Plus(Rules.FreeLock.Limit), "a lock that was released", "\"alone\"", waiting);
-        await cluster.WithinAsync(Rules.FreeLock, "a release to return", $"{holder}, \"alone\"", releasing);
+        await cluster.WithinAsync(Rules.FreeLock, "a release to return", $"{releaser}, \"alone\"", releasing);
+        // Makes the releaser's link fast again.
         cluster.Network.Heal();
     }
 
@@ -173,7 +183,7 @@ public sealed class LockScenarios
     // client 1 takes the lock, which must have been left free, and client 0 must wait for it like any other client.
     private static async Task RepeatThenHandOverAsync(KvCluster cluster, IReadOnlyList<KvClient> clients, TimeSpan time, int sectionsMin)
     {
-        using var story = cluster.World.Announce("one client acquires and releases a lock many times");
+        using var phase = cluster.World.Announce("one client acquires and releases a lock many times");
         var users = new LockUsers(cluster, "l");
         users.Start([clients[0]]);
         await cluster.PassAsync(time);

@@ -2,10 +2,13 @@ namespace Labs.KvServerLab.Tests;
 
 /// <summary>Part A: tests the server and the clerk (its client library) on a network that loses no messages.</summary>
 /// <remarks>
-/// <para><c>PutsAsync</c> and <c>GetsAsync</c> fail the trial unless they get the result that their last arguments give.
-/// <c>PassUntilAsync</c> gives a slow solution extra time to do enough work, and never fails.</para>
-/// <para>Each result is checked when it returns, and <c>CheckHistory</c> checks that the operations of all clients together are
-/// linearizable.</para>
+/// <para><c>StartAsync(n)</c> starts n clients. Unlike <c>PutAsync</c> and <c>GetAsync</c>, these calls fail the trial on an unexpected
+/// result: <c>PutsAsync(key, value, version, expectedResult)</c>, <c>GetsAsync(key, expectedValue, expectedVersion)</c> and
+/// <c>FindsNoKeyAsync(key)</c>. Every operation also has a time limit, and its result is checked against the earlier ones.
+/// <c>CheckHistory</c> checks that all operations together are linearizable.</para>
+/// <para>A <see cref="KvWorkload"/> gets and puts keys in the background, and counts the puts that return Ok or Maybe.
+/// <c>PassUntilAsync</c> gives a slow solution extra time to do enough of that work, and never fails.</para>
+/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release, because old seeds then give other runs.</para>
 /// </remarks>
 public sealed class ReliableScenarios
 {
@@ -19,8 +22,8 @@ public sealed class ReliableScenarios
     // Different keys that collide if a solution trims, shortens or normalizes them, or ignores case.
     private static readonly string[] SimilarKeys = ["key", "Key", " key", "key ", "key\t", "ke", "keyy", "kéy"];
 
-    /// <summary>The server executes a put only if its version equals the key's. Version 0 creates the key, and each executed put adds
-    /// 1.</summary>
+    /// <summary>The server executes a put only if its version equals the key's, which is 0 for a missing key and grows by 1 with each
+    /// executed put.</summary>
     /// <remarks>Usual bugs: the server doesn't compare versions, or accepts newer ones; a refused put still changes something; any version
     /// creates a missing key; a version is cut to 32 bits; a put of the same value doesn't increase the version.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.5.0")]
@@ -77,6 +80,7 @@ public sealed class ReliableScenarios
         for (var step = 0; step < 120; step++)
         {
             var key = random.Next(versions.Length);
+            // Draw picks a random client.
             await cluster.Draw(random).PutsAsync($"key {key}", $"{key}.{step}", versions[key]++, PutResult.Ok);
             var keyToRead = random.Next(versions.Length);
             var reply = await cluster.Draw(random).GetAsync($"key {keyToRead}");
@@ -92,8 +96,8 @@ public sealed class ReliableScenarios
         cluster.CheckHistory();
     }
 
-    /// <summary>Keys and values can be empty, or contain any characters. Keys that differ only in case or in spaces are different
-    /// keys.</summary>
+    /// <summary>Keys and values can be empty or contain any characters, and keys that differ only in case or in spaces are
+    /// distinct.</summary>
     /// <remarks>Usual bugs: an empty value counts as a missing key; a separator in a value breaks the format of a command or a
     /// table.</remarks>
     [Scenario(Part = "A", AddedIn = "1.5.0")]
@@ -126,7 +130,7 @@ public sealed class ReliableScenarios
     public async Task Only_one_put_with_the_same_version_succeeds(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(10);
-        // All clients keep reading one key and putting with the version they read, so many puts compete for each version.
+        // With GetsInTen = 0, every get is followed by a put, usually with the version just read. So many puts compete for each version.
         var load = new KvWorkload(cluster, "k") { GetsInTen = 0 };
         load.Start(clients);
         await cluster.PassAsync(1.Seconds());
@@ -144,9 +148,10 @@ public sealed class ReliableScenarios
     [Scenario(Part = "A")]
     public async Task A_get_sees_every_put_that_has_returned(KvCluster cluster)
     {
+        // PatienceRule is the time limit of each later operation.
         cluster.PatienceRule = Rules.SlowOperation;
         var clients = await cluster.StartAsync(6);
-        // On a slow link, a clerk may time out and send again, so its puts can return Maybe.
+        // Permit the result Maybe ("the put may or may not have been executed"), because on a slow link, a clerk may time out and resend.
         cluster.ExpectFaultsWithin(Rules.SlowOperation);
         foreach (var client in clients)
         {
@@ -166,13 +171,14 @@ public sealed class ReliableScenarios
     }
 
     /// <summary>If a client makes many calls to one clerk at the same time, each call gets its own answer.</summary>
-    /// <remarks>Usual bugs: a clerk keeps the pending request in a field; it makes a call wait for another one; it sends two equal puts as
-    /// one request, and returns Ok for both; it refuses one of them before the other was executed; it answers a get with the older result
-    /// of an earlier get.</remarks>
+    /// <remarks>Usual bugs of a clerk: keeping the pending request in a field; making one call wait for another; sending two equal puts as
+    /// one request, and returning Ok for both; refusing one of two equal puts before the other was executed; answering a get with the
+    /// result of an earlier get.</remarks>
     [Scenario(Part = "A")]
     public async Task Calls_of_one_clerk_can_overlap(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(2);
+        // One-way delays of 5 to 50 ms keep the calls of client 0 under way together, and let them overtake each other.
         clients[0].SlowDown(5.Milliseconds(), 50.Milliseconds());
         for (var round = 0; round < 10; round++)
         {
@@ -212,11 +218,13 @@ public sealed class ReliableScenarios
         })));
         // Wait before counting, to include requests from a resend timer that a clerk forgot to stop.
         await cluster.PassAsync(15.Seconds());
+        // These rules are budgets for one operation. Times scales a budget, and Check fails the trial if the amount exceeds it.
         Rules.OneRequest.Times(clients.Count * PutsPerClient).Check(
             cluster.World, cluster.Network.Calls - calls, "requests for 1,000 puts");
         Rules.PutBytes.Times(clients.Count * PutsPerClient).Check(
             cluster.World, cluster.Network.Bytes - bytes, "bytes for 1,000 puts of 1,000 bytes");
 
+        // The remaining phases reuse the key of each client's put number 7, which now has version 1.
         cluster.World.Announce("20 clients each put a value of 1,000 bytes with an old version");
         bytes = cluster.Network.Bytes;
         foreach (var client in clients)

@@ -1,18 +1,21 @@
 namespace Labs.KvServerLab.Tests;
 
 /// <summary>Part B: requests and replies are lost, so the clerk (the client library) must resend, and must report honestly what it knows
-/// about a put. The result Maybe means that the put may or may not have been executed.</summary>
+/// about a put.</summary>
 /// <remarks>
-/// <para>The cluster's <c>PatienceRule</c> is the time limit for operations that begin afterwards. A scenario sets <c>Patience</c> to null
-/// before it begins an operation that can't get a reply, and limits that operation with <c>FinishAsync</c> once the link works
-/// again.</para>
-/// <para><c>PutsAsync</c> and <c>GetsAsync</c> fail the trial unless they get the result that their last arguments give. Each result is
-/// checked when it returns, and <c>CheckHistory</c> checks that the operations of all clients together are linearizable.</para>
+/// <para>A put names the version that it replaces (0 creates the key), and is refused if the key has another version. If a resend is
+/// refused, the first request may have been executed, so the clerk returns Maybe.</para>
+/// <para><c>StartAsync(n)</c> starts n clients. <c>ExpectFaults</c> permits Maybe and lifts the time limit of later operations, while
+/// <c>ExpectFaultsWithin</c> sets a new limit. <c>PatienceRule</c> changes that limit. For an operation that can't get a reply yet, a
+/// scenario sets <c>Patience</c> to null (no limit), and limits the wait with <c>FinishAsync</c> once the link works again.</para>
+/// <para>Unlike <c>PutAsync</c> and <c>GetAsync</c>, <c>PutsAsync</c> and <c>GetsAsync</c> fail the trial unless they get the result in
+/// their last arguments. <c>CheckHistory</c> checks that all operations together are linearizable.</para>
+/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the next release, because old seeds then give other runs.</para>
 /// </remarks>
 public sealed class RetryScenarios
 {
-    // The networks on which a client is cut off, and for how long at least. They differ in how the clerk learns that a call has failed:
-    // after a short delay, only by its timeout, or immediately.
+    // The networks on which a client is cut off, and for how long at least. On Labrpc, the client's calls fail after a short delay; on
+    // LabrpcSilent, only by their timeout; and on Prompt, immediately.
     private static readonly (NetworkProfile Network, TimeSpan Time)[] Outages =
         [(NetworkProfile.Labrpc, 240.Seconds()), (NetworkProfile.LabrpcSilent, 240.Seconds()), (Networks.Prompt, 10.Seconds())];
 
@@ -21,8 +24,8 @@ public sealed class RetryScenarios
 
     /// <summary>A put returns Maybe if its reply was lost and the resend finds another version, because the clerk can't tell whether its
     /// own put or that of another client changed the version.</summary>
-    /// <remarks>Usual bugs: the clerk returns VersionMismatch although the put was executed; it guesses, and returns Ok; it gives up before
-    /// it has an answer; after one resend, it returns Maybe for all later puts.</remarks>
+    /// <remarks>Usual bugs of a clerk: returning VersionMismatch although the put was executed; guessing Ok; giving up without an answer;
+    /// returning Maybe for all later puts after one resend.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.9.0")]
     public async Task A_put_whose_reply_was_lost_returns_maybe(KvCluster cluster)
     {
@@ -35,13 +38,13 @@ public sealed class RetryScenarios
             var key = $"key {round}";
             await other.PutsAsync(key, "before", 0, PutResult.Ok);
 
-            using var story = cluster.World.Announce("the replies to a client's put are lost for a while, and another client uses the key");
+            using var phase = cluster.World.Announce("the replies to a client's put are lost for a while, and another client uses the key");
             // Requests still reach the server, so the put is executed. The other client polls the key until it sees that.
             cutOff.CutReplies();
             cluster.Patience = null;
             var put = cutOff.PutAsync(key, "blind", 1);
             var arrival = WaitForVersion2Async(cluster, other, key);
-            // If the wait below times out, this makes the report show the put's messages.
+            // This affects only the failure report: if the wait for arrival times out, the report shows the put's messages.
             cluster.World.NotePromise(arrival, put);
             // Allow time for three operations: the put, a get that just misses it, and the next get.
             var threeOperations = Rules.Operation.Plus(2 * Rules.Operation.Limit);
@@ -68,8 +71,8 @@ public sealed class RetryScenarios
 
     /// <summary>If the request of a put was lost, the clerk sends it again and returns that request's result, or Maybe if another client
     /// has changed the version first.</summary>
-    /// <remarks>Usual bugs: the clerk returns Maybe whenever it has sent again, whatever the answer; it assumes that the lost request was
-    /// executed; it gives up.</remarks>
+    /// <remarks>Usual bugs of a clerk: returning Maybe after every resend, whatever the answer; assuming that the lost request was
+    /// executed; giving up.</remarks>
     [Scenario(Part = "B")]
     public async Task A_put_whose_request_was_lost_is_sent_again(KvCluster cluster)
     {
@@ -84,7 +87,7 @@ public sealed class RetryScenarios
                 await other.PutsAsync(key, "before", 0, PutResult.Ok);
             var version = keyExists ? 1 : 0;
 
-            using var story = cluster.World.Announce(isOvertaken
+            using var phase = cluster.World.Announce(isOvertaken
                 ? "the requests of two puts are lost for a while, and another client puts one of the keys first"
                 : "the requests of two puts are lost for a while, and no other client puts their keys");
             // Neither put reaches the server for now. The second put names a key that never exists, so its answer is certain.
@@ -100,8 +103,8 @@ public sealed class RetryScenarios
 
             cutOff.Reconnect();
             await cluster.FinishAsync(put, putOfMissingKey);
-            // An overtaken put normally returns Maybe. VersionMismatch is accepted too, because a clerk that reads the key finds another
-            // value at the next version, which proves that its own put was not executed.
+            // The put must return Ok, or Maybe if it was overtaken. The check is skipped for an overtaken put that returns VersionMismatch:
+            // a clerk that reads the key finds another value at the next version, which proves that its own put was not executed.
             var result = await put;
             if (!isOvertaken || result != PutResult.VersionMismatch)
                 CheckResentPut(
@@ -116,7 +119,7 @@ public sealed class RetryScenarios
     /// <summary>Each put is executed only once, however often the clerk sends it, while eight puts at a time run on an unreliable
     /// network.</summary>
     /// <remarks>Usual bugs: the server executes a repeated request again; the clerk takes a missing answer for a refusal, or for success;
-    /// it keeps in a field whether a put was sent again, and other puts change that field; each operation leaves a timer behind.</remarks>
+    /// overlapping puts share one field that says whether a put was resent; each operation leaves a timer behind.</remarks>
     [Scenario(Part = "B")]
     public async Task A_put_is_executed_once_however_often_it_is_sent(KvCluster cluster)
     {
@@ -125,8 +128,10 @@ public sealed class RetryScenarios
         cluster.Profile = cluster.Unreliable;
         string[] keys = ["a", "b", "c", "d"];
         cluster.World.Announce("one clerk puts a key with right and old versions while messages are lost");
+        // RandomFor(n) is the trial's nth random sequence. The four keys below use the sequences before this one.
         await CheckPutsExecuteOnceAsync(cluster, "first", 20, cluster.RandomFor(keys.Length));
-        // The baseline for the check at the end, that finished puts leave no timers running.
+        // Count how often the nodes' code runs while they are idle. StaysIdleAsync fails if that count has grown much after the 200 puts
+        // below, which means that finished puts leave timers running.
         var idle = await cluster.CountIdleTurnsAsync();
         cluster.World.Announce("one clerk puts four keys at once, with right and old versions, while messages are lost");
         await Task.WhenAll(keys.Select((key, i) => CheckPutsExecuteOnceAsync(cluster, key, 200 / keys.Length, cluster.RandomFor(i))));
@@ -137,9 +142,13 @@ public sealed class RetryScenarios
 
     /// <summary>A clerk repeats its requests, with pauses, until the server answers, even if no message gets through for four
     /// minutes.</summary>
-    /// <remarks>Usual bugs: the clerk gives up after some attempts, or after a minute; it sends without pauses, or with pauses that grow
-    /// without a limit; it takes a missing answer for a missing key; it returns a value that it remembers; it still sends after its
-    /// answer; it measures time by a clock that can be set back.</remarks>
+    /// <remarks>
+    /// <para>Usual bugs of a clerk: giving up after some attempts, or after a minute; resending without pauses, or with pauses that grow
+    /// without a limit; taking a missing answer for a missing key; returning a remembered value; resending after the answer has come;
+    /// measuring time by a clock that can be set back.</para>
+    /// <para><c>LimitSeconds</c> caps the trial's virtual time, and must leave room for all <see cref="Outages"/>, each up to a quarter
+    /// longer.</para>
+    /// </remarks>
     [Scenario(Part = "B", LimitSeconds = 900)]
     public async Task A_clerk_repeats_its_request_until_it_gets_a_reply(KvCluster cluster)
     {
@@ -151,7 +160,7 @@ public sealed class RetryScenarios
             await clients[1].PutsAsync($"key {round}", "before", 0, PutResult.Ok);
             // From now on, the clerk knows a value, but must not return it again without a new reply.
             await clients[0].GetsAsync($"key {round}", "before", 1);
-            using var story = cluster.World.Announce(network == Networks.Prompt
+            using var phase = cluster.World.Announce(network == Networks.Prompt
                 ? "a client with a get and a put is cut off for seconds, and its calls fail immediately"
                 : "a client with a get and a put is cut off for minutes");
             cluster.Profile = network;
@@ -162,8 +171,8 @@ public sealed class RetryScenarios
             var put = clients[0].PutAsync($"key {round}", "after", 1);
             var outageLength = random.Between(time, time + (time / 4));
             await CheckStaysPendingAsync(cluster, Task.WhenAny(get, put), outageLength, clients[0]);
-            // The rule's limit is for half a minute, or for ten seconds if each call fails immediately. The outage lasts longer, so raise
-            // the limit in proportion.
+            // RequestsWhileCutOff allows a number of requests per 30 s, or per 10 s if each call fails immediately. The outage lasts
+            // longer, so raise the limit in proportion.
             var limitPeriodTicks = Math.Min(time.Ticks, 30.Seconds().Ticks);
             var extraRequests = Rules.RequestsWhileCutOff.Limit * (outageLength.Ticks - limitPeriodTicks) / limitPeriodTicks;
             Rules.RequestsWhileCutOff.Plus(extraRequests).Check(
@@ -186,6 +195,7 @@ public sealed class RetryScenarios
 
         cluster.World.Announce("all operations have returned, and the clients are idle for half a minute");
         await cluster.PassAsync(15.Seconds());
+        // Rules.Quiet gives clients the 15 s above to stop sending. After that, it allows no request.
         var before = cluster.Network.Calls;
         await cluster.PassAsync(15.Seconds());
         Rules.Quiet.Check(cluster.World, cluster.Network.Calls - before, "requests in 15 s without an operation");
@@ -194,13 +204,15 @@ public sealed class RetryScenarios
     }
 
     /// <summary>Ten clients share a key although messages are lost in both directions.</summary>
-    /// <remarks>Usual bugs: those of the previous scenarios, in combinations that they don't produce.</remarks>
+    /// <remarks>This finds the bugs of the previous scenarios in combinations that those scenarios don't produce.</remarks>
     [Scenario(Part = "B")]
     public async Task Many_clients_share_a_key_on_an_unreliable_network(KvCluster cluster)
     {
         var clients = await cluster.StartAsync(10);
         cluster.ExpectFaultsWithin(Rules.UnreliableOperation);
         cluster.Profile = cluster.Unreliable;
+        // In the background, each client keeps getting the key, and eight times in ten then puts it. PassUntilAsync gives a slow solution
+        // extra time for enough successful puts, and never fails.
         var load = new KvWorkload(cluster, "k") { GetsInTen = 2 };
         load.Start(clients);
         await cluster.PassAsync(5.Seconds());
@@ -261,6 +273,7 @@ public sealed class RetryScenarios
             Rules.Maybe.Check(
                 result == PutResult.Ok,
                 $"a put with the current version {version} returned {result}, but only {clients[0]} writes");
+            // The writer and the other client take turns to read the value back.
             await clients[version % 2].GetsAsync(key, $"{version}", version + 1);
             await outdatedPut;
         }

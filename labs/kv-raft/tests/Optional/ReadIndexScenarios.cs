@@ -4,14 +4,17 @@ namespace Labs.KvRaftLab.Tests;
 /// dissertation).</summary>
 /// <remarks>
 /// <para>For each get, a server asks Raft for a <i>read index</i>. Once its state machine has reached that index, it may answer from its
-/// own copy of the data. The service gets a Raft with this feature only if a scenario sets <c>OffersReads</c>, before its first
-/// wait.</para>
-/// <para>Every history is checked for linearizability, as in part B. A solution of part B would pass that check, so every scenario but the
-/// search also checks that gets use read indexes instead of the log.</para>
+/// own copy of the data. Raft has this feature only if a scenario sets <c>OffersReads</c> before its first await, at which the servers
+/// start.</para>
+/// <para><c>StartAsync(n)</c> starts n clients, and <c>PatienceRule</c> is the time limit of each later operation. <c>ConcludeAsync</c>
+/// ends all faults, rereads every key after crashing the leader, and checks the history for linearizability. A solution of part B would
+/// pass that check, so every scenario but the search also checks that gets use read indexes instead of the log.</para>
+/// <para><c>Needs</c> skips a scenario for submissions without this optional part. If you change what a scenario does, set its
+/// <c>ChangedIn</c> to the next release, because old seeds then give different runs.</para>
 /// </remarks>
 public sealed class ReadIndexScenarios
 {
-    /// <summary>Gets add nothing to the log, except one for a new leader that has committed nothing yet.</summary>
+    /// <summary>Gets add no entries to the log, except that a new leader may have to commit one entry first.</summary>
     /// <remarks>Usual bug: if Raft returns no read index, the server says that it doesn't lead. But a new leader has no read index until it
     /// has committed an entry, so without a put, no get is ever answered.</remarks>
     [Scenario(Part = "D", Needs = typeof(IReadIndexServer), ChangedIn = "1.8.0")]
@@ -19,6 +22,7 @@ public sealed class ReadIndexScenarios
     {
         cluster.OffersReads = true;
         var client = (await cluster.StartAsync(1))[0];
+        // Version 0 creates the key. Unlike PutAsync, PutsAsync fails the trial unless the put returns the given result.
         await client.PutsAsync("k", "v", 0, PutResult.Ok);
         // In the first round, the leader has committed the put. In the second, all servers have restarted, and the new leader has been
         // given no command in its term.
@@ -46,8 +50,9 @@ public sealed class ReadIndexScenarios
         for (var version = 0; version < 2; version++)
         {
             var leader = await cluster.LeaderAsync();
-            using var story = cluster.World.Announce("the followers' services lag by seconds; the leader crashes between a put and a get");
-            // The put is committed and answered, but the followers' services get each entry from their Raft only seconds later.
+            using var phase = cluster.World.Announce("the followers' services lag by seconds; the leader crashes between a put and a get");
+            // The put is committed and answered, but the followers' services get each entry from their Raft only after ApplyDelay. The
+            // delay has to outlast the election below, or the new leader's service would have caught up before the get reaches it.
             foreach (var server in cluster.Servers)
                 server.ApplyDelay = server == leader ? TimeSpan.Zero : 4.Seconds();
             await client.PutAsync("k", $"value {version}", version);
@@ -68,11 +73,13 @@ public sealed class ReadIndexScenarios
     }
 
     /// <summary>A leader that is cut off from the other servers, but not from its client, never returns an old value.</summary>
-    /// <remarks>Usual bugs: the server reads its copy although Raft has returned null; a get shares the call of an earlier one.</remarks>
+    /// <remarks>Usual bugs: the server reads its copy although Raft has returned null instead of a read index; a get shares the
+    /// <c>ReadIndexAsync</c> call of an earlier get.</remarks>
     [Scenario(Part = "D", Needs = typeof(IReadIndexServer), Servers = 5, ChangedIn = "1.13.0")]
     public async Task A_deposed_leader_answers_no_get_by_read_index(KvCluster cluster)
     {
         cluster.OffersReads = true;
+        // Runs the whole scenario of part B, which also starts the clients and checks the history.
         await new ServiceFaultScenarios().A_deposed_leader_answers_no_get(cluster);
         await CheckGetsUseReadIndexAsync(cluster);
     }
@@ -82,19 +89,21 @@ public sealed class ReadIndexScenarios
     [Scenario(Part = "D", Needs = typeof(IReadIndexServer), Servers = 5, ChangedIn = "1.8.0")]
     public async Task Clients_see_one_copy_by_read_index_through_all_faults(KvCluster cluster)
     {
-        // LogLimit is the size of Raft's saved state, in bytes, at which a snapshot is due. "Least" is the number of operations that must
-        // complete under the faults.
+        // LogLimit is the size of Raft's saved state, in bytes, at which a snapshot is due.
         (cluster.OffersReads, cluster.LogLimit) = (true, 1000);
+        // StressRun starts clients, injects these faults, and checks the history. At least ten operations must complete under the faults.
         await new StressRun(cluster) { IsUnreliable = true, HasPartitions = true, HasRestarts = true, Least = 10 }.RunAsync();
         await CheckGetsUseReadIndexAsync(cluster);
     }
 
-    /// <summary>The search of part B, with read indexes. Some of its trials have leases, snapshots, or services that lag.</summary>
+    /// <summary>The search (randomized test) of part B, with read indexes, and in some trials with leases, snapshots, or services that
+    /// lag.</summary>
+    /// <remarks>Each trial picks its number of servers from <c>ServersFrom</c>, where a repeated number is more likely.</remarks>
     [Scenario(Part = "D", Needs = typeof(IReadIndexServer), ServersFrom = [3, 3, 3, 3, 3, 3, 3, 5, 4, 1])]
     public async Task Search_in_gets_by_read_index(KvCluster cluster)
     {
-        // Each trial picks its configuration. A log limit of long.MaxValue means no snapshots, and a limit of 1 means one after every
-        // entry.
+        // In 30 % of the trials, Raft uses leases, which let a leader return a read index without asking a majority. A log limit of
+        // long.MaxValue means no snapshots, and a limit of 1 means a snapshot after every entry.
         var dice = new Dice(cluster.World.RandomFor("reads"));
         (cluster.OffersReads, cluster.UsesLeases, cluster.LogLimit) = (true, dice.Chance(30), dice.OneOf(long.MaxValue, 1, 400));
         await cluster.StartAsync(4);
@@ -106,11 +115,13 @@ public sealed class ReadIndexScenarios
     // Checks that a series of gets adds hardly any entries to the log, and that the servers ask Raft for read indexes instead.
     private static async Task CheckGetsUseReadIndexAsync(KvCluster cluster)
     {
-        using var story = cluster.World.Announce("a client gets the same key 50 times, without faults", line: 0);
+        // Names the phase for a failure report. With line 0, the report points to the calling scenario instead of this helper.
+        using var phase = cluster.World.Announce("a client gets the same key 50 times, without faults", line: 0);
         var committedBefore = cluster.LastCommitted;
         var callsBefore = ReadIndexCalls();
         for (var i = 0; i < 50; i++)
             await cluster.Clients[0].GetAsync("k");
+        // Fails the trial if the committed log has grown by more than the rule's few entries.
         Rules.EntriesForGets.Check(cluster.World, cluster.LastCommitted - committedBefore, "entries for 50 gets");
         if (ReadIndexCalls() == callsBefore)
             throw Rules.EntriesForGets.Broken("50 gets were answered, but no server called ReadIndexAsync");

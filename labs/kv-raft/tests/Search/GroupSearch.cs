@@ -6,12 +6,13 @@ namespace Labs.KvRaftLab.Tests;
 /// <para>Most bugs of this lab need a leader that is replaced while its callers wait. So besides general faults, the search often cuts the
 /// leader off from the majority, holds back the last replies to it, and then sends it more work. <see cref="Odds"/> has the
 /// probabilities.</para>
-/// <para>To <i>draw</i> is to choose steps at random and run them at once. Each step is recorded in the trial's <i>plan</i>, which can be
-/// replayed and shrunk. The drawing code doesn't run in a replay, so it may change the world only through steps: the delegates from
-/// <c>Steps.Define</c>, and those of <c>Faults</c>, <c>Messages</c> and <c>Time</c>. Saved plans contain the steps' texts, so don't change
-/// these.</para>
-/// <para>The nodes' clocks run, and stay within their bound on drift, so a solution may rely on that bound. Answers are demanded only at
-/// the end of the run, but <see cref="MachineSearch"/> checks all the time that a deposed leader releases its callers.</para>
+/// <para>A trial runs <see cref="Draw"/>, during which the base class calls <see cref="DrawAt"/> at each <i>point</i>: just before a
+/// message arrives, or just after a node has sent or saved something. Then the subclass's <c>FinishAsync</c> ends all faults and demands
+/// answers. Clocks stay within their bound on drift throughout, so a solution may rely on that bound.</para>
+/// <para>To <i>draw</i> is to choose steps at random (with <c>Dice</c>) and run them at once. The steps are recorded as the trial's
+/// <i>plan</i>, which can be replayed, and shrunk to the steps that a failure needs. The drawing code doesn't run in a replay, so it may
+/// change the world only through steps: the delegates from <c>Steps.Define</c>, and the calls of <c>Faults</c>, <c>RandomFaults</c>,
+/// <c>Messages</c>, <c>Time</c> and <c>Scale</c>. Saved plans contain the steps' texts, so don't change those texts.</para>
 /// </remarks>
 internal abstract class GroupSearch : PlanSearch
 {
@@ -27,12 +28,14 @@ internal abstract class GroupSearch : PlanSearch
     private readonly Action _restartAllStep;
     private readonly List<SimulatedNode> _slowReceivers = [];
 
-    // SearchFaults assigns each cut to one node, and ends the cut when that node is recovered. This is the owner of the partition that the
-    // last Connect made; null if it made none.
+    // Every partition is owned by one node, and Faults.Recover of that node heals it. This server owns the partition that the last Connect
+    // made; null if there is none.
     private Server? _cutOwner;
 
-    // This round's chances: that a point gets concurrent work or a held message, that the leader is cut off at a point, and that a split is
-    // followed by AskOldLeader.
+    // This round's percentages:
+    // - Race: of the points at which new work begins, or a held message is delivered.
+    // - Deposition: of the points at which the leader is cut off.
+    // - AskOldLeader: of the splits that are followed by the method of that name.
     private (int Race, int Deposition, int AskOldLeader) _percents;
 
     // The server, usually the leader, that Split has cut off during the current move, and the majority on the other side; null if there was
@@ -44,6 +47,7 @@ internal abstract class GroupSearch : PlanSearch
     {
         (_cluster, Servers, Connected) = (cluster, cluster.Servers, cluster.Servers);
         Faults.Allow(Harm.All, World.Nodes);
+        // Define takes a step's text, the type of the argument for each {}, and the step's code. Passive steps call no node.
         Connect = Steps.Define("only {} are connected, until they have a leader", StepWord.ListOf(StepWord.OneOf(Servers)), DoConnect);
         _slowDownStep = Steps.Passive.Define(
             "from now on, messages from the servers to {} take up to {}", StepWord.OneOf(World.Nodes), StepWord.Time, SlowDown);
@@ -53,13 +57,14 @@ internal abstract class GroupSearch : PlanSearch
             "wait up to {} for the answers", StepWord.Time, time => Time.WaitUntil(time, () => IsAllAnswered));
         _restartAllStep = Steps.Define(
             "all servers restart", () => Servers.ToList().ForEach(server => Faults.Crash(server.Node, TimeSpan.Zero)));
-        // Some trials end by demanding an answer while a minority of the servers ("away") stays down, paused or cut off.
+        // An "ending" is an extra check of progress after the plan. This one demands an answer while a minority of the servers ("away")
+        // stays down, paused or cut off.
         Endings.WithoutMinority(
             Odds.WithoutMinority,
             [.. Servers.Select(server => server.Node)],
             away => Servers.Count - away.Count >= cluster.Majority,
             away => WorksWithAsync([.. Servers.Where(server => !away.Contains(server.Node))]));
-        // LogLimit is long.MaxValue in trials without snapshots.
+        // Sometimes declares a coverage goal, a situation that some trials should reach. LogLimit is long.MaxValue if snapshots are off.
         Sometimes("two servers believe that they lead", _ => Leaders.Count > 1);
         if (cluster.LogLimit < long.MaxValue)
             Sometimes("a server that has a snapshot is down", _ => Servers.Any(server => server is { IsUp: false, Snapshots: > 0 }));
@@ -67,9 +72,9 @@ internal abstract class GroupSearch : PlanSearch
 
     protected IReadOnlyList<Server> Servers { get; }
 
-    /// <summary>The step that partitions the given servers from the rest, replacing the partition of the previous such step, and ends their
-    /// crashes and pauses. If they are a majority, it waits a while for one of them to lead. Passing all servers heals the
-    /// partition.</summary>
+    /// <summary>The step that partitions the given servers from the rest, and ends their crashes and pauses.</summary>
+    /// <remarks>It replaces the partition of the previous such step, so passing all servers heals that partition. If the given servers are
+    /// a majority, the step waits a while for one of them to lead.</remarks>
     protected Action<IReadOnlyList<Server>> Connect { get; }
 
     /// <summary>The servers that were passed to the last <see cref="Connect"/>; at first, all servers.</summary>
@@ -86,13 +91,13 @@ internal abstract class GroupSearch : PlanSearch
     protected sealed override void Draw()
     {
         DrawOpening();
-        // Don't add a long log to a trial that has already been chosen to be large in another way.
+        // Scale turns a few trials into large stress tests, and Drawn says in which way. Don't add a long log to those trials.
         if (Scale.Drawn == Dimensions.None && Dice.Chance(Odds.Filled))
             FillLog();
         for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
-            // A move that is listed several times is more likely.
+            // A move that is listed several times is more likely. SomeOf picks a random subset.
             List<Action> moves = [DrawWork, DrawWork, DrawWork, DrawWork, DrawWork, WaitForAnswers, .. Dice.SomeOf<Action>(
                 Depose, Depose, Depose, Heal, Heal, Wait, WaitForAnswers, HarmAny, HarmLeader, SlowLinks, DeliverOld, Sleep, Restart)];
             for (int left = Dice.Between(Odds.MovesMin, Odds.MovesMax); left > 0; left--)
@@ -103,6 +108,7 @@ internal abstract class GroupSearch : PlanSearch
                 _split = null;
             }
 
+            // Recover ends a node's crash, pause and cuts, and delivers the held messages of its calls.
             while (Faults.InForce.ToList() is { Count: > 0 } faults && Dice.Chance(Odds.Recovery))
                 Faults.Recover(Dice.Pick(faults).Node);
         }
@@ -118,6 +124,7 @@ internal abstract class GroupSearch : PlanSearch
 
         void WaitForAnswers() => WaitForAnswersUpTo(Dice.Pick(Odds.AnswerMilliseconds).Milliseconds());
 
+        // HarmNode injects a random fault of a node, its links or its clock. Without a node, it picks one.
         void HarmAny() => RandomFaults.HarmNode();
 
         void HarmLeader() => RandomFaults.HarmNode(Leaders.LastOrDefault()?.Node);
@@ -126,8 +133,10 @@ internal abstract class GroupSearch : PlanSearch
             Dice.Chance(Odds.SlowLinksToLeader) && Leaders is [.., var leader] ? leader.Node : Dice.Pick(World.Nodes),
             Dice.Pick(Odds.LinkMilliseconds).Milliseconds());
 
+        // Pauses all nodes for a random time.
         void Sleep() => Scale.DrawSleep(World.Nodes, Odds.SleepSecondsMax.Seconds());
 
+        // A crash that lasts no time is an immediate restart.
         void Restart()
         {
             if (Dice.Chance(Odds.RestartAll))
@@ -137,8 +146,8 @@ internal abstract class GroupSearch : PlanSearch
         }
     }
 
-    // Called at each "point": a moment within a step, just before a message arrives or just after a node has sent or saved something. The
-    // base class injects general faults there. Idle points, which belong to heartbeats, get nothing more.
+    // The base class injects general faults at the point. Unless the point is idle (it belongs to a heartbeat), this method may add a race
+    // with the work in progress, or cut off the leader while callers wait. point.Message is null after a send or a save.
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
@@ -158,8 +167,8 @@ internal abstract class GroupSearch : PlanSearch
             Split(leader);
         }
 
-        // The leader has lost its majority in the middle of its work. Hold back its followers' last replies, so that they arrive much
-        // later, when the leader is recovered.
+        // If the leader has been cut off during this move, hold back its followers' last replies. They then arrive much later, when the
+        // leader is recovered.
         if (point.Message is { IsReply: true, IsHeld: false } reply && reply.To == _split?.Leader.Node && Dice.Chance(Odds.HoldLastReplies))
             Messages.Hold(SearchFaults.Forever);
     }
@@ -168,10 +177,12 @@ internal abstract class GroupSearch : PlanSearch
     protected virtual void DrawStyle()
     {
         RandomFaults.DrawStyle();
+        // The durations of faults are drawn around Timeout. PerMille is the chance of a fault at an average point.
         RandomFaults.Timeout = Dice.Pick(Odds.TimeoutMilliseconds).Milliseconds();
         RandomFaults.PerMille = Dice.Pick(Odds.FaultsPerMille);
         // Faults are more likely at this node than at the others.
         RandomFaults.Pivot = Dice.Pick(World.Nodes);
+        // Harms lists the kinds of fault at points, and Left is how many of them may still be injected.
         if (_cluster.LogLimit < long.MaxValue && Dice.Chance(Odds.OnlyCrashesWithSnapshots))
             (RandomFaults.Harms, RandomFaults.Left) = ([Harm.Crash], Odds.CrashesMax);
         _percents = (Dice.Pick(Odds.Races), Dice.Pick(Odds.Depositions), Dice.Pick(Odds.AskOldLeader));
@@ -182,8 +193,8 @@ internal abstract class GroupSearch : PlanSearch
     {
     }
 
-    /// <summary>Draws one step that adds to the state. The search then repeats that step many times, with new texts, to get a long log and
-    /// a large snapshot.</summary>
+    /// <summary>Draws one step that adds to the state, which <see cref="FillLog"/> repeats to get a long log and a large
+    /// snapshot.</summary>
     protected abstract void DrawGrowth(Server leader);
 
     /// <summary>Demands an answer from a majority, while the other servers stay down, paused or cut off.</summary>
@@ -201,7 +212,7 @@ internal abstract class GroupSearch : PlanSearch
     /// <summary>Draws work whose answer depends on the last <see cref="DrawChange"/>, so that a stale answer is noticed.</summary>
     protected virtual void DrawQuestion() => DrawWork();
 
-    /// <summary>Adds a step that lets time pass until no caller waits, or the time is over. It adds none if no caller is waiting.</summary>
+    /// <summary>If any caller is waiting, adds a step that lets time pass until none is, or until the time is over.</summary>
     protected void WaitForAnswersUpTo(TimeSpan time)
     {
         if (!IsAllAnswered)
@@ -215,8 +226,8 @@ internal abstract class GroupSearch : PlanSearch
         _cluster.EndFaults();
     }
 
-    /// <summary>Makes the links that the plan has slowed down fast again. Unlike <see cref="EndFaults"/>, it keeps the cuts and crashes
-    /// under which a final check demands progress.</summary>
+    /// <summary>Makes the links that the plan has slowed down fast again.</summary>
+    /// <remarks>Unlike <see cref="EndFaults"/>, it keeps the cuts and crashes under which an ending demands progress.</remarks>
     protected void EndSlowLinks()
     {
         foreach (var receiver in _slowReceivers.Distinct())
@@ -233,6 +244,7 @@ internal abstract class GroupSearch : PlanSearch
             return;
         Connect([leader, .. Dice.Shuffled(_cluster.Except(leader)).Take(_cluster.Majority - 1)]);
         DrawGrowth(leader);
+        // Repeats the previous step up to FillMax times, with new texts.
         Scale.DrawFill(Odds.FillMax);
         Connect(Servers);
     }
@@ -265,7 +277,7 @@ internal abstract class GroupSearch : PlanSearch
     }
 
     // Provokes a stale answer. The majority changes the state, and then callers, who may still reach the old leader, ask about that state.
-    // This class injects no new faults at points meanwhile, but ServiceSearch still disturbs the clerks' messages.
+    // This class injects no new faults at points meanwhile, but ServiceSearch still disturbs the clients' messages.
     private void AskOldLeader(Server leader, IReadOnlyList<Server> others)
     {
         var savedRates = (_percents, RandomFaults.PerMille);
@@ -276,7 +288,7 @@ internal abstract class GroupSearch : PlanSearch
         for (int left = Dice.Between(0, Odds.QuestionsMax); left > 0; left--)
             DrawQuestion();
         // This delivers the held replies, which may convince the old leader that it still has a majority. The partition stays, because
-        // another server owns it.
+        // _cutOwner is on the majority's side.
         Faults.Recover(leader.Node);
         Time.Wait(1.Milliseconds());
         for (int left = Dice.Between(1, Odds.QuestionsMax); left > 0; left--)
@@ -285,12 +297,14 @@ internal abstract class GroupSearch : PlanSearch
         (_percents, RandomFaults.PerMille) = savedRates;
     }
 
+    // The code of the Connect step.
     private void DoConnect(IReadOnlyList<Server> group)
     {
         foreach (var server in _cutOwner is null ? group : group.Append(_cutOwner))
             Faults.Recover(server.Node);
         var others = _cluster.Except(group);
         (Connected, _cutOwner) = (group, group.Count > 0 && others.Count > 0 ? group[0] : null);
+        // The first node that Separate is given owns the new partition.
         if (_cutOwner is not null)
             Faults.Separate([.. group.Select(server => server.Node)], [.. others.Select(server => server.Node)], SearchFaults.Forever);
         for (var end = World.Now + ElectionWaitMax; group.Count >= _cluster.Majority && World.Now < end && !HasLeader();)
@@ -306,7 +320,7 @@ internal abstract class GroupSearch : PlanSearch
         bool HasLeader() => group.Max(server => server.Term) is var term && group.Any(server => server.Leads && server.Term == term);
     }
 
-    // A plan can be edited by hand, so a time outside the allowed range is ignored.
+    // Slows the links from all servers to the receiver. A plan can be edited by hand, so a time outside the allowed range is ignored.
     private void SlowDown(SimulatedNode receiver, TimeSpan time)
     {
         _slowReceivers.Add(receiver);

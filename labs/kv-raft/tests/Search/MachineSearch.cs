@@ -6,11 +6,14 @@ namespace Labs.KvRaftLab.Tests;
 /// <para>The cluster checks each execution and each answer. This class adds two checks of when <c>SubmitAsync</c> returns null, which
 /// <i>releases</i> a caller without an answer. A server must not release a caller while it still leads in the same term, and must do so
 /// soon after it has stopped leading.</para>
-/// <para>The methods named <c>Draw…</c> choose steps at random, and don't run when a recorded plan is replayed. So they must submit
-/// commands only through the step delegates, and the checks must not depend on them.</para>
+/// <para>The base class calls the <c>Draw…</c> methods to choose random <i>steps</i>, in a few rounds, and <see cref="FinishAsync"/> after
+/// the last step. The steps are recorded as the trial's <i>plan</i>. A replay of a plan runs only its steps. So the <c>Draw…</c> methods
+/// must submit commands only through the step delegates, and the checks must not depend on those methods. Saved plans contain the steps'
+/// texts, so don't change those texts.</para>
 /// </remarks>
 internal sealed class MachineSearch : GroupSearch
 {
+    // DrawWork submits nothing after this many calls in a trial.
     private const int WorkStepsMax = 60;
     private const int LongCommandLength = 300;
 
@@ -19,8 +22,8 @@ internal sealed class MachineSearch : GroupSearch
 
     private static readonly TimeSpan ReleaseCheckInterval = 250.Milliseconds();
 
-    // A null that comes later than this may be due to a timeout in SubmitAsync. Such a timeout is against the rules but safe, so the search
-    // tolerates it, and it costs only the points of one scripted scenario.
+    // CheckEarlyNullAsync ignores a null that takes this long, because it may come from a timeout in SubmitAsync. Such a timeout is against
+    // the rules but safe, so it should fail only the scripted scenario for that rule, and not the search as well.
     private static readonly TimeSpan PlausibleTimeoutMin = 80.Milliseconds();
 
     private readonly MachineCluster _cluster;
@@ -38,6 +41,7 @@ internal sealed class MachineSearch : GroupSearch
     {
         _cluster = cluster;
         var anyServer = StepWord.OneOf(Servers);
+        // Define takes a step's text, the type of the argument for each {}, and the step's code.
         _submitNewStep = Steps.Define(
             "{} gets new commands, {} at once",
             anyServer,
@@ -56,15 +60,20 @@ internal sealed class MachineSearch : GroupSearch
         World.Tester.Start(CheckReleasesAsync);
         DefineStarts();
         NameSituations();
+        // Some trials get an extra check. Quiet runs before FinishAsync, and must submit nothing. HealthyAgain runs after FinishAsync, and
+        // checks the limits on time and work that hold without faults.
         Endings.Quiet(Odds.Quiet, CatchUpAsync);
         Endings.HealthyAgain(Odds.HealthyAgain, new MachineLimits(cluster).CheckAsync);
+        // Turns a few trials into large stress tests. This call must come last in the constructor.
         Scale.Allow(Dimensions.All, Odds.LargeTrial);
     }
 
+    // A large trial repeats a step only as long as these calls don't pile up.
     protected override int PendingOperations => _waiting.Count;
 
     protected override bool IsAllAnswered => _waiting.Count == 0;
 
+    // Runs at the start of each round. Dice.Pick chooses one value from a list, and Dice.Chance takes a percentage.
     protected override void DrawStyle()
     {
         base.DrawStyle();
@@ -87,7 +96,8 @@ internal sealed class MachineSearch : GroupSearch
             _submitNewStep(server, Dice.Between(1, _commandsAtOnceMax));
     }
 
-    // If snapshots are enabled, use long commands. Short ones would seldom add up to the log limit, at which a snapshot is due.
+    // Runs between two restarts, when all servers restart many times in a row. If snapshots are enabled (LogLimit is finite), use long
+    // commands, because short ones would seldom fill the log enough for a snapshot. The inherited DrawChange just calls DrawWork.
     protected override void DrawChangeAfterRestart()
     {
         if (_cluster.LogLimit < long.MaxValue && Leaders is [.., var leader])
@@ -96,14 +106,16 @@ internal sealed class MachineSearch : GroupSearch
             DrawChange();
     }
 
+    // The base class repeats this step with new texts, to get a long log.
     protected override void DrawGrowth(Server leader) => _submitStep("many", leader);
 
     protected override async Task FinishAsync()
     {
         EndFaults();
+        // Every pending call must return, if only with null. Then ConvergeAsync demands that all servers execute a new command.
         await _cluster.OverAsync(_waiting.ConvertAll(caller => caller.Command), Rules.Agreement, "after the end of all faults");
         await _cluster.ConvergeAsync();
-        // A restart would clear the lasting damage that MachineLimits is about to look for.
+        // If the HealthyAgain check follows, skip the restart, which would clear the lasting damage that the check looks for.
         if (Endings.ChecksHealth)
             return;
         // Everything that callers were told must survive a crash of all servers. ConvergeAsync restarts them.
@@ -111,14 +123,16 @@ internal sealed class MachineSearch : GroupSearch
         await _cluster.ConvergeAsync();
     }
 
+    // Runs before FinishAsync in some trials, while the other servers stay down, paused or cut off. AnswerAsync submits new commands until
+    // one is answered.
     protected override Task WorksWithAsync(IReadOnlyList<Server> majority)
     {
         EndSlowLinks();
         return _cluster.AnswerAsync(Rules.WithoutMinority, majority);
     }
 
-    // A new leader commits older commands only together with a new one, and until then its machine may lag behind others. So each machine
-    // only has to reach the leader's, and may be ahead of it.
+    // Demands that each server's machine has executed at least as many commands (Count) as the leader's. A machine may be ahead of the
+    // leader's, because a new leader commits older commands only together with a new one.
     private Task CatchUpAsync()
     {
         EndFaults();
@@ -147,11 +161,12 @@ internal sealed class MachineSearch : GroupSearch
     }
 
     // Fails if the caller promptly gets null from a server that has not restarted, and still leads in the term in which it got the command.
-    // leaderTerm is null if the server didn't lead then.
     private async Task CheckEarlyNullAsync(Caller caller)
     {
+        // leaderTerm is null if the server didn't lead when it got the command.
         var (server, leaderTerm) = (caller.Command.Server, caller.Term);
         var start = World.Now;
+        // Over completes when SubmitAsync returns, or when the server crashes.
         await caller.Command.Over;
         _waiting.Remove(caller);
         if (World.Now - start >= PlausibleTimeoutMin)
@@ -182,6 +197,7 @@ internal sealed class MachineSearch : GroupSearch
                 else if (World.Now - (caller.Deposed ??= World.Now) > Rules.Release.Limit)
                 {
                     string since = caller.Term is null ? "has not led since it got" : $"no longer leads in term {caller.Term}, in which it got";
+                    // Makes the failure report show this call's messages.
                     World.NoteLate(caller.Command.Call!);
                     throw Rules.Release.Broken(
                         $"{server} {since} {Command.Show(caller.Command.Text)}, but after more than {TraceText.Seconds(Rules.Release.Limit)}, the caller still waits");
@@ -190,8 +206,9 @@ internal sealed class MachineSearch : GroupSearch
         }
     }
 
-    // The fixed situation from which an exhaustive search starts. The same command goes to the leader, to the leader once it is isolated,
-    // and to its successor. Then the partition heals.
+    // Besides random trials, an exhaustive search can replay this fixed situation many times, with different faults. The same command goes
+    // to the leader, to the leader once it is isolated, and to its successor. Then the partition heals. Connect partitions the given
+    // servers from the rest, and Leaders has the newest leader last.
     private void DefineStarts() => DefineStart("a leader is replaced while a caller waits", () =>
     {
         var leader = Leaders.LastOrDefault() ?? Servers[0];
@@ -234,8 +251,9 @@ internal sealed class MachineSearch : GroupSearch
         public bool MayWait => command.Server is { Leads: true } server
             && (server.Term == Term || server.Term == server.RaftAdapter?.LastProposalTerm);
 
-        /// <summary>The time at which <see cref="MayWait"/> was first seen to be false, from which the limit for the release counts. It is
-        /// reset to null when the server may keep the caller again, and by a pause.</summary>
+        /// <summary>The time at which <see cref="MayWait"/> was first seen to be false, from which the limit for the release
+        /// counts.</summary>
+        /// <remarks>It is reset to null when <see cref="MayWait"/> is true again, and when a pause of the server begins or ends.</remarks>
         public TimeSpan? Deposed { get; set; }
     }
 }

@@ -3,38 +3,51 @@ namespace Labs.KvRaftLab.Tests;
 /// <summary>The tuning of this lab's searches (randomized tests): how often <see cref="GroupSearch"/> and its subclasses make each random
 /// choice, and which bugs that choice is meant to find.</summary>
 /// <remarks>
-/// <para>A single number is a percentage, unless its name or comment says otherwise. From a list, the search picks one value, so a value
-/// that is listed twice is twice as likely. A <i>point</i> is a <see cref="SearchPoint"/>, at which a fault can strike.</para>
-/// <para>A change here changes the trial that each seed produces, and how often each bug is found.</para>
+/// <para>A trial has a few <i>rounds</i> of <i>moves</i>. A move is one random action, such as some work, a fault or a wait. Faults also
+/// strike within a move, at <i>points</i>: just before a message arrives, or just after a node has sent or saved something. One search
+/// submits commands directly to the replicated state machine. The other tests the key/value service through <i>clerks</i>, the student's
+/// client library.</para>
+/// <para>A single number is a percentage, unless its name or comment says otherwise, and each chance is rolled separately. From a list, the
+/// search picks one value, so a value that is listed twice is twice as likely.</para>
+/// <para>A change here changes the trial that each seed produces, and how often each bug is found. Afterwards, run the searches with
+/// <c>./lab mutants</c> to see that they still find the known bugs, and with <c>./lab soak</c> to see that they pass a correct
+/// solution.</para>
 /// </remarks>
 internal static class Odds
 {
     // ---- All searches --------------------------------------------------------------------------------------------------------
 
-    // The number of rounds in a trial, and of moves in a round. A move is one random action, such as some work, a fault or a wait.
+    // The number of rounds in a trial, and of moves in a round.
     public const int Rounds = 2;
     public const int MovesMin = 5;
     public const int MovesMax = 18;
 
-    // After a round, the faults of one node after another are ended, for as long as this chance comes up. So most faults end with their
-    // round, and the next round still gets answers.
+    // After a round, the search recovers one faulty node with this chance, and repeats that until the roll fails. This ends many faults
+    // with their round, so that the next round still gets answers.
     public const int Recovery = 60;
 
-    // The chance that a partition cuts off the leader rather than a random server. Most bugs of this lab need a leader that is replaced
-    // while its callers wait.
+    // The chance that a move which partitions the servers cuts off the leader rather than a random server. Most bugs of this lab need a
+    // leader that is replaced while its callers wait.
     public const int DeposeLeader = 85;
 
-    // The chance that a reply to a leader which has just been cut off is held back. Late replies find a lease or a read that relies on
-    // them. To get more such replies, the chance from Depositions is multiplied by the factor when a reply is about to reach a server.
+    // The chance that a reply to a leader which has just been cut off is held back. This finds a lease or a read that trusts late replies.
     public const int HoldLastReplies = 85;
+
+    // At a point where a reply is about to reach a server, the leader is this many times as likely to be cut off (see Depositions). That
+    // gives more replies to hold back.
     public const int DepositionAtReplyFactor = 5;
 
-    // The chance that slow links, or an old message, are aimed at the leader. The old message is one of the last OldMessagesMax messages.
+    // The chance that a move which slows links aims at the leader rather than a random node.
     public const int SlowLinksToLeader = 60;
+
+    // The chance that a move which delivers a duplicate or a held message aims at the leader rather than a random server.
     public const int OldMessageToLeader = 70;
+
+    // How many of the latest messages that move chooses from.
     public const int OldMessagesMax = 400;
 
-    // The most operations that probe an old leader for stale answers, once before and once after its held replies arrive.
+    // A "question" is an operation that probes a deposed leader for a stale answer (see AskOldLeader). Up to this many begin before the
+    // leader's held replies arrive, and as many again afterwards.
     public const int QuestionsMax = 3;
 
     // The chance that a race (see Races) delivers a held message rather than starting new work. A message that arrives in the middle of
@@ -48,32 +61,37 @@ internal static class Odds
     public const int OnlyCrashesWithSnapshots = 30;
     public const int CrashesMax = 12;
 
-    // The chance that a trial ends with many restarts of all servers in a row. These find a server that measures its log only from its last
-    // start.
+    // The chance that a trial, without or with snapshots, ends with a series of restarts of all servers. This finds a server that measures
+    // its log only from its last start.
     public const int RestartOften = 3;
     public const int RestartOftenWithSnapshots = 12;
+
+    // The number of restarts in that series, and the longest wait for an answer between two of them.
     public const int RestartsMin = 4;
     public const int RestartsMax = 12;
     public const int AnswerAfterRestartMilliseconds = 700;
 
-    // A sleep pauses all nodes, to find leases and sessions that expire. These bugs also need a restart or a new leader, so large trials
-    // (see LargeTrial) are too rare to find them, and ordinary trials sleep, too.
+    // The longest sleep, a move that pauses all nodes to find leases and sessions that expire. Large trials also let much time pass, but
+    // too few of them have the restart or the new leader that these bugs need as well.
     public const int SleepSecondsMax = 200;
 
-    // The shares of the trials that end with a stricter check of progress (see SearchEndings). Quiet finds a machine that waits for the
-    // next command, and WithoutMinority a server or clerk that waits for a minority. BadLinks finds timeouts that are too short, and
-    // HealthyAgain needless requests, entries or timers.
+    // The shares of the trials that end with a stricter check of progress. A trial gets at most one of these three:
+    // - Quiet (state machine only): no new command comes. This finds a server that executes old commands only when the next one arrives.
+    // - WithoutMinority: a minority of the servers stays unavailable. This finds a server or a clerk that waits for that minority.
+    // - BadLinks (service only): one server's links stay slow or lossy. This finds timeouts that are too short.
     public const int Quiet = 20;
     public const int WithoutMinority = 10;
     public const int BadLinks = 10;
+
+    // The share of the trials that finally check the limits that hold without faults. This finds needless requests, entries or timers.
     public const int HealthyAgain = 5;
 
-    // A large trial has many repetitions, many losses, long texts or a long duration. It finds tables that are full, texts that are cut
-    // off, entries that expire, and loops that give up.
+    // The share of the trials that are large: they have many repetitions, many losses, long texts or a long duration. They find tables that
+    // are full, texts that are cut off, entries that expire, and loops that give up.
     public const int LargeTrial = 6;
 
-    // The chance that a trial begins with up to FillMax commands that a minority misses. Long logs and large snapshots find batches and
-    // queues with a limit.
+    // The chance that a trial which is not large begins by filling the log with up to FillMax commands that a minority misses. Long logs
+    // and large snapshots find batches and queues with a limit.
     public const int Filled = 2;
     public const int FillMax = 160;
 
@@ -92,27 +110,36 @@ internal static class Odds
     // The chance that a round uses all clients rather than a random subset.
     public const int AllClientsWork = 70;
 
-    // The chance that an operation which probes for a stale answer is a get rather than a random operation.
+    // The chance that a question (see QuestionsMax) is a get rather than a random operation.
     public const int QuestionIsGet = 50;
 
-    // What a fault from ClientMessageFaults does: it loses the message with these chances, and otherwise usually delays it. It may also
-    // deliver a message of the same clerk that was delayed earlier (DeliverLateMessage). A lost reply makes a clerk resend a put that was
-    // executed, and a delayed request races with its own resend.
+    // The chance that a fault from ClientMessageFaults loses a reply, or a request. Otherwise, it delays the message. A lost reply makes a
+    // clerk resend a put that was executed, and a delayed request races with its own resend.
     public const int LoseReply = 60;
     public const int LoseRequest = 20;
+
+    // Half of those delays last up to this long. The others last until a later move or fault delivers the message.
     public const int HoldMillisecondsMax = 1500;
+
+    // The chance that such a fault also delivers a message of the same clerk that was delayed earlier.
     public const int DeliverLateMessage = 50;
 
-    // The chance that a reply which is not lost is overtaken by the reply to a duplicate of its request. This finds a server that answers a
-    // repeated request wrongly.
+    // If such a fault doesn't lose a reply: the chance that the request is duplicated, and the reply to the duplicate arrives first. This
+    // finds a server that answers a repeated request wrongly.
     public const int ReplyToCopy = 40;
 
-    // The chance that a trial begins with a put whose resend comes only after a long sleep (SleepBeforeResend), or else after many other
-    // puts. This finds a table of executed requests that forgets clerks.
+    // The chance that a trial begins with a put that its clerk can resend only much later. This finds a table of executed requests that
+    // forgets clerks.
     public const int LateResend = 9;
+
+    // The chance that all nodes sleep before that resend, and the longest sleep. Otherwise, many other puts come before the resend.
     public const int SleepBeforeResend = 35;
     public const int SleepSecondsBeforeResendMax = 3600;
+
+    // Replaces LateResend in a large trial with many repetitions or a long duration. These then fill the time before the resend.
     public const int LateResendInLargeTrial = 50;
+
+    // The most puts before that resend in any other trial. The framework supports values from 100 to 3,000.
     public const int PutsBeforeResendMax = 300;
 
     // ---- Lists for all searches ----------------------------------------------------------------------------------------------
@@ -120,31 +147,40 @@ internal static class Odds
     // Picked per round. Faults last about as long as one of these times, which are near the timeouts that solutions use.
     public static readonly int[] TimeoutMilliseconds = [100, 500, 500];
 
-    // Picked per round: the chance of a random fault at an average point, in thousandths.
+    // Picked per round: the chance of a random fault at a point, in thousandths. It is an average, because the points are weighted.
     public static readonly int[] FaultsPerMille = [0, 15, 40, 100];
 
-    // Picked per round: the percentages of the points at which new work races with the work in progress, and at which the leader loses its
-    // majority. Both find callers that are registered late or mixed up.
+    // Picked per round: the percentage of the points at which new work races with the work in progress. This, like Depositions, finds
+    // callers that are registered late or mixed up.
     public static readonly int[] Races = [0, 1, 4];
+
+    // Picked per round: the percentage of the points at which the leader is cut off from the majority while callers wait.
     public static readonly int[] Depositions = [0, 1, 2, 3];
 
     // Picked per round: the percentage of the deposed leaders that are probed after their successor has changed the state. This finds a
     // leader that answers from its own, stale copy.
     public static readonly int[] AskOldLeader = [0, 50, 90];
 
-    // Picked per move: the upper bound of a plain wait, the longest wait for answers, and the latency of slow links.
+    // Picked per move: the upper bound of a plain wait, and the longest wait for answers.
     public static readonly int[] WaitMillisecondsMax = [60, 250, 1200];
     public static readonly int[] AnswerMilliseconds = [200, 700, 1500];
+
+    // Picked per move: the latency of slow links. A value above GroupSearch.LatencyMax would have no effect.
     public static readonly int[] LinkMilliseconds = [1, 20, 80, 900, 2500];
 
     // ---- Lists for the state machine -----------------------------------------------------------------------------------------
 
-    // Picked per round. The first three lists are percentages of the commands. Equal commands find a server that tells callers apart by
-    // their command, and unusual ones an encoding that changes them. Long ones fill the log, and find a server that counts commands instead
-    // of bytes.
+    // Picked per round: the percentage of the commands that have the same text. These find a server that tells callers apart by their
+    // command.
     public static readonly int[] EqualCommands = [0, 0, 50, 100];
+
+    // Picked per round: the percentage of the commands with unusual content. These find an encoding that changes commands.
     public static readonly int[] UnusualCommands = [0, 0, 30];
+
+    // Picked per round: the percentage of long commands. These fill the log, and find a server that counts commands instead of bytes.
     public static readonly int[] LongCommands = [0, 0, 90];
+
+    // Picked per round: the most ordinary commands that are submitted to a server at the same instant.
     public static readonly int[] CommandsAtOnceMax = [1, 1, 3, 6];
 
     // ---- Lists for the service -----------------------------------------------------------------------------------------------

@@ -6,13 +6,15 @@ namespace Labs.KvRaftLab.Tests;
 /// <para>A clerk, the submission's client library, must resend a request without knowing whether it was executed. So this class adds faults
 /// aimed at the clerks' messages. Each result is checked when it returns, and the whole history is checked for linearizability at the
 /// end.</para>
-/// <para>The methods named <c>Draw…</c> choose steps at random, and don't run when a recorded plan is replayed. So they must act only
-/// through steps, such as those of <c>_clientSteps</c>, <c>Faults</c> and <c>Messages</c>.</para>
+/// <para>The base class calls the <c>Draw…</c> methods to choose random <i>steps</i>, in a few rounds, and <see cref="FinishAsync"/> after
+/// the last step. The steps are recorded as the trial's <i>plan</i>. A replay of a plan runs only its steps, so the <c>Draw…</c> methods
+/// must act only through steps, such as those of <c>_clientSteps</c>, <c>Faults</c> and <c>Messages</c>. <c>Dice</c> makes the random
+/// choices, and <see cref="Odds"/> has their percentages.</para>
 /// </remarks>
 internal sealed class ServiceSearch : GroupSearch
 {
-    // Keeps the history small enough for the linearizability check. Operations that Scale repeats to make a trial large don't count,
-    // because they don't overlap.
+    // The most random operations in a trial, which keeps the history small enough for the linearizability check. A large trial may repeat
+    // an operation far more often, but those repetitions don't overlap, so they don't count.
     private const int OperationsMax = 45;
 
     // The longest one-way delay in the final check over slow links. An operation takes four hops (client, leader, follower and back), which
@@ -23,6 +25,8 @@ internal sealed class ServiceSearch : GroupSearch
     private static readonly TimeSpan AnswerWait = 6.Seconds();
 
     private readonly KvCluster _cluster;
+
+    // The steps that begin a get or a put, without waiting for its result. A put names the newest version that any client knows.
     private readonly VersionedSteps<GetReply, PutResult> _clientSteps;
 
     // The clients that do the random work of the current round.
@@ -41,10 +45,12 @@ internal sealed class ServiceSearch : GroupSearch
             (client, run) => Operate(client, () => RunCountedAsync(run)));
         DefineStarts(cluster.Clients[0], cluster.Clients[1]);
         NameSituations();
-        // Endings.Quiet is not needed, because FinishAsync already begins no operation until the pending ones have returned.
+        // Some trials get an extra check. OverBadLinks runs before FinishAsync, while one server's links stay slow or lossy. HealthyAgain
+        // runs after FinishAsync, and checks the limits on time and work that hold without faults.
         Endings.OverBadLinks(
             Odds.BadLinks, [.. Servers.Select(server => server.Node)], BadLinkDelay, _ => DemandAnswersAsync(Rules.BadLinks));
         Endings.HealthyAgain(Odds.HealthyAgain, new ServiceLimits(cluster).CheckAsync);
+        // Turns a few trials into large stress tests. This call must come last in the constructor.
         Scale.Allow(Dimensions.All, Odds.LargeTrial);
     }
 
@@ -53,6 +59,7 @@ internal sealed class ServiceSearch : GroupSearch
     // The key of the latest operation. The history is never empty, because starting the clients puts a key.
     private string LastKey => _cluster.History.Operations[^1].Key;
 
+    // Runs at the start of each round, to pick its mix of operations, its clients, and its rate of faults.
     protected override void DrawStyle()
     {
         base.DrawStyle();
@@ -61,10 +68,12 @@ internal sealed class ServiceSearch : GroupSearch
         _messageFaultPercent = Dice.Pick(Odds.ClientMessageFaults);
     }
 
-    // Called just before each message arrives, among other moments. Most messages are Raft's, so random faults would seldom hit a clerk's
-    // request or its reply. These get an extra chance to be lost, delayed, or overtaken by the reply to a duplicate.
+    // Runs just before a message (point.Message) arrives, and just after a node has sent or saved something. Most messages are Raft's, so
+    // the base class's random faults would seldom hit a clerk's request or its reply. Here, those messages get an extra chance to be lost,
+    // delayed, or overtaken by the reply to a duplicate.
     protected override void DrawAt(SearchPoint point)
     {
+        // The base class handles every point that isn't chosen for this extra fault. An idle message only repeats an earlier one.
         if (point is not { IsIdle: false, Message: { } message } || !IsClient(message.Caller) || !Dice.Chance(_messageFaultPercent))
         {
             base.DrawAt(point);
@@ -88,8 +97,10 @@ internal sealed class ServiceSearch : GroupSearch
             _clientSteps.Draw(client);
     }
 
+    // The base class repeats this step with new keys and values, to get a long log. The clerk finds the leader by itself.
     protected override void DrawGrowth(Server leader) => _clientSteps.Put(_cluster.Clients[^1], "many", "x");
 
+    // After cutting off a leader, the base class may call DrawChange and then DrawQuestion, to provoke a stale answer about the same key.
     protected override void DrawChange()
     {
         if (PickReadyClient(_cluster.Clients) is { } client)
@@ -109,17 +120,20 @@ internal sealed class ServiceSearch : GroupSearch
     protected override async Task FinishAsync()
     {
         EndFaults();
-        // If the plan's last partition left a majority, restore that partition: the pending operations must return without the minority.
+        // EndFaults doesn't reset Connected, which still lists one side of the plan's last partition. If that side is a majority, restore
+        // the partition: the pending operations (the inherited task Operations) must return without the minority.
         if (!IsAllAnswered && Connected.Count >= _cluster.Majority && Connected.Count < Servers.Count)
         {
             _cluster.ConnectOnly(Connected);
             await _cluster.WithinAsync(
                 Rules.WithoutMinority, "the pending operations while only a minority is cut off", "all clients", Operations);
+            // The search's own faults have already ended, so only the cluster's new partition is left to heal.
             _cluster.EndFaults();
         }
 
+        // Fails the trial unless all pending operations return in time.
         await _cluster.ReturnAsync("all clients", Operations);
-        // Skip the restart if ServiceLimits runs next, because it would clear the lasting damage that those checks look for.
+        // If the HealthyAgain check follows, skip the restart, which would clear the lasting damage that the check looks for.
         if (!Endings.ChecksHealth)
         {
             // Everything that clients were told must survive a crash of all servers.
@@ -127,41 +141,47 @@ internal sealed class ServiceSearch : GroupSearch
             _cluster.RestartAll();
         }
 
+        // Get every key once more, each within a time limit, so that a lost put shows in the history.
         _cluster.PatienceRule = Rules.AfterFaults;
         await _clientSteps.ReadAllAsync(_cluster.Clients[0]);
         _cluster.History.Check(SequentialModel.VersionedKv);
     }
 
+    // Runs before FinishAsync in some trials, while the other servers stay down, paused or cut off.
     protected override Task WorksWithAsync(IReadOnlyList<Server> majority) => DemandAnswersAsync(Rules.WithoutMinority);
 
-    // Sometimes stages a very late resend, to catch a server that forgets which puts it has executed. The reply to a put is lost, and its
-    // client is paused while many other puts are executed or a long time passes. Then the client wakes up and resends the put.
+    // Runs before the first round, and sometimes stages a very late resend, to catch a server that forgets which puts it has executed. The
+    // reply to a put is lost, and its client is paused while many other puts are executed or a long time passes. Then the client wakes up
+    // and resends the put.
     protected override void DrawOpening()
     {
+        // Drawn says in which way, if any, this trial was chosen to be large.
         bool isLarge = Scale.Drawn is Dimensions.Repetitions or Dimensions.Durations;
         if (!Dice.Chance(isLarge ? Odds.LateResendInLargeTrial : Odds.LateResend) || Leaders is not [var leader])
             return;
         var (sleeper, other) = (_cluster.Clients[0], _cluster.Clients[1]);
-        // Let the clerk find the leader first. Otherwise it would be paused before its put got there.
+        // Let the clerk find the leader first. Otherwise the client would be paused before its put reached the leader.
         _clientSteps.Get(sleeper, "resent");
         WaitForAnswersUpTo(AnswerWait);
         Faults.CutLink(leader.Node, sleeper.Node, SearchFaults.Forever);
         _clientSteps.Put(sleeper, "resent", "once");
         Faults.Pause(sleeper.Node, SearchFaults.Forever);
         _clientSteps.Put(other, "other", "x");
-        // Each branch either repeats the put above many times, or lets a long time pass.
+        // Scale repeats the latest step, so the put above must stay directly before these calls. DrawNow either repeats the latest steps or
+        // lets a long time pass, depending on Drawn.
         if (isLarge)
             Scale.DrawNow();
         else if (Dice.Chance(Odds.SleepBeforeResend))
             Scale.DrawSleep(World.Nodes, Odds.SleepSecondsBeforeResendMax.Seconds());
         else
             Scale.DrawRepetitions(Odds.PutsBeforeResendMax);
-        // The cut link belongs to the leader, so recovering the leader repairs it.
+        // A cut is owned by the first node that CutLink names. So recovering the leader repairs the link, and the next call ends the pause.
         Faults.Recover(leader.Node);
         Faults.Recover(sleeper.Node);
     }
 
-    // Demands progress while a final check keeps its fault in force: the pending operations must return, and then a new get.
+    // Demands progress while an extra check keeps its own fault in force: the pending operations must return, and then a new get. Links
+    // that the plan has slowed down are not part of that fault, so they become fast first.
     private async Task DemandAnswersAsync(TimeRule rule)
     {
         EndSlowLinks();
@@ -189,8 +209,9 @@ internal sealed class ServiceSearch : GroupSearch
         }
     }
 
-    // The fixed situation from which an exhaustive search starts. The leader is cut off from the other servers, one client overwrites a
-    // key, and then another client, whose clerk still remembers the old leader, gets that key.
+    // Besides random trials, an exhaustive search can replay this fixed situation many times, with different faults. The leader is cut off
+    // from the other servers, one client overwrites a key, and then another client, whose clerk still remembers the old leader, gets that
+    // key.
     private void DefineStarts(KvClient one, KvClient other) => DefineStart("a client still asks the old leader after a put", () =>
     {
         _clientSteps.Put(one, "k", "old");
