@@ -2,11 +2,16 @@ namespace Labs.MapReduceLab.Tests;
 
 /// <summary>Part A: tests that a job without failures has the right output, and that the workers share its tasks.</summary>
 /// <remarks>
-/// <para>A <see cref="JobPlan"/> describes the job: <c>DrawFull</c> generates random input in which no partition is empty, <c>MapTime</c>
-/// is how long the map of a file takes, and <c>KeyTime</c> is how long the reduce function takes for one key. There are three workers
-/// unless <c>Servers</c> says otherwise.</para>
-/// <para>In every scenario, <see cref="JobCluster"/> also compares each call of the map and reduce functions, and each output file, with a
-/// sequential run of the same job. So a scenario that only starts a job and waits for it still checks the result.</para>
+/// <para>A job has one map task for each input file, and one reduce task for each <i>partition</i> of the keys. <c>JobPlan.Draw</c>
+/// generates a job with random texts, whose maps take 1 to 3 s. <c>DrawFull</c> also makes sure that every partition has a key.
+/// <c>MapTime</c> sets how long the map of a file takes, and <c>KeyTime</c> how long the reduce function takes for one key. Keep each task
+/// below the task timeout of 10 s, or the coordinator rightly gives it to a second worker.</para>
+/// <para>In every scenario, <see cref="JobCluster"/> compares each call of the map and reduce functions, and each output file, with a
+/// sequential run. So a scenario that only starts a job and waits for it still checks the result. <c>cluster.Watch</c> records those calls.
+/// <c>FinishAsync</c> waits for the coordinator's <c>IsDone</c>, and <c>WhenAsync</c> and <c>UntilAllWorkAsync</c> wait for a condition.
+/// Each wait fails the trial after the time limit of its rule, by default <c>Rules.Job</c>.</para>
+/// <para>There are three workers unless <c>Servers</c> says otherwise. <c>RandomFor(n)</c> is the seed's random stream number n. If you
+/// change what a scenario does, set <c>ChangedIn</c> to the next release, because old seeds then give different runs.</para>
 /// </remarks>
 public sealed class JobScenarios
 {
@@ -68,12 +73,13 @@ public sealed class JobScenarios
     public async Task All_workers_work_at_the_same_time(JobCluster cluster)
     {
         var plan = JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 8, reduces: 8);
+        // Slow keys make a reduce outlast the 200 ms for which an idle worker pauses between requests, so the reduces can overlap.
         cluster.Start(plan with { KeyTime = _ => 500.Milliseconds() });
         await cluster.WhenAsync("the first reduce", () => cluster.Watch.HasReduced);
         await cluster.UntilAllWorkAsync(
             Rules.NextPhase, "reduces on all workers", "after the last map", () => cluster.Watch.ReducesAtOnce == cluster.Workers.Count);
         await cluster.FinishAsync(Rules.Job);
-        // MapsAtOnce is the peak over the whole run, so the maps can be checked afterwards.
+        // MapsAtOnce, like ReducesAtOnce, is the peak over the whole run, so the maps can be checked afterwards.
         var (atOnce, all) = (cluster.Watch.MapsAtOnce, cluster.Workers.Count);
         Rules.TwelveMaps.Check(atOnce == all, $"only {atOnce} of {all} workers ran maps at the same time");
     }
@@ -103,7 +109,8 @@ public sealed class JobScenarios
     {
         var random = cluster.RandomFor(0);
         var plan = JobPlan.DrawFull(random, Functions.WordCount, files: 4, reduces: 3);
-        // One map and one reduce take much longer than the rest, so that the other workers are idle at the end of each phase.
+        // One map and one reduce take much longer than the rest, so that the other workers are idle at the end of each phase. The slow map
+        // ends shortly before its timeout, so a timer left over from a map can fire during the reduces.
         string slowFile = plan.Job.Inputs[random.Next(plan.Job.Inputs.Count)];
         int slowPartition = random.Next(plan.Reduces);
         cluster.Start(plan with
@@ -113,6 +120,7 @@ public sealed class JobScenarios
         });
         await cluster.FinishAsync(Rules.Job);
         cluster.CheckDoneOnce();
+        // Node.Calls counts all requests that a worker has sent.
         long requestsPerSecond = cluster.Workers.Max(worker => worker.Node.Calls) / Math.Max(1, (long)cluster.World.Now.TotalSeconds);
         Rules.Requests.Check(cluster.World, requestsPerSecond, "requests from one worker in a second");
     }

@@ -3,12 +3,15 @@ namespace Labs.MapReduceLab.Tests;
 /// <summary>Part C: tests workers that come back after their task has been reassigned, and messages that are lost, late or
 /// duplicated.</summary>
 /// <remarks>
-/// <para>To the coordinator, a paused worker looks like a crashed one, but it later continues where it stopped. Raising
-/// <c>Files.Latency</c> slows down each file operation, so that files stay half-written long enough for another worker to run into
-/// them.</para>
-/// <para>In every scenario, <see cref="JobCluster"/> also compares each call of the map and reduce functions, and each output file, with a
-/// sequential run of the same job. <c>cluster.Watch</c> records those calls, and <c>Watch.Missing</c> lists the output files that don't
-/// exist yet.</para>
+/// <para>The coordinator reassigns a task that isn't reported within 10 s. To the coordinator, a paused worker looks like a crashed one,
+/// but the worker later continues where it stopped. <c>PauseOrResume</c> toggles between paused and running. <c>Files.Latency</c> is the
+/// time of each file operation, normally 1 ms. Raising it keeps files half-written long enough for another worker to run into them.</para>
+/// <para><c>DrawFull</c> generates a job whose maps take 1 to 3 s, and whose reduces all have keys. <see cref="JobCluster"/> compares each
+/// call of the map and reduce functions, and each output file, with a sequential run, so the scenarios need no checks of their own.
+/// <c>Watch.Running</c> lists the calls under way, and <c>Watch.Missing</c> the output files that don't exist yet.</para>
+/// <para><c>PassAsync</c> just lets time pass. The other waits fail the trial after the time limit of their rule, by default
+/// <c>Rules.Job</c>. <c>FinishAsync</c> waits for the coordinator's <c>IsDone</c>, and repairs no faults. <c>Announce</c> only names the
+/// current phase for a failure's report. <c>RandomFor(n)</c> is the seed's random stream number n.</para>
 /// </remarks>
 public sealed class LateScenarios
 {
@@ -25,7 +28,8 @@ public sealed class LateScenarios
         late.PauseOrResume();
         await cluster.WhenAsync("the first reduce", () => cluster.Watch.HasReduced);
 
-        // Resume the worker, pause it again while it is probably writing and the reduces are reading, and finally let it finish.
+        // Resume the worker, and pause it again while it is probably writing: it has a file for each of the 8 reduces, and each operation
+        // now takes a second. Keep it paused while the reduces read those files, and finally let it finish.
         cluster.Files.Latency = 1.Seconds();
         var random = cluster.RandomFor(1);
         late.PauseOrResume();
@@ -57,7 +61,7 @@ public sealed class LateScenarios
         await cluster.PassAsync(cluster.RandomFor(1).Between(1500.Milliseconds(), 2500.Milliseconds()));
         slow.PauseOrResume();
 
-        // Then the same for a reduce.
+        // Then two workers run the same reduce. A reduce is much shorter than a map, so the paused worker resumes sooner.
         await cluster.WhenAsync("the first reduce", () => cluster.Watch.HasReduced);
         cluster.World.Announce("");
         cluster.Files.Latency = 1.Milliseconds();
@@ -80,8 +84,8 @@ public sealed class LateScenarios
     {
         cluster.Profile = Networks.TwiceAndLate;
         cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 6, reduces: 6));
-        // Make sure that one report arrives after its call has timed out: delay one worker's messages by more than the default timeout of
-        // 10 s. A map takes at most three seconds, so its report is sent before the link is healed.
+        // Make sure that one report arrives after its call has timed out: delay one worker's requests by more than a call's default timeout
+        // of 10 s. A map takes at most 3 s, so the report is sent before Heal resets the delay. Messages under way stay delayed.
         var late = await cluster.FirstWorkerAsync("the first map", worker => worker.IsMapping);
         cluster.Network.SetLatency(late.Node, cluster.Coordinator, 11.Seconds(), 16.Seconds());
         await cluster.PassAsync(3500.Milliseconds());
@@ -106,7 +110,7 @@ public sealed class LateScenarios
     public async Task A_worker_that_gets_no_replies_does_not_delay_the_job(JobCluster cluster)
     {
         cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 8, reduces: 5));
-        // A random worker gets no replies until the other workers have written the whole output.
+        // Draw picks a random worker. It gets no replies until the other workers have written the whole output.
         cluster.Draw(cluster.RandomFor(1)).CutAnswers();
         await cluster.WhenAsync(Rules.JobWithFaults, "the whole output", () => cluster.Watch.Missing.Count == 0);
         cluster.EndFaults();
@@ -120,6 +124,7 @@ public sealed class LateScenarios
     public async Task A_worker_that_is_cut_off_comes_back(JobCluster cluster)
     {
         cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 6, reduces: 4));
+        // No map takes less than a second, so the cut begins during the first maps.
         await cluster.PassAsync(500.Milliseconds());
         cluster.World.Announce("for two minutes, no worker can reach the coordinator");
         foreach (var worker in cluster.Workers)
@@ -152,6 +157,8 @@ public sealed class LateScenarios
     {
         cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.PlainIndex, files: 20, reduces: 8));
         var faults = cluster.Faults();
+        // Each round injects one random fault or repair, and then lets up to 1.5 s pass. The faults are crashes, pauses, cut links, clock
+        // drift, a slow folder and bad networks.
         for (int round = 1; round <= 60 && cluster.Watch.Missing.Count > 0; round++)
             await faults.InjectAsync(cluster.RandomFor(round));
         cluster.EndFaults();

@@ -2,11 +2,13 @@ namespace Labs.MapReduceLab.Tests;
 
 /// <summary>The requirements that the lab's README states and its tests check.</summary>
 /// <remarks>
-/// <para>Each rule has an id, the README table that lists it (a part, or "all"), its sentence, a limit if it has one, and last the anchor
-/// of its hints in FAILURES.md. <c>{}</c> in a sentence stands for the limit. The README's tables are generated from these fields, so run
-/// <c>./lab rules map-reduce --write</c> after a change.</para>
+/// <para>The arguments of a rule are its id, the README table that lists it (a part, or "all"), its sentence, its limit if it has one, and
+/// the anchor of its hints in FAILURES.md. The README's tables are generated from these fields, so run <c>./lab rules map-reduce
+/// --write</c> after a change.</para>
+/// <para><c>{}</c> in a sentence stands for the limit. All other numbers in a sentence are plain text, which you must keep in step with the
+/// scenarios and with <c>Pace.TaskTimeout</c>, the time after which the coordinator reassigns a task.</para>
 /// <para>A limit must leave room for any correct solution. For comparison, the comments give the worst value that the reference solution
-/// has shown in a soak test.</para>
+/// has shown in a soak test (many trials with fresh seeds).</para>
 /// </remarks>
 internal static class Rules
 {
@@ -68,7 +70,7 @@ internal static class Rules
     public static readonly AmountRule Requests = Rule.AtMost(
         "few-requests", "A", "On average, a worker sends at most {} requests a second.", 10, "budget");
 
-    // Checks scale this limit with Times and Plus to the number of attempts that their situation allows.
+    // The limit is the number of attempts at one task if nothing fails. A check that must allow more attempts multiplies it.
     public static readonly AmountRule OneWorker = Rule.AtMost(
         "no-needless-work",
         "all",

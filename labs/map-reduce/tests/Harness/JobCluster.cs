@@ -7,6 +7,9 @@ namespace Labs.MapReduceLab.Tests;
 /// <para>Students design their own messages, so the tests can't read them. Instead, <see cref="JobWatch"/> observes the calls of the
 /// application (the map and reduce functions) and the changes to the shared folder. It compares them with a sequential run throughout every
 /// trial.</para>
+/// <para>The waits are built on the inherited <c>UntilAsync</c>, which polls a condition and fails the trial when the time limit of a rule
+/// runs out. Its two strings only go into the failure message. Every await that waits is an event of the simulation, so adding or moving
+/// one changes the trials of stored seeds.</para>
 /// </remarks>
 public sealed class JobCluster : Cluster
 {
@@ -43,6 +46,7 @@ public sealed class JobCluster : Cluster
     internal JobWatch Watch { get; private set; } = null!;
 
     /// <summary>Whether the coordinator says that the job is done.</summary>
+    /// <remarks><c>Inspect</c> calls the student's object directly, and fails the run if that code sends or saves anything.</remarks>
     internal bool IsDone => Coordinator.Inspect((ICoordinator coordinator) => coordinator.IsDone);
 
     /// <inheritdoc/>
@@ -58,8 +62,9 @@ public sealed class JobCluster : Cluster
         foreach (var (name, text) in plan.Inputs)
             Files.Put(name, text);
         Watch = new JobWatch(World, Files, plan);
+        // AddGroup starts a number of nodes, and runs the callback at each start, including every restart after a crash. The callback gets
+        // the node twice: as the student's code sees it, and as the tests control it. Subject.Create constructs the student's class.
         Coordinator = World.AddGroup("coordinator", 1, (node, _) => Subject.Create<ICoordinator>(node, plan.Job))[0];
-        // This callback runs at each start of a worker, including every restart after a crash.
         var nodes = World.AddGroup("worker", Size, (node, self) =>
         {
             var application = new TimedApplication(node, self, plan, Watch);
@@ -89,7 +94,9 @@ public sealed class JobCluster : Cluster
     /// <summary>Creates a fault injector that mixes faults of all kinds. The coordinator never crashes.</summary>
     public FaultInjector Faults()
     {
-        // The first list has the repairs, and the second the faults. Clock drift is in parts per million.
+        // The repairs in the first list are always in the mix. Of the faults in the second list, each trial uses a random subset. CrashAt
+        // plans a crash around one of the worker's next actions, such as a send or a write (null: of any kind). Clock drift is in parts per
+        // million. On LabrpcSilent, a caller learns of a lost message only when its call times out.
         return new FaultInjector(this, RandomFor(0), [Heal, RestartAll],
         [
             random => Draw(random).Crash(),
@@ -132,7 +139,7 @@ public sealed class JobCluster : Cluster
     /// <remarks><paramref name="what"/> and <paramref name="context"/> describe the wait in the failure message.</remarks>
     internal Task UntilAllWorkAsync(TimeRule rule, string what, string context, Func<bool> holds) => UntilAsync(rule, what, context, () =>
     {
-        // Called only for its side effect: if the wait times out, the report's explanation starts with the idle workers.
+        // AllHave is called only for its side effect: it notes the idle workers, so that the report of a timeout can start with them.
         _ = AllHave(Workers, worker => worker.IsMapping || worker.IsReducing);
         return holds();
     });
@@ -156,7 +163,8 @@ public sealed class JobCluster : Cluster
     public Task FinishAsync(TimeRule rule) => FinishAsync(rule, TimeSpan.Zero);
 
     /// <summary>Waits for the end of the job, and then for the end of all workers.</summary>
-    /// <remarks><paramref name="extraTimeForFiles"/> extends the limit for the workers to end, to allow for a slow folder.</remarks>
+    /// <remarks>A worker that never ends fails the trial only if <see cref="DemandsEndOfWorkers"/> is set.
+    /// <paramref name="extraTimeForFiles"/> extends the limit for that, to allow for a slow folder.</remarks>
     internal async Task FinishAsync(TimeRule rule, TimeSpan extraTimeForFiles)
     {
         await UntilAsync(rule, "the job to finish", "IsDone", () => IsDone);
@@ -186,6 +194,7 @@ public sealed class JobCluster : Cluster
         if (Watch.Maps.Count == 0)
             throw NeverCalled("the map function");
         var (file, maps) = Watch.Maps.MaxBy(map => map.Value);
+        // The rule's limit is one attempt, and Times multiplies it. Check fails the trial if the count exceeds the limit.
         Rules.OneWorker.Times(most).Check(World, maps, $"maps of one file, although {why}", Search($"map {file}"));
     }
 
@@ -208,6 +217,7 @@ public sealed class JobCluster : Cluster
     /// <summary>Returns a hint for the end of a failure message, which says how to find all attempts at a task in the trace.</summary>
     internal static string Search(string task) => $"search the run for 'begins {task}'";
 
+    /// <summary>Describes the state of the job, for the message of a wait that has timed out.</summary>
     public override string Describe()
     {
         string running = string.Join(", ", Watch.Running.Select(task => $"worker {task.Worker.Id} runs {task.Name}"));
@@ -215,11 +225,13 @@ public sealed class JobCluster : Cluster
         return $"{(running.Length == 0 ? "no worker runs a task" : running)}; missing: {(missing.Length == 0 ? "nothing" : missing)}";
     }
 
+    // Returns a copy of the rule whose limit is the given time, which may also be shorter than the usual limit.
     private static TimeRule JobRuleWithLimit(TimeSpan within) => Rules.Job.Plus(within - Rules.Job.Limit);
 
     // This invariant and the next run after each event, and get the node whose code ran. IsDone may become true only once the output is
-    // complete, and must then stay true. It isn't read before the first map, because students write IsDone later than the maps, and until
-    // then it throws.
+    // complete, which CheckDone verifies, and must then stay true.
+    // Don't read IsDone before the first map. The starter code's IsDone throws "not written yet", which would hide the failures that guide
+    // a student through the earlier steps.
     private void CheckIsDone(SimulatedNode node)
     {
         if (node != Coordinator || Watch.Maps.Count == 0)

@@ -1,9 +1,14 @@
 namespace Labs.MapReduceLab.Tests;
 
 /// <summary>Describes a job for a test to run: its functions, its input, and how much virtual time its tasks take.</summary>
-/// <remarks>Scenarios generate a random job with <see cref="DrawFull"/> or <see cref="Draw"/>, and adjust it in a <c>with</c>
-/// expression.</remarks>
-/// <param name="Functions">The functions that the job runs.</param>
+/// <remarks>
+/// <para>Each input file is one map task. A hash (<c>Job.PartitionOf</c>) splits the keys into partitions, each of which is one reduce
+/// task.</para>
+/// <para>Scenarios generate a random job with <see cref="DrawFull"/> or <see cref="Draw"/>, and adjust it in a <c>with</c> expression.
+/// Their timing relies on the default task times. Changing the vocabulary or the order of the random choices changes the job of every
+/// seed.</para>
+/// </remarks>
+/// <param name="Functions">The map and reduce functions that the job runs.</param>
 /// <param name="Inputs">The text of each input file, by name.</param>
 /// <param name="Reduces">The number of reduce tasks.</param>
 internal sealed record JobPlan(Functions Functions, IReadOnlyDictionary<string, string> Inputs, int Reduces)
@@ -66,6 +71,7 @@ internal sealed record JobPlan(Functions Functions, IReadOnlyDictionary<string, 
 
         string AddMissingPartitions(string text)
         {
+            // WordCount only serves to split the text into words.
             var usedPartitions = Functions.WordCount.Map("", text).Select(pair => PartitionOf(pair.Key));
             return text + string.Concat(fillers.ExceptBy(usedPartitions, PartitionOf).Select(word => $"{word}.\n"));
         }

@@ -1,11 +1,16 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>The map and reduce functions that the tests give to a student's worker. Each call takes the virtual time that the plan
-/// prescribes, and is reported to <see cref="JobWatch"/>.</summary>
-/// <remarks>If a call has wrong arguments, the watch fails the run. The call then returns a dummy result, because an exception would pass
-/// through the student's code. Each start of a worker gets a new instance.</remarks>
+/// <summary>The map and reduce functions that the tests give to a student's worker.</summary>
+/// <remarks>
+/// <para>Each call takes the virtual time that the plan prescribes, and is reported to the watch, which learns of tasks only in this way.
+/// <c>IsRightMap</c> and <c>IsRightReduce</c> count the call, so call them exactly once. If the arguments are wrong, they fail the run
+/// instead. The call then returns a dummy result, because an exception would pass through the student's code.</para>
+/// <para>Each start of a worker gets a new instance. <c>node</c> and <c>worker</c> are the same machine, as the student's code and as the
+/// tests see it.</para>
+/// </remarks>
 internal sealed class TimedApplication(INode node, SimulatedNode worker, JobPlan plan, JobWatch watch) : IApplication
 {
+    // A restart raises the worker's number. Keeping this one lets the watch recognize calls from a worker that has crashed.
     private readonly int _incarnation = worker.Incarnation;
 
     public async Task<IReadOnlyList<Pair>> MapAsync(string file, string text)

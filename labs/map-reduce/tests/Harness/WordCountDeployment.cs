@@ -2,6 +2,9 @@ namespace Labs.MapReduceLab.Tests;
 
 /// <summary>Tells <c>./lab run map-reduce</c> how to count the words of real files with the student's coordinator and workers, running as
 /// real processes.</summary>
+/// <remarks>The command finds this class by reflection. It starts the coordinator and several workers, kills some of the workers, and
+/// finally compares the output files with the result of <see cref="Compute"/>. <c>subject.Create</c> constructs the student's class, with
+/// the given constructor arguments.</remarks>
 public sealed class WordCountDeployment : JobDeployment
 {
     private const int Reduces = 10;

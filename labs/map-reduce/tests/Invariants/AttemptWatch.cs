@@ -1,20 +1,26 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>Checks, during a search with random faults, that the coordinator reassigns tasks neither too early nor too late.</summary>
+/// <summary>Checks, in a test with random faults, that the coordinator reassigns tasks neither too early nor too late.</summary>
 /// <remarks>
-/// <para>The tests can't read a solution's messages, so they don't see when a worker gets a task. They see only when it begins the task, by
-/// calling the application (the map or reduce function). A fault can put any delay between those two moments, so each check is restricted
-/// to cases in which it can't fail a correct solution.</para>
-/// <para>Too early: two starts of the same task must not be much less than a timeout apart, and no map may start well after the first
-/// reduce. Only workers that have never had a fault count. Too late: the job must not stall for much longer than the timeouts of its lost
-/// tasks. This is checked only while all faults have been crashes.</para>
-/// <para>Most checks run inside the student's call of the application. So they end the run with <c>Rule.Fail</c> but don't throw its
-/// exception, which would pass through the student's code.</para>
+/// <para>The coordinator must reassign a task that isn't done after <c>Pace.TaskTimeout</c>. But the tests can't read a solution's
+/// messages, so they don't see when a worker gets a task. They see only when the worker begins an <i>attempt</i>, by calling the
+/// application (the map or reduce function). A fault can put any delay between those two moments, so each check is restricted to cases in
+/// which it can't fail a correct solution.</para>
+/// <para>Too early (<c>Rules.OneWorker</c>): two attempts at a task must not begin much less than a timeout apart, and no map may begin
+/// well after the first reduce. Only workers that have never had a fault count.</para>
+/// <para>Too late (<c>Rules.NextWorker</c>): the job must not stall for much longer than the timeouts of its lost tasks. This is checked
+/// only while all faults have been crashes.</para>
+/// <para>Most checks run inside the student's call of the application. <c>Rule.Fail</c> ends the run by itself, so they discard the
+/// exception that it returns, which would otherwise pass through the student's code.</para>
 /// </remarks>
 internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
 {
     private readonly HashSet<SimulatedNode> _workersWithFaults = [];
+
+    // A RunningTask is a record of worker, incarnation and task name, so all calls of one attempt are equal.
     private readonly HashSet<RunningTask> _attempts = [];
+
+    // The maps whose call of the map function has returned on some worker.
     private readonly HashSet<string> _finishedMaps = [];
     private readonly HashSet<SimulatedNode> _repeatingWorkers = [];
 
@@ -33,11 +39,12 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
         set => _latencyMax = value > _latencyMax ? value : _latencyMax;
     }
 
-    // A generous bound on the time from getting a task to the first call of the application, including the file operations in between.
+    // A generous bound on the time from getting a task to the first call of the application: a second, plus two file operations for each
+    // task of the job and two to spare.
     private TimeSpan StartDelayMax => 1.Seconds() + (2 * (plan.Inputs.Count + plan.Reduces + 1) * _latencyMax);
 
-    /// <summary>Records that a fault of a worker begins or ends. The worker's later starts are no longer checked for being too
-    /// early.</summary>
+    /// <summary>Records that a fault of a worker begins or ends.</summary>
+    /// <remarks>From then on, the worker's attempts are no longer checked for being too early.</remarks>
     public void Disturb(Harm harm, SimulatedNode worker, bool begins)
     {
         _workersWithFaults.Add(worker);
@@ -74,9 +81,10 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
         _lastFaultFreeStart[task.Name] = (task.Worker, now);
     }
 
-    /// <summary>Checks a call of the application as it ends. If a map has run far beyond its timeout, no worker may still be idle, because
-    /// an idle worker should have been given the same map.</summary>
-    /// <remarks>Only the first attempt to finish each map is checked. After that, the map need not be reassigned.</remarks>
+    /// <summary>Checks, as a map ends, that no worker has stayed idle while that map ran far beyond its timeout.</summary>
+    /// <remarks>An idle worker should have been given the same map. Only the first attempt to finish is checked, because the map need not
+    /// be reassigned after that. Call this before the end of the call is recorded in <c>Watch.LastWork</c>, which would hide the
+    /// stall.</remarks>
     public void CheckEnd(RunningTask task)
     {
         if (!task.IsMap || !task.IsAlive || !_finishedMaps.Add(task.Name) || _hasNonCrashFaults)
@@ -96,6 +104,7 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
     {
         if (_hasNonCrashFaults)
             return;
+        // The rule's limit is 1, so Times sets the allowed number of repeats. Watch.Maps counts the attempts at each input file.
         Rules.OneWorker.Times(cluster.Watch.MapsPerCrash * _crashes).Check(
             cluster.World,
             cluster.Watch.Maps.Values.Sum() - cluster.Watch.Maps.Count,
@@ -103,10 +112,11 @@ internal sealed class AttemptWatch(JobCluster cluster, JobPlan plan)
             "look for maps that were done again although they were finished");
     }
 
-    // How long the job may stall: the limit for reassigning a task, plus a timeout for each of the given crashes. A request that a worker
-    // sent before its crash may still be waiting at the coordinator, and take the lost task once more.
-    private TimeSpan StallLimit(int crashes) =>
-        Rules.NextWorker.Plus(StartDelayMax + (crashes * Pace.TaskTimeout)).ApplyIn(cluster.World);
+    // How long the job may stall: the limit for reassigning one task, plus further timeouts. A crash can cost such a timeout, because a
+    // request that the worker sent before it crashed may still be waiting at the coordinator, and take the lost task once more. ApplyIn
+    // returns the limit as a time, and records it for Labs' own tests.
+    private TimeSpan StallLimit(int extraTimeouts) =>
+        Rules.NextWorker.Plus(StartDelayMax + (extraTimeouts * Pace.TaskTimeout)).ApplyIn(cluster.World);
 
     // The time since a call of the application last began or ended, a file changed, or a fault began or ended.
     private TimeSpan TimeWithoutActivity(TimeSpan now) =>

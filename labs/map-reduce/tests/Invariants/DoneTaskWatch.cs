@@ -2,17 +2,18 @@ namespace Labs.MapReduceLab.Tests;
 
 /// <summary>Checks that the coordinator never gives out a task that it knows to be done, whatever the faults.</summary>
 /// <remarks>
-/// <para>The tests can't read a solution's messages, so this class infers what the coordinator knows by counting requests and replies. A
-/// task has certainly been reported if its worker has written the result, has got a reply to every request since beginning the task, and
-/// has moved on to another task or to polling. A worker that asks after that must not get the task. When in doubt, the check stays silent,
-/// because it must never fail a correct solution.</para>
+/// <para>A worker asks the coordinator for a task, calls the application (the map or reduce function), writes the result, and reports the
+/// task. The tests can't read a solution's messages, so this class infers what the coordinator knows by counting requests and
+/// replies.</para>
+/// <para>A task has certainly been reported if its worker has written the result, has got a reply to every request since beginning the
+/// task, and has moved on to another task or to polling. A worker that asks after that must not get the task. When in doubt, the check
+/// stays silent, because it must never fail a correct solution.</para>
 /// <para>For example, worker 1 renames the files of map 0 at 1.0 s, sends a request, gets a reply, and begins map 1 at 1.1 s. So the
 /// coordinator has known since 1.1 s at the latest that map 0 is done. Worker 2 is busy until 1.2 s, asks, and begins map 0. It can't have
 /// asked before 1.2 s, so that breaks the rule.</para>
 /// <para>The inference assumes that a worker does one thing at a time. Once any worker is seen to overlap its tasks or requests, this check
-/// stays off for the rest of the trial. Only the scenarios that count attempts then check the rule.</para>
-/// <para>Two kinds of call appear here: a worker's remote calls to the coordinator (requests), and its calls of the application (the map
-/// and reduce functions).</para>
+/// stays off for the rest of the trial.</para>
+/// <para>In the names below, <i>calls</i> are requests to the coordinator, except in <c>RunningCalls</c>.</para>
 /// </remarks>
 internal sealed class DoneTaskWatch(World world, SharedFolder files)
 {
@@ -27,7 +28,9 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
     private readonly Dictionary<string, (SimulatedNode By, TimeSpan WrittenAt, TimeSpan KnownBy)> _reported = [];
     private bool _hasSeenConcurrency;
 
-    /// <summary>Catches up with the requests that a node has sent and the replies that it has got. Call it after every event.</summary>
+    /// <summary>Catches up with the requests that a node has sent and the replies that it has got.</summary>
+    /// <remarks>Call it after every event. The node only has running totals: <c>Calls</c> of requests, and <c>CallsAnswered</c> of
+    /// replies.</remarks>
     public void CountCalls(SimulatedNode node)
     {
         if (!node.IsRunning)
@@ -54,12 +57,12 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
         var worker = StateOf(task.Worker);
         _hasSeenConcurrency |= worker.RunningCalls > 0 && worker.Task != task;
         worker.RunningCalls++;
-        // A reduce makes one call for each key, so this call may just continue the current attempt.
+        // A reduce makes one call for each key, all with equal RunningTask records. So this call may just continue the current attempt.
         if (worker.Task == task && worker.WrittenAt is null)
             return;
 
-        // If the worker has got a reply since its last work and awaits no other, it must have asked for this task after that work. It has
-        // then also reported that work, unless it has missed a reply.
+        // A new attempt begins. If the worker has got a reply since its last call of the application or change to a file, and awaits no
+        // other reply, then it has asked for this task since. It has also reported its previous task, unless it has missed a reply.
         if (worker.AnsweredRequests.Count > 0 && worker.WaitsSince is null && !_hasSeenConcurrency)
         {
             NoteReportIfCertain(worker);
@@ -91,8 +94,8 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
             worker.WrittenAt ??= world.Now;
     }
 
-    // Detects a worker that is polling. Such a worker has reported its last task even though it hasn't begun another. And its next task can
-    // only come from one of its last few requests, or from a later one.
+    // Records a reply, and detects a worker that is polling. Such a worker has reported its last task even though it hasn't begun another.
+    // Its next task can only come from one of its last RequestsUntilIdle requests, or from a later one.
     private void NoteReply(Worker worker)
     {
         worker.AnsweredRequests.Enqueue(worker.WaitsSince ?? worker.EarliestRequestForTask);
@@ -114,10 +117,12 @@ internal sealed class DoneTaskWatch(World world, SharedFolder files)
             _reported.TryAdd(task.Name, (task.Worker, written, world.Now));
     }
 
-    // Fails the run if the task has already been reported. It throws no exception, because that would pass through the student's code.
+    // Fails the run if the task has already been reported. Rule.Fail ends the run by itself. The exception that it returns is discarded,
+    // because it would pass through the student's code.
     private void Check(RunningTask task, Worker worker)
     {
-        // A different worker is excused if it may have asked for the task before the report reached the coordinator.
+        // Nothing is wrong if the task isn't known to be reported, or if a worker other than the reporter may have asked before the report
+        // reached the coordinator.
         if (!_reported.TryGetValue(task.Name, out var done) || (done.By != task.Worker && worker.EarliestRequestForTask <= done.KnownBy))
             return;
         _ = Rules.OneWorker.Fail(

@@ -9,8 +9,9 @@ internal sealed class FirstAttemptWatch(World world)
     private readonly TimeSpan _checkUntil = world.Now + Pace.TaskTimeout - 1.Seconds();
     private readonly Dictionary<string, RunningTask> _firstAttempts = [];
 
-    /// <summary>Checks a call of the map or reduce function as it begins. A second worker is excused if the first has crashed.</summary>
-    /// <remarks>A violation ends the run without throwing, because an exception would pass through the student's code.</remarks>
+    /// <summary>Checks a call of the map or reduce function as it begins, excusing a second worker if the first has crashed.</summary>
+    /// <remarks><c>Fail</c> ends the run by itself. The exception that it returns is discarded, because it would pass through the student's
+    /// code.</remarks>
     public void Begin(RunningTask task)
     {
         if (world.Now >= _checkUntil)

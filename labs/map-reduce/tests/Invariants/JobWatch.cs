@@ -4,10 +4,13 @@ namespace Labs.MapReduceLab.Tests;
 /// check.</summary>
 /// <remarks>
 /// <para>The tests can't read a solution's messages or intermediate files. They see only its calls of the application (the map and reduce
-/// functions), which <see cref="TimedApplication"/> reports here, and its changes to the shared folder. Each call and each change is
-/// checked as it happens, so that a failure points to the first wrong step rather than to the final output.</para>
-/// <para>A task is visible only through those calls: a map makes one call, and a reduce makes one for each key, so none if it has no keys.
-/// Checks that run inside a call must fail the run without throwing, because the exception would pass through the student's code.</para>
+/// functions), and its changes to the shared folder. Each call and each change is checked as it happens, so that a failure points to the
+/// first wrong step rather than to the final output.</para>
+/// <para>A map task makes one call. A reduce task makes one for each key, so a reduce without keys is invisible. Each call is reported in
+/// this order: <see cref="IsRightMap"/> or <see cref="IsRightReduce"/>, then <see cref="Begin"/>, and <see cref="End"/> once the call's
+/// virtual time has passed. All calls of one task by one incarnation of a worker have equal <see cref="RunningTask"/> records.</para>
+/// <para><c>Rule.Fail</c> ends the run by itself, and returns an exception. Checks that run inside a call of the application must not throw
+/// that exception, because it would pass through the student's code. The other checks throw it.</para>
 /// </remarks>
 internal sealed class JobWatch
 {
@@ -15,8 +18,11 @@ internal sealed class JobWatch
     private readonly SharedFolder _files;
     private readonly JobPlan _plan;
     private readonly SequentialRun _expected;
+
+    // These two fail the run if a task is given out needlessly: after it was reported as done, or before it can have timed out.
     private readonly DoneTaskWatch _doneTasks;
     private readonly FirstAttemptWatch _firstAttempts;
+
     private readonly List<RunningTask> _running = [];
     private readonly Dictionary<string, int> _maps = [];
     private readonly Dictionary<string, int> _reduces = [];
@@ -36,6 +42,7 @@ internal sealed class JobWatch
         files.Changed = OnFileChanged;
         _doneTasks = new DoneTaskWatch(world, files);
         _firstAttempts = new FirstAttemptWatch(world);
+        // An invariant runs after every event in which a node's code ran.
         world.AddInvariant(_doneTasks.CountCalls);
     }
 
@@ -48,8 +55,8 @@ internal sealed class JobWatch
     /// <summary>The largest number of workers that ran reduces at the same time.</summary>
     public int ReducesAtOnce { get; private set; }
 
-    /// <summary>The number of repeated maps that one crash excuses. It grows with the number of tasks that a single worker has run at once,
-    /// because a crash loses them all.</summary>
+    /// <summary>The number of repeated maps that one crash excuses, as the README promises in the rule no-needless-work.</summary>
+    /// <remarks>It grows with the number of tasks that a single worker has run at once, because a crash loses them all.</remarks>
     public int MapsPerCrash => 3 * _tasksPerWorkerMax;
 
     /// <summary>Whether a reduce has begun.</summary>
@@ -67,10 +74,10 @@ internal sealed class JobWatch
     /// <summary>The last time at which a call of the application has ended, or a file has changed.</summary>
     public TimeSpan LastWork { get; private set; }
 
-    /// <summary>The callback for each call of the application that begins.</summary>
+    /// <summary>The callback for each call of the application that begins, which may inject a fault into the calling worker.</summary>
     public Action<RunningTask>? Begun { get; set; }
 
-    /// <summary>The callback for each call of the application that is about to end.</summary>
+    /// <summary>The callback for each call of the application that ends, run before <see cref="LastWork"/> is updated.</summary>
     public Action<RunningTask>? Ending { get; set; }
 
     /// <summary>Returns the last time at which a call of the application has ended on a worker.</summary>
@@ -91,7 +98,7 @@ internal sealed class JobWatch
         // The code of a crashed worker still runs to the end of the current event. Ignore what it does there.
         if (!task.IsAlive)
             return;
-        // Log a reduce task once, and not for each of its keys.
+        // Tell adds a line to the account of a failed run. Log a reduce task once, and not for each of its keys.
         if (_world.Tester.IsLogging && _lastTaskOf.GetValueOrDefault(task.Worker) != task)
             _world.Tell($"worker {task.Worker.Id} begins {task.Name}");
         _lastTaskOf[task.Worker] = task;
@@ -131,14 +138,14 @@ internal sealed class JobWatch
     {
         _endedWorkers.Add((worker, worker.Incarnation));
         if (Missing is [var first, ..])
-            throw Rules.EndAfterJob.Fail(_world, $"worker {worker.Id} has ended, but {Loss(first)}");
+            throw Rules.EndAfterJob.Fail(_world, $"worker {worker.Id} has ended, but {DescribeMissing(first)}");
     }
 
     /// <summary>Checks that the output is complete when the coordinator says that the job is done.</summary>
     public void CheckDone()
     {
         if (Missing is [var first, ..])
-            throw Rules.DoneWhenWritten.Fail(_world, $"the coordinator says that the job is done, but {Loss(first)}");
+            throw Rules.DoneWhenWritten.Fail(_world, $"the coordinator says that the job is done, but {DescribeMissing(first)}");
     }
 
     /// <summary>Checks the arguments of a call of the map function, and counts the call. A wrong call fails the run and returns
@@ -146,10 +153,10 @@ internal sealed class JobWatch
     public bool IsRightMap(SimulatedNode worker, string file, string text)
     {
         if (!_plan.Inputs.TryGetValue(file, out string? expected))
-            return Refuse(Rules.RightCalls, worker, $"maps the file '{file}', which is not an input of the job");
+            return Reject(Rules.RightCalls, worker, $"maps the file '{file}', which is not an input of the job");
         if (text != expected)
         {
-            return Refuse(
+            return Reject(
                 Rules.RightCalls, worker, $"maps '{file}' with a text that differs from the file: {TraceText.Difference(text, expected)}");
         }
 
@@ -163,7 +170,7 @@ internal sealed class JobWatch
     {
         var expected = _expected.ValuesOf(key);
         if (expected.Count == 0)
-            return Refuse(Rules.RightCalls, worker, $"reduces {TraceText.Excerpt(key, 0)}, which no map has returned");
+            return Reject(Rules.RightCalls, worker, $"reduces {TraceText.Excerpt(key, 0)}, which no map has returned");
         if (values.Order(StringComparer.Ordinal).SequenceEqual(expected))
         {
             _reduces[key] = _reduces.GetValueOrDefault(key) + 1;
@@ -171,11 +178,11 @@ internal sealed class JobWatch
             return true;
         }
 
-        // The values are wrong, and the rest only chooses the most helpful message. Surplus values are usually duplicates. But a value that
-        // no map returned suggests that a value was split into pieces.
+        // The values are wrong, and the rest only chooses the most helpful message. Surplus values that no map returned suggest that a
+        // value was split into pieces. Other surplus values are usually duplicates.
         if (values.Count > expected.Count && values.FirstOrDefault(value => !expected.Contains(value)) is { } unknownValue)
         {
-            return Refuse(
+            return Reject(
                 Rules.RightCalls,
                 worker,
                 $"reduces \"{key}\" with the value {TraceText.Excerpt(unknownValue, 0)}, which no map has returned for it");
@@ -183,14 +190,15 @@ internal sealed class JobWatch
 
         if (values.Count != expected.Count)
         {
+            // WithHints points the student to another section of FAILURES.md.
             var rule = values.Count < expected.Count ? Rules.AllValues : Rules.AllValues.WithHints("too-many-values");
             string noun = values.Count == 1 ? "value" : "values";
-            return Refuse(rule, worker, $"reduces \"{key}\" with {values.Count} {noun}, but the maps returned {expected.Count}");
+            return Reject(rule, worker, $"reduces \"{key}\" with {values.Count} {noun}, but the maps returned {expected.Count}");
         }
 
         // The values may come in any order, so the message contrasts only the first wrong one with the first missing one.
         string difference = TraceText.Difference(Without(values, expected)[0] ?? "", Without(expected, values)[0]);
-        return Refuse(Rules.RightCalls, worker, $"reduces \"{key}\" with values that differ from the maps' output: {difference}");
+        return Reject(Rules.RightCalls, worker, $"reduces \"{key}\" with values that differ from the maps' output: {difference}");
     }
 
     // Returns the multiset difference, sorted: each removed value cancels one equal value.
@@ -203,7 +211,7 @@ internal sealed class JobWatch
     }
 
     // Describes a missing output file, and whether its reduce has begun. That is unknown for a reduce without keys, which makes no calls.
-    private string Loss(string output)
+    private string DescribeMissing(string output)
     {
         if (_expected.Outputs[output].Length == 0)
             return $"{output} is missing";
@@ -213,11 +221,12 @@ internal sealed class JobWatch
             : $"{output} is missing: no worker has called the reduce function for {task}";
     }
 
-    // Runs after every change to any file. An output file must have exactly the expected text from the moment it exists.
+    // Runs after every change to any file. An output file must have exactly the expected text from the moment it exists. A write isn't
+    // atomic, and is also reported when the file has only its first lines. So a solution must rename its output into place.
     private void OnFileChanged(SimulatedNode worker, string name)
     {
         LastWork = _world.Now;
-        // A rename is reported as two changes: the removal of the old name, and then the write of the new one.
+        // A rename is reported as two changes: the removal of the old name (Read returns null), and then the write of the new one.
         bool isRenamed = _lastChangeWasRemoval;
         _lastChangeWasRemoval = _files.Read(name) is null;
         _doneTasks.Changed(worker, isRenamed, isOutput: _expected.Outputs.ContainsKey(name));
@@ -231,9 +240,10 @@ internal sealed class JobWatch
             return;
         }
 
-        // The file is wrong, and the rest only decides which rule to blame. A correct prefix usually means that the file is visible while
-        // it is still being written. But if the file was renamed into place and a key was never reduced, the worker lacked that key's
-        // values.
+        // The file is wrong, and the rest only decides which rule to blame:
+        // - If the file is gone, a worker has renamed it away.
+        // - If a correct prefix was renamed into place, and the worker never reduced one of the keys, it lacked that key's values.
+        // - Any other correct prefix usually means that the file is visible while it is still being written.
         if (_files.Read(name) is not { } text)
             throw Unsafe(Rules.RightOutput, worker, $"renames {name}, which is a finished output file");
         if (isRenamed && expected.StartsWith(text, StringComparison.Ordinal)
@@ -251,7 +261,7 @@ internal sealed class JobWatch
     }
 
     // Fails the run without throwing, and returns false for the caller to pass on.
-    private bool Refuse(Rule rule, SimulatedNode worker, string what)
+    private bool Reject(Rule rule, SimulatedNode worker, string what)
     {
         _ = Unsafe(rule, worker, what);
         return false;

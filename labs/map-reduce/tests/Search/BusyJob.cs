@@ -1,10 +1,11 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>A long job with which the search checks that workers run in parallel again once all faults have been repaired.</summary>
+/// <summary>A long job with which the search (the randomized test) checks that workers run in parallel again after faults.</summary>
 /// <remarks>A solution can survive faults and yet leave some workers idle ever after. The search's usual jobs end too soon to show that.
-/// This job has enough maps left after the repair to check the parallelism limits of part A again.</remarks>
+/// This job has enough maps left after the <i>repair</i>, the end of all faults, to check the parallelism limits of part A again.</remarks>
 internal static class BusyJob
 {
+    // A minute of maps, so that many are left at the repair. With too few left, CheckAsync silently skips its measurement.
     private const int MapsPerWorker = 30;
     private const int ReducesPerWorker = 2;
 
@@ -16,7 +17,10 @@ internal static class BusyJob
     // Longer than the limit of Rules.NextPhase, so that the first reduce is still running when the last worker must have begun one.
     private static readonly TimeSpan ReduceTime = 5.Seconds();
 
-    /// <summary>Returns the job for a number of workers. Each reduce has exactly one key, so it takes <see cref="ReduceTime"/>.</summary>
+    /// <summary>Returns the job for a number of workers.</summary>
+    /// <remarks>Each input file holds one line with a key and a value, which <c>Functions.Collect</c> maps to that pair. Each reduce has
+    /// exactly one key, so it takes <see cref="ReduceTime"/>. Saved test cases refer to this job by its sentence, so don't reword
+    /// that.</remarks>
     public static JobInput Input(int workers) => new("the job keeps all workers busy for a minute", (_, _) =>
     {
         int reduces = ReducesPerWorker * workers;
@@ -31,7 +35,7 @@ internal static class BusyJob
     {
         var (watch, workers, repairedAt) = (cluster.Watch, cluster.Workers, cluster.World.Now);
         // First, every worker must get back to work. That can take a while, because a worker may still be waiting for a lost reply, or
-        // pausing before a retry.
+        // pausing before a retry. PassUntilAsync doesn't fail when its time is over. watch.Maps has an entry for each map that has begun.
         await cluster.PassUntilAsync(Rules.Job.Limit, () => watch.HasReduced || workers.All(IsBackAtWork));
         if (watch.Maps.Count < job.Inputs.Count && workers.FirstOrDefault(worker => !IsBackAtWork(worker)) is { } idle)
         {
@@ -45,6 +49,8 @@ internal static class BusyJob
         if (!workers.All(IsBackAtWork) || 2 * mapsDue > job.Inputs.Count + watch.Maps.Count)
             return;
 
+        // MapsAtOnce and ReducesAtOnce are the peak numbers of busy workers, so reset them first. Each of the following waits fails the
+        // trial if it exceeds the time limit of its rule.
         watch.ForgetPeaks();
         await cluster.UntilAllWorkAsync(
             Rules.TwelveMaps,
@@ -55,7 +61,8 @@ internal static class BusyJob
         await cluster.UntilAllWorkAsync(
             Rules.NextPhase, "reduces on all workers", "after the last map", () => watch.ReducesAtOnce == workers.Count);
 
-        // A worker may hold two tasks from before the repair, so only work that ends after two map times shows that it gets new tasks.
+        // LastWorkOf is the time at which the worker last finished a call of the map or reduce function. A worker may hold two tasks from
+        // before the repair, so only a call that ends more than two map times later shows that the worker gets new tasks.
         bool IsBackAtWork(JobWorker worker) => !hadFaults || watch.LastWorkOf(worker.Node) > repairedAt + (2 * MapTime);
     }
 }

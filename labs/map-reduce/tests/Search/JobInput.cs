@@ -1,13 +1,19 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>A special kind of job that the search sometimes runs instead of its usual small one, to find bugs that depend on the size or
-/// the content of the input.</summary>
-/// <remarks>The search records the choice as a step in the trial's plan, so that replaying and shrinking can keep or drop it. The step
-/// names only the kind of input. The texts and sizes come from the seed.</remarks>
-/// <param name="Sentence">The text of that step. Saved plans are matched against it, so it must not change.</param>
+/// <summary>A special kind of job that the search (the randomized test) sometimes runs instead of its usual small one, to find bugs that
+/// depend on the size or the content of the input.</summary>
+/// <remarks>
+/// <para>The search records a trial as a list of steps in text form, which can be saved, replayed, and shrunk by dropping steps. The choice
+/// of a special input is one such step. It names only the kind of input, and the texts and sizes are generated again from the seed.</para>
+/// <para>A <see cref="JobPlan"/> describes the job: its functions, its files, and the time of each map and of each key's reduce.
+/// <c>JobPlan.Draw</c> fills the files with random words. <see cref="Dice"/> makes the random choices: <c>Chance</c> takes a percentage,
+/// and <c>Magnitude</c> picks a roughly log-uniform number from a range.</para>
+/// </remarks>
+/// <param name="Sentence">The text of the step. Saved trials are matched against it, so it must not change.</param>
 /// <param name="Draw">Generates the special job from the usual one.</param>
 internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Draw)
 {
+    // The lab's README tells students roughly how large a job can get, so keep it in step with these maximums.
     private const int FilesMax = 300;
     private const int ReducesMax = 130;
     private const int KeysMax = 2500;
@@ -22,7 +28,8 @@ internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Dr
     private const int TasksPerPhaseMin = 12;
     private const int TasksPerPhaseMax = 24;
 
-    // The lab's README doesn't mention control characters other than tabs, so a solution may use them as separators. Leave them out.
+    // UnusualTexts has strings that are easily split, trimmed, encoded or sorted wrongly. Leave out control characters other than tabs: the
+    // README doesn't mention them, so a solution may use them as separators. A key also must not be empty or contain white space.
     private static readonly string[] Values = [.. UnusualTexts.All.Where(text => text.All(c => c == '\t' || !char.IsControl(c)))];
     private static readonly string[] Keys = [.. Values.Where(text => text.Length > 0 && !text.Any(char.IsWhiteSpace))];
 
@@ -64,15 +71,16 @@ internal sealed record JobInput(string Sentence, Func<Dice, JobPlan, JobPlan> Dr
         return job with { MapTime = file => file == first ? time : job.MapTime(file) };
     });
 
-    // A large size exceeds every limit that a smaller size would, and grading runs only a few trials of each kind. So the maximum is chosen
-    // often. Other sizes are roughly log-uniform.
+    // Picks the maximum often, because it exceeds every built-in limit that a smaller size would, and grading runs only a few trials of
+    // each kind.
     private static int Size(Dice dice, int max) => dice.Chance(Odds.LargestSize) ? max : dice.Magnitude(max / 64, max);
 
     // Puts the given pairs into the first file, and a single pair into each other file.
     private static JobPlan WithFirstFile(JobPlan job, IEnumerable<Pair> pairs) =>
         WithPairs(job, file => file == 0 ? pairs : [new("key", "other")]);
 
-    // Rewrites the input so that the map of each file returns exactly the pairs that pairsOf gives for the file's index.
+    // Rewrites the input so that the map of each file returns exactly the pairs that pairsOf gives for the file's index. Collect's map
+    // function parses each line back into a pair. Keys are reduced quickly, because there may be thousands.
     private static JobPlan WithPairs(JobPlan job, Func<int, IEnumerable<Pair>> pairsOf) => job with
     {
         Functions = Functions.Collect,

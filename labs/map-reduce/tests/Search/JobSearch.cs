@@ -3,13 +3,14 @@ namespace Labs.MapReduceLab.Tests;
 /// <summary>The lab's randomized test: runs a random job, and injects faults right after individual actions of the workers, such as a write
 /// or a rename.</summary>
 /// <remarks>
-/// <para>To <i>draw</i> is to choose at random. The constructor draws the job (a <see cref="JobPlan"/>) and starts it. <see cref="Draw"/>
-/// then calls <i>steps</i>, which mostly just let the job run. Meanwhile, <see cref="DrawAt"/> may inject a fault at each <i>point</i>:
-/// just before a message arrives, or just after a node has done something visible. Last, <see cref="FinishAsync"/> checks the limits on
-/// time and work. The cluster checks the output throughout.</para>
-/// <para>The steps and faults are recorded as the trial's <i>plan</i>, which can be saved, replayed and shrunk. A replay calls neither
-/// <see cref="Draw"/> nor <see cref="DrawAt"/>, so the checks must not depend on what only those two set. Changing the order of the random
-/// choices changes the trial of each seed, and needs a <c>ChangedIn</c> mark on the scenarios.</para>
+/// <para>To <i>draw</i> is to choose at random, with the percentages and ranges in <see cref="Odds"/>. The constructor draws the job and
+/// starts it. The base class then runs <see cref="Draw"/>, which calls <i>steps</i>; most just let the job run. During a step,
+/// <see cref="DrawAt"/> may inject a fault at each <i>point</i>: just before a message arrives, or just after a node has done something
+/// visible. Last, <see cref="FinishAsync"/> checks the limits on time and work. The cluster checks the output throughout.</para>
+/// <para>The steps and faults are recorded as the trial's <i>plan</i> (not the <see cref="JobPlan"/>, which describes the job). A plan can
+/// be saved, replayed, and shrunk to the steps that a failure needs. A replay calls neither <see cref="Draw"/> nor <see cref="DrawAt"/>, so
+/// the checks must not depend on what only those two set. Saved plans name steps by their texts, so don't reword those. Changing the order
+/// of the random choices changes the trial of each seed, and needs a <c>ChangedIn</c> mark on the scenarios.</para>
 /// <para>The coordinator never crashes, and one worker always remains. Most plans last until the job is done, which must happen without the
 /// workers that are gone forever. The other plans stop early, and an <i>ending</i> then demands the rest of the job under special
 /// conditions (see <see cref="DefineEndings"/>).</para>
@@ -19,6 +20,7 @@ internal sealed class JobSearch : PlanSearch
     // The requests that each task may cost, however short it is. They don't count toward the limit on the request rate.
     private const int RequestsPerTask = 10;
 
+    // The longest one-way delay in the ending in which one worker keeps a slow link.
     private static readonly TimeSpan BadLinkDelayMax = 2.Seconds();
 
     private readonly JobCluster _cluster;
@@ -30,12 +32,13 @@ internal sealed class JobSearch : PlanSearch
     // The step that records a special input in the plan; null for the usual input.
     private Action? _inputStep;
 
-    // Two inputs need special treatment: BusyJob checks its own limits, and JobInput.Middling has hundreds of keys, and so of points.
+    // Two inputs need special treatment. A BusyJob is a long job that checks whether all workers are busy again after the faults.
+    // JobInput.Middling has hundreds of keys, each of which adds a point.
     private bool _isBusyJob;
     private bool _hasManyKeys;
 
-    // For a series of failing attempts: how many more attempts will crash, and whether they crash at a write rather than at a call of the
-    // application (the map or reduce function).
+    // An attempt is one worker's run of a task. Some trials crash a series of attempts: these fields say how many more will crash, and
+    // whether they crash at a write rather than at a call of the application (the map or reduce function).
     private int _attemptCrashesLeft;
     private bool _crashesAttemptsAtWrite;
 
@@ -43,18 +46,22 @@ internal sealed class JobSearch : PlanSearch
     // dead may come back. It keeps falling below 0, so it fires only once for each start.
     private int _pointsUntilReturn;
 
+    /// <summary>Starts a job for a search whose workers may suffer the given kinds of fault: none in part A, crashes in part B, and also
+    /// pauses, cuts and faults of messages in part C.</summary>
     public JobSearch(JobCluster cluster, Harm harms)
         : base(cluster)
     {
         _cluster = cluster;
         cluster.DemandsEndOfWorkers = true;
-        // Turn some trials into stress tests. The only long thing in this lab is the input, so Lengths stands for any large input.
+        // Turn a percentage of the trials into stress tests, each in one dimension, which Scale.Drawn then names. Lengths stands for any
+        // large input. The framework handles Losses (many lost messages in a row) and Durations (minutes or hours between two steps).
         Scale.Allow(
             harms.HasFlag(Harm.Lose) ? Dimensions.Lengths | Dimensions.Losses | Dimensions.Durations : Dimensions.Lengths,
             harms switch { Harm.None => Odds.LargeWithoutFaults, Harm.Crash => Odds.LargeWithCrashes, _ => Odds.LargeWithAllFaults });
         var job = _job = ChooseInput(DrawJob(new Dice(World.RandomFor("job")), hasSlowTasks: harms != Harm.None), harms);
         World.Tell($"the job has {job.Inputs.Count} input files and {job.Reduces} reduces");
         cluster.Start(job, pollInterval: 500.Milliseconds());
+        // AttemptWatch fails the trial if a task is reassigned too early or too late. It must learn of every call and every fault.
         _attempts = new AttemptWatch(cluster, job);
         cluster.Watch.Ending = _attempts.CheckEnd;
         // Make each call of the application a point, named "map" or "reduce". The framework adds the other points, such as "write".
@@ -64,17 +71,21 @@ internal sealed class JobSearch : PlanSearch
             Reach(task.Worker, task.IsMap ? "map" : "reduce");
         };
 
+        // The fault model. Jump makes a node's time of day jump, and may also hit the coordinator. Permits can veto a fault, and Changed
+        // runs when a fault begins or ends. The durations of random faults are drawn below, around and above Timeout.
         Faults.Allow(harms, cluster.Workers);
         Faults.Allow(harms == Harm.None ? Harm.None : Harm.Jump, World.Nodes);
         (Faults.Permits, Faults.Changed) = (KeepsJobFinishable, _attempts.Disturb);
         RandomFaults.Timeout = Pace.TaskTimeout;
+        // Define returns a delegate that runs the step and records it in the plan, with its argument in place of {}. Passive only labels a
+        // step that calls no node.
         _runStep = Steps.Passive.Define("let the job run for {}", StepWord.Time, time => Time.WaitUntil(time, () => cluster.IsDone));
         // This step is never drawn. It is defined so that saved plans which contain it can be replayed.
         Steps.Define("each operation on a file takes {}", StepWord.Time, time =>
             _attempts.Latency = cluster.Files.Latency = TimeSpan.FromTicks(Math.Clamp(time.Ticks, 1, 500.Milliseconds().Ticks)));
         if (harms == Harm.None)
             return;
-        // The small situation in which an exhaustive search tries every placement of a few faults.
+        // An exhaustive search doesn't draw. It replays this small situation again and again, with every placement of a few faults.
         DefineStart("a job of one map and two reduces", () => _runStep(Rules.Job.Limit));
         DefineCoverageGoals();
         _stopsEarly = !_isBusyJob && Scale.Drawn == Dimensions.None && new Dice(World.RandomFor("length")).Chance(Odds.EarlyStop);
@@ -87,10 +98,12 @@ internal sealed class JobSearch : PlanSearch
         // Let the workers of a busy job finish some maps before the first fault.
         if (_isBusyJob)
             _runStep(Dice.Between(TimeSpan.Zero, Odds.BusyTimeMax));
-        // From here on, faults happen at points: PerMille is the chance at an average point, and Left is how many faults may follow.
+        // DrawStyle draws the trial's weights for the random faults, and lets them happen at points from now on. PerMille is the chance of
+        // a fault at an average point, and Left is how many faults may follow.
         RandomFaults.DrawStyle();
         (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(Odds.FaultsPerMille), Dice.Pick(Odds.Faults));
-        // A trial that was chosen for a long duration inserts that time between steps. Short steps give it places in the middle of the job.
+        // In a stress test of durations, the framework inserts a long time between two steps. Short steps give it places to do so in the
+        // middle of the job.
         for (int run = 0; run < Odds.ShortRuns && Scale.Drawn == Dimensions.Durations; run++)
             _runStep(Odds.ShortRun);
         if (Faults.Allowed != Harm.None && !_isBusyJob && Dice.Chance(Odds.FailingAttempts))
@@ -122,8 +135,10 @@ internal sealed class JobSearch : PlanSearch
         if (--_pointsUntilReturn != 0)
             return;
 
-        // Let an old attempt interfere with the new one. Resume a paused worker, and perhaps pause this point's node so that the two
-        // overlap. Failing that, deliver a delayed message. Failing that, perhaps pause this node, so that it becomes a late worker itself.
+        // Let an old attempt interfere with the new one, in the first way that is possible:
+        // - Resume a paused worker. If this point follows a node's action, perhaps pause that node, so that the two attempts overlap.
+        // - Deliver the oldest message that a fault is holding back.
+        // - Perhaps pause this point's node, so that it becomes a late worker itself.
         if (Faults.InForce.FirstOrDefault(fault => fault.Harm == Harm.Pause).Node is { } paused)
         {
             Faults.Recover(paused);
@@ -144,8 +159,8 @@ internal sealed class JobSearch : PlanSearch
     {
         // Only a saved plan can make the folder slower than its default of 1 ms.
         bool isFolderFast = _cluster.Files.Latency <= 1.Milliseconds(), isFaultFree = isFolderFast && Faults.Allowed == Harm.None;
-        // First, the time limits. A busy job checks that the workers are back to full speed after the repair. Endings.HealthyAgain can't do
-        // that in this lab, because it runs after this method, when the job is over.
+        // First, the time limits. A busy job checks that the workers are back to full speed once Repair has ended all faults. Any other job
+        // without faults must be done if the plan has used up its time limit. Grace is the extra time for a large input.
         if (_isBusyJob && isFolderFast)
         {
             Repair();
@@ -165,6 +180,7 @@ internal sealed class JobSearch : PlanSearch
         // A slow folder earns extra time. Each combination of a map and a reduce has a file, which is written, renamed and read. Eight
         // operations for each file leave room for repeated tasks.
         var extraTimeForFiles = isFolderFast ? TimeSpan.Zero : 8 * _job.Inputs.Count * _job.Reduces * _cluster.Files.Latency;
+        // UntilAsync fails the trial after the rule's time limit. The cluster's FinishAsync then also demands that all workers end.
         await _cluster.UntilAsync(Rules.JobWithFaults.Plus(extraTimeForFiles), "the job to finish", "IsDone", () => _cluster.IsDone);
         Repair();
         await _cluster.FinishAsync(Rules.Job, extraTimeForFiles);
@@ -172,15 +188,19 @@ internal sealed class JobSearch : PlanSearch
         // Last, the limits on requests and on repeated work.
         if (Faults.Allowed == Harm.None)
             CheckRequests();
-        // Only these two kinds of trial are sure to have short tasks. Elsewhere, a task may outlast its timeout and rightly be repeated.
+        // Count repeated work only in trials without faults and in busy jobs, whose tasks are sure to be short. Elsewhere, a task may
+        // outlast its timeout and rightly be repeated.
         if (isFaultFree && _cluster.Watch.HasReduced)
             _cluster.CheckDoneOnce();
         else if (_isBusyJob && isFolderFast)
             _attempts.CheckCostOfCrashes();
     }
 
-    // The endings of a plan that stops early. Each demands the rest of the job under one condition: with all faults repaired, with some
-    // workers unavailable, or with one worker on a slow or lossy link.
+    // A plan that stops early gets one ending, chosen by the given percentages. The ending runs before FinishAsync: the framework repairs
+    // all faults, sets up a condition, and runs the callback, which demands the rest of the job. The conditions are:
+    // - Quiet: no faults at all.
+    // - WithoutMinority: despite the name, all workers but one stay down, paused or cut off.
+    // - OverBadLinks: the links of one worker stay slow or lossy.
     private void DefineEndings()
     {
         SimulatedNode[] workers = [.. _cluster.Workers.Select(worker => worker.Node)];
@@ -196,6 +216,7 @@ internal sealed class JobSearch : PlanSearch
             return;
         Endings.OverBadLinks(ShareIfStoppingEarly(Odds.LinkStaysBad), workers, BadLinkDelayMax, worker =>
         {
+            // Faults.Changed doesn't report this fault, so tell the watch directly.
             _attempts.Disturb(Harm.Lose, worker, begins: true);
             return FinishJobAsync(Rules.JobWithFaults, "the rest of the job while one worker has a bad link");
         });
@@ -233,7 +254,7 @@ internal sealed class JobSearch : PlanSearch
             RandomFaults.HarmNode(Dice.Pick(_cluster.Workers).Node);
     }
 
-    // The last worker of the series never restarts.
+    // Crashes a worker, which restarts after a random time. The last crash of the series is permanent, if KeepsJobFinishable allows that.
     private void CrashAttempt(SimulatedNode worker) =>
         Faults.Crash(worker, --_attemptCrashesLeft == 0 ? SearchFaults.Forever : Dice.Between(Odds.DownTime.Min, Odds.DownTime.Max));
 
@@ -245,8 +266,8 @@ internal sealed class JobSearch : PlanSearch
     }
 
     // Returns the job to run, and sets the fields that describe its input. The coordinator needs its job before the first step runs, so a
-    // step can't change the input. Instead, each special input has a step that only records the choice, and WillHave looks ahead for that
-    // step in a replayed plan.
+    // step can't change the input. Instead, each special input has a step that records the choice. In a replay, WillHave looks ahead for
+    // that step in the plan. Otherwise it just returns isDrawn.
     private JobPlan ChooseInput(JobPlan usual, Harm harms)
     {
         var busy = BusyJob.Input(_cluster.Size);
@@ -261,8 +282,8 @@ internal sealed class JobSearch : PlanSearch
         {
             var step = Steps.Define(input.Sentence, () =>
             {
-                // Each unit extends the time limits by 400 ms. Grant one for each intermediate file, and three for each second of the
-                // longest map.
+                // Grow marks the trial as large, which turns off budgets such as the request rate, and extends the time limits by 400 ms
+                // for each unit. Grant one unit for each intermediate file, and three for each second of the longest map.
                 if (large.Contains(input))
                     Scale.Grow((job.Inputs.Count * job.Reduces) + (3 * (int)job.Inputs.Keys.Max(job.MapTime).TotalSeconds));
             });
@@ -300,6 +321,7 @@ internal sealed class JobSearch : PlanSearch
         bool hasOddFiles = !HasStart && dice.Chance(Odds.OddFiles);
         bool isSlow = !HasStart && hasSlowTasks && dice.Chance(Odds.SlowJob);
         string first = job.Inputs.Values.First();
+        // With odd files, each file becomes empty, becomes a copy of the first file, or stays as it is.
         var inputs = job.Inputs.ToDictionary(input => input.Key, input => hasOddFiles ? dice.OneOf("", first, input.Value) : input.Value);
         if (!HasStart && dice.Chance(hasSlowTasks ? Odds.FrequentWordWithFaults : Odds.FrequentWordWithoutFaults))
             inputs[inputs.Keys.First()] += string.Concat(Enumerable.Repeat("whale\n", Odds.FrequentWordCount));
@@ -312,9 +334,10 @@ internal sealed class JobSearch : PlanSearch
         return job with { Inputs = inputs, MapTime = file => times[file], KeyTime = _ => keyTime };
     }
 
-    // Vetoes the faults after which even a correct solution couldn't finish. One worker must stay free of permanent faults, not counting
-    // faults of single messages. And at most one cut may be permanent, because two workers that get no replies could pass a task back and
-    // forth forever.
+    // Returns false for a fault after which even a correct solution couldn't finish. Only permanent faults of nodes and links can do that,
+    // so temporary faults and faults of single messages always pass. Two conditions must hold:
+    // - Some other worker stays free of permanent faults.
+    // - At most one cut is permanent, because two workers that get no replies could pass a task back and forth forever.
     private bool KeepsJobFinishable(Harm harm, SimulatedNode node, TimeSpan duration)
     {
         if (duration != SearchFaults.Forever || (harm & Harm.Messages) != Harm.None)
@@ -325,7 +348,8 @@ internal sealed class JobSearch : PlanSearch
             && (harm != Harm.Cut || permanentFaults.TrueForAll(fault => fault.Harm != Harm.Cut));
     }
 
-    // Names situations that some trials should reach; a soak test reports how often they do. The point is null after a step.
+    // Names situations that some trials should reach; labs soak reports how often they do. Each condition is evaluated at every point, and
+    // with null after every step.
     private void DefineCoverageGoals()
     {
         Sometimes("a task is done again", point => point is not null && _attempts.IsRepeating(point.Node));
