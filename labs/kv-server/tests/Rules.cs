@@ -3,11 +3,13 @@ namespace Labs.KvServerLab.Tests;
 /// <summary>Everything that this lab's tests demand of a solution. Each check belongs to one rule, which its failure report
 /// quotes.</summary>
 /// <remarks>
-/// <para>A rule's arguments are its id, the README table that lists it (a part, or "all"), its sentence, its limit if it has one, and the
-/// section of FAILURES.md with its hints (by default, the id). The limit replaces <c>{}</c> in the sentence. The README's tables are
-/// generated from these fields, so run <c>./lab rules kv-server --write</c> after a change.</para>
-/// <para>"Reference" in a comment shows how much room a limit leaves. It gives the reference solution's worst value in 60 trials of each
-/// scenario other than the searches (<c>./lab soak kv-server --trials 60</c>).</para>
+/// <para><c>Safety</c> makes a rule that must always hold, <c>Within</c> a limit on virtual time, and <c>AtMost</c> a limit on an amount.
+/// Their arguments are the rule's id, the README table that lists it (a part of the lab, or "all"), its sentence, its limit if it has one,
+/// and the section of FAILURES.md with its hints (by default, the id). The limit replaces <c>{}</c> in the sentence.</para>
+/// <para>The checks read their limits from these fields, but any other number in a sentence is only text, and must match the tests. The
+/// README's tables are generated from these fields too, so run <c>./lab rules kv-server --write</c> after a change.</para>
+/// <para>The <i>clerk</i> is the student's client library. "Reference" in a comment shows how much room a limit leaves: it gives the
+/// reference solution's worst value in 60 trials of each scripted scenario (<c>./lab soak kv-server --trials 60</c>).</para>
 /// </remarks>
 internal static class Rules
 {
@@ -110,7 +112,7 @@ internal static class Rules
         0,
         "budget");
 
-    // Reference: 0. A "turn" here is one run of a node's code, as when a timer fires.
+    // Reference: 0. The count is of "turns": runs of a node's code, as when a timer fires.
     public static readonly AmountRule IdleTurns = Rule.AtMost(
         "idle-work",
         "B",
@@ -119,6 +121,7 @@ internal static class Rules
         20,
         "budget");
 
+    // IsAdvice: breaking this rule gives a warning, and costs no points.
     public static readonly TimeRule BadLinks = Rule.Within(
         "bad-links",
         "B",
@@ -136,7 +139,8 @@ internal static class Rules
     public static readonly Rule Released = Rule.Safety(
         "released", "C", "`ReleaseAsync` returns only after the server has executed the release.", "no-lock");
 
-    // Reference: 0.002 s for a free lock. LoosenedIn names the last release that relaxed the check, for verifying older grades.
+    // Reference: 0.002 s for a free lock. Set LoosenedIn to the release of Labs whenever you relax a check. Verifying an older grade then
+    // allows for trials that failed at the time and pass now.
     public static readonly TimeRule FreeLock = Rule.Within(
         "fast-lock",
         "C",
@@ -169,8 +173,8 @@ internal static class Rules
         3000,
         "budget");
 
-    /// <summary>Maps the name of a check in the framework's <see cref="VersionedHistory"/> to the rule that a failure of that check
-    /// reports.</summary>
+    /// <summary>Returns the rule to report when the framework's <see cref="VersionedHistory"/>, which checks all gets and puts, fails the
+    /// check with this name.</summary>
     public static Rule OfHistory(string check) => check switch
     {
         "lost-keys" => KeysStay,

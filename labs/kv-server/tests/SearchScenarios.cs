@@ -2,7 +2,11 @@ namespace Labs.KvServerLab.Tests;
 
 /// <summary>The <i>searches</i>: scenarios that choose their operations and faults at random, to find bugs that no scripted scenario was
 /// written for.</summary>
-/// <remarks><see cref="ClientSearch"/> generates the faults, and its subclasses generate the operations and the final checks.</remarks>
+/// <remarks>
+/// <para>Each scenario starts the server and three clients, checks that they work without faults, and then runs a search. The base class
+/// <see cref="ClientSearch"/> generates the faults, and its two subclasses generate the operations and the final checks.</para>
+/// <para><c>LimitSeconds</c> caps a trial's virtual time. <c>AddedIn</c> is the release of Labs that introduced the scenario.</para>
+/// </remarks>
 public sealed class SearchScenarios
 {
     /// <summary>All results are linearizable, whatever the keys and values are, and however operations overlap. Messages can be slow, but

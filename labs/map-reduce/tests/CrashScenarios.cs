@@ -3,12 +3,16 @@ namespace Labs.MapReduceLab.Tests;
 /// <summary>Part B: tests that the coordinator reassigns a task once its ten-second timeout has run out, and no earlier, when workers crash
 /// or are slow.</summary>
 /// <remarks>
+/// <para>A job has a map task for each input file, and then a reduce task for each partition of the keys. Workers ask the coordinator for a
+/// task, write its result to a shared folder, and report it as done. An <i>attempt</i> is one run of a task on a worker.</para>
 /// <para>A <see cref="JobPlan"/> describes the job: <c>DrawFull</c> generates random input in which no partition is empty, <c>MapTime</c>
-/// is how long the map of a file takes, and <c>KeyTime</c> is how long the reduce function takes for one key. There are three workers
-/// unless <c>Servers</c> says otherwise.</para>
-/// <para>In every scenario, <see cref="JobCluster"/> also compares each call of the map and reduce functions, and each output file, with a
-/// sequential run of the same job. <c>cluster.Watch</c> records those calls, and <c>Watch.Missing</c> lists the output files that don't
-/// exist yet.</para>
+/// is how long the map of a file takes (1 to 3 s by default), and <c>KeyTime</c> is how long the reduce function takes for one key. There
+/// are three workers unless <c>Servers</c> says otherwise. <c>RandomFor(n)</c> gives an independent random sequence for each n.</para>
+/// <para><see cref="JobCluster"/> compares each call of the map and reduce functions, and each output file, with a sequential run of the
+/// same job. <c>cluster.Watch</c> records those calls. <c>WhenAsync</c> and <c>FirstWorkerAsync</c> wait for a condition, and
+/// <c>FinishAsync</c> for the end of the job; all three fail the trial on a timeout. <c>Announce</c> only names the current phase for
+/// failure reports.</para>
+/// <para>If you change what a scenario does, set its <c>ChangedIn</c> to the coming release, because old seeds may give other runs.</para>
 /// </remarks>
 public sealed class CrashScenarios
 {
@@ -25,8 +29,8 @@ public sealed class CrashScenarios
         cluster.World.Announce("two of three workers crash during their maps, and stay down until the first reduce");
         foreach (var worker in crashed)
             worker.Crash();
-        // Both lost maps time out after ten seconds, and the surviving worker must then run them back to back. The rule's limit is for one
-        // lost task, so extend it to Limits.TwoCrashes.
+        // Both lost maps time out after ten seconds, and the surviving worker must then run them back to back. NextWorker's limit is for
+        // one lost task, so extend it to Limits.TwoCrashes. That is too short for a coordinator that waits out two timeouts in a row.
         await cluster.WhenAsync(
             Rules.NextWorker.Plus(Limits.TwoCrashes - Limits.NextWorker), "the first reduce", () => cluster.Watch.HasReduced);
         cluster.World.Announce("the two workers that crashed during maps restart; then a worker crashes for good during a reduce");
@@ -35,7 +39,7 @@ public sealed class CrashScenarios
         (await cluster.FirstWorkerAsync("a reduce", worker => worker.IsReducing)).Crash();
         await cluster.FinishAsync(Rules.Job);
         cluster.World.Announce("");
-        // The two workers restarted only after their maps had been redone, so they must not have run those maps a third time.
+        // Allow at most two attempts at each map. The two workers restarted only after their maps had been redone, so a third is needless.
         cluster.CheckMaps(2, "only its first worker had crashed");
     }
 
@@ -69,6 +73,7 @@ public sealed class CrashScenarios
     public async Task A_worker_has_its_full_ten_seconds(JobCluster cluster)
     {
         var random = cluster.RandomFor(0);
+        // The lab lets a worker add 200 ms of its own delays to a task. Even with those, the map must stay below the timeout.
         cluster.Start(JobPlan.DrawFull(random, Functions.WordCount, files: 1, reduces: 1) with { MapTime = _ => 9600.Milliseconds() });
         // Delay the workers' start by a random time, so that the map is given out at any fraction of a second on the coordinator's clock.
         foreach (var worker in cluster.Workers)
@@ -83,9 +88,9 @@ public sealed class CrashScenarios
 
     /// <summary>A map or reduce that takes longer than ten seconds counts as done as soon as any worker finishes it, even if it has been
     /// reassigned meanwhile.</summary>
-    /// <remarks>Usual bugs: a report counts only if it comes from the worker that got the task last, but the task is always reassigned
-    /// before its report arrives, so no report ever counts; the first worker gets its task again and starts a second timer, which later
-    /// frees the task while another worker has it.</remarks>
+    /// <remarks>Usual bugs: the coordinator accepts a report only from the worker that got the task last, so a task that is always
+    /// reassigned before its report never ends; a worker that gets its own task again starts a second timer, which later frees the task
+    /// while another worker has it.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.8.0")]
     public async Task A_task_can_need_longer_than_its_timeout(JobCluster cluster)
     {
@@ -96,6 +101,8 @@ public sealed class CrashScenarios
         // One task is slow: either the map of this file, or the reduce with this key. In most trials, its first worker restarts after a few
         // seconds, and may get the task again. That must not extend the task's timeout.
         bool isRestarted = random.Next(4) > 0;
+        // The task must outlast the 12.5 s within which Rules.NextWorker demands a reassignment. With a restart, the task still ends before
+        // a second timeout at 20 s, so both bounds below come to exactly three attempts.
         var taskTime = random.Between(13.Seconds(), isRestarted ? 13500.Milliseconds() : 25.Seconds());
         var timeUntilRestart = isRestarted ? random.Between(4.Seconds(), 5.Seconds()) : TimeSpan.Zero;
         bool isMap = random.Next(2) == 0;
@@ -127,15 +134,19 @@ public sealed class CrashScenarios
         if (starts < startsMin)
         {
             string seen = $"{slowTask} takes longer than ten seconds, but had only {starts} of the {startsMin} attempts that were due";
+            // A failed trial is rerun with faults left out, to simplify it. The count relies on the restart, so the flag makes a rerun
+            // without that fault inconclusive instead of failed.
             throw new FailureException(FailureKind.Liveness, Rules.NextWorker.Describe(seen)) { DependsOnEarlierFaults = true };
         }
 
         // Upper bound: the first worker's attempts, plus one for each timeout that runs out before the task is reported. The extra second
-        // allows for writing the result and reporting it.
+        // allows for writing the result and reporting it. OneWorker allows one attempt, so Times(n) allows n. Search builds a hint for the
+        // message.
         long startsMax = (isRestarted ? 2 : 1) + ((timeUntilRestart + taskTime + 1.Seconds()).Ticks / Pace.TaskTimeout.Ticks);
         Rules.OneWorker.Times(startsMax).Check(
             cluster.World, starts, "attempts at a task that takes longer than ten seconds", JobCluster.Search(slowTask));
-        // The extra attempts at a slow map are reported after the reduces are done. Those reports must not start the reduces again.
+        // The extra attempts at a slow map are reported after the reduces are done. Those reports must not start the reduces again, so
+        // check that each key was reduced only once.
         if (isMap)
             cluster.CheckReduces("each takes less than a second");
     }
@@ -148,15 +159,16 @@ public sealed class CrashScenarios
     {
         cluster.Start(JobPlan.DrawFull(cluster.RandomFor(0), Functions.WordCount, files: 5, reduces: 3));
         var others = await CrashOneWorkerForGoodAsync(cluster);
+        // Watch.Missing lists the output files that don't exist yet.
         for (int round = 1; cluster.Watch.Missing.Count > 0 && round <= 20; round++)
         {
             var random = cluster.RandomFor(round);
             var victim = others[random.Next(others.Count)];
-            // Crash just before or after one of the victim's next few writes, renames or other effects; null stands for any kind.
+            // Plan a crash just before or after one of the victim's next few writes, renames or other effects; null stands for any kind.
             victim.CrashAt(null, random.Next(1, 12), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             await cluster.PassAsync(random.Between(500.Milliseconds(), 3.Seconds()));
-            // Restart crashed workers only now and then. Some stay down past the timeout, so that another worker redoes their task while
-            // their unfinished files are still in the folder.
+            // Restart crashed workers only now and then (Restart ignores a worker that is up). Some stay down past the timeout, so that
+            // another worker redoes their task while their unfinished files are still in the folder.
             foreach (var worker in others.Where(_ => random.Next(4) == 0))
                 worker.Restart();
         }
@@ -187,6 +199,7 @@ public sealed class CrashScenarios
             foreach (var worker in cluster.Workers)
                 worker.Crash();
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 15.Seconds()));
+            // After the last crash, only one randomly drawn worker restarts.
             foreach (var worker in round < 3 ? cluster.Workers : [cluster.Draw(random)])
                 worker.Restart();
         }

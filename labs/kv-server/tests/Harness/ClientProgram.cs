@@ -2,7 +2,9 @@ namespace Labs.KvServerLab.Tests;
 
 /// <summary>The program that runs on a client's node: it creates and owns the student's clerks (client libraries) and lock
 /// objects.</summary>
-/// <remarks>A restart of the node creates a new program, so these objects lose their state in a crash.</remarks>
+/// <remarks><see cref="Subject"/> is the submission. Its <c>Create</c> finds the student's class that implements an interface, and passes
+/// the arguments to that class's constructor. A restart of the node creates a new program, so these objects lose their state in a
+/// crash.</remarks>
 internal sealed class ClientProgram
 {
     private readonly INode _node;

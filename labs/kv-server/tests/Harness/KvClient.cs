@@ -2,8 +2,12 @@ namespace Labs.KvServerLab.Tests;
 
 /// <summary>A scenario's handle on one client: it calls the student's clerk (client library) and locks on the client's node, and injects
 /// faults into the client's link to the server.</summary>
-/// <remarks>The handle never exposes the student's objects, so every call is recorded and checked: gets and puts by the base class, and
-/// lock calls by <see cref="LockWatch"/>. The handle outlives crashes of its node.</remarks>
+/// <remarks>
+/// <para>The handle never exposes the student's objects, so every call is recorded and checked: gets and puts by the base class, and lock
+/// calls by <see cref="LockWatch"/>. The handle outlives crashes of its node.</para>
+/// <para>A lambda that takes a <see cref="ClientProgram"/>, the owner of the student's objects, runs on the client's node. If the node is
+/// down, or crashes before the call returns, the caller gets a <see cref="NodeDownException"/>.</para>
+/// </remarks>
 public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     : VersionedClient<GetReply, PutResult>(node, cluster, cluster.History, Contract.Answers)
 {
@@ -22,9 +26,9 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
     public Task<PutResult> PutByNewClerkAsync(string key, string value, long version) =>
         PutAsync(key, value, version, (ClientProgram client) => client.NewClerk().PutAsync(key, value, version));
 
-    // By default, duplicated requests make a VersionMismatch uncertain, because it may be the reply to the put's own duplicate. In this
-    // lab, that reply never overtakes the first one (see Networks.Twice), so a clerk may return VersionMismatch only for a put that was not
-    // executed.
+    // True makes the history check that a put that returned VersionMismatch was not executed. The base class drops this check on networks
+    // that duplicate requests, where the mismatch could be the reply to the put's own duplicate. This lab keeps the check, because it
+    // promises that the reply to a duplicate never overtakes the reply to the original.
     protected override bool IsMismatchSure => true;
 
     // ---- Locks ---------------------------------------------------------------------------------------------------------------
@@ -64,8 +68,8 @@ public sealed class KvClient(SimulatedNode node, KvCluster cluster)
         await Node.InvokeAsync((ClientProgram client) => client.Lock(name, holder).ReleaseAsync());
         _locksInUse.Remove((name, holder, incarnation));
         _cluster.Locks.Released(call);
-        // Without any reply, the client can't know that the server has executed the release. The message is built only if the check fails,
-        // so only then does MarkRelease mark the call in the report.
+        // Without any reply, the client can't know that the server has executed the release. Runs with real processes (IsReal) are exempt.
+        // MarkRelease highlights the call in the report, and returns its time. It runs only on failure: Check builds the message lazily.
         Rules.Released.Check(
             Node.CallsAnswered > repliesBefore || _cluster.IsReal,
             $"the release of \"{name}\" returned at {_cluster.Locks.MarkRelease(call, "no reply has come")}, before any reply had reached {this}");

@@ -3,11 +3,14 @@ namespace Labs.KvServerLab.Tests;
 /// <summary>The system that this lab's scenarios test: the student's key/value server and its clients, with methods to inject faults and to
 /// wait for progress.</summary>
 /// <remarks>
+/// <para>Keys have versions, and a put names the version that it replaces (0 creates the key). A client calls the server through the
+/// student's client library, the <i>clerk</i>. A resent put can return Maybe, meaning "perhaps executed".</para>
 /// <para>Two checks run throughout every scenario. <see cref="History"/> records each get and put, and checks the result as soon as it
-/// returns. <see cref="Locks"/> checks that no lock has two holders. <see cref="CheckHistory"/> checks all gets and puts together.</para>
-/// <para>A new cluster is strict: each operation must keep the time limit of a fast link, and no put may return Maybe ("it may or may not
-/// have been executed"). Call <see cref="ExpectFaults"/> or <see cref="ExpectFaultsWithin"/> before you disturb the network, or correct
-/// solutions may fail.</para>
+/// returns. <see cref="Locks"/> checks that no lock has two holders. <see cref="CheckHistory"/> adds a check of linearizability.</para>
+/// <para>A new cluster is strict: each operation must keep the time limit of a fast link, and no put may return Maybe. Call
+/// <see cref="ExpectFaults"/> or <see cref="ExpectFaultsWithin"/> before you disturb the network, or correct solutions may fail.</para>
+/// <para>Of the inherited members, <c>PassAsync</c> lets virtual time pass, and <c>WithinAsync(rule, what, of, task)</c> fails the trial if
+/// the task exceeds the rule's time limit. Its strings go into the message. <c>Profile</c> sets the network's delays and losses.</para>
 /// </remarks>
 public sealed class KvCluster : Cluster
 {
@@ -19,9 +22,10 @@ public sealed class KvCluster : Cluster
     {
         Server = World.AddGroup("server", 1, (node, _) => Subject.Create<IKeyValueServer>(node))[0];
         // IsCalm forbids Maybe. ChecksClerks compares each result with the client's messages: an answer needs a reply, and Maybe needs a
-        // resend.
+        // resend. That check is off if the server is a real process (IsReal) instead of a simulated node.
         History = new VersionedHistory(World, Rules.OfHistory) { IsCalm = true, ChecksClerks = !IsReal };
         Locks = new LockWatch(World);
+        // Patience is the time limit of each get and put that begins from now on. Setting PatienceRule takes that limit from a rule.
         PatienceRule = Rules.Operation;
     }
 
@@ -42,6 +46,7 @@ public sealed class KvCluster : Cluster
         var nodes = World.AddClients("client", clients, (node, _) => new ClientProgram(node, Subject, Server.Address));
         _clients.AddRange(nodes.Select(node => new KvClient(node, this)));
         var value = $"greeting {World.RandomFor("greeting").Next()}";
+        // Unlike PutAsync and GetAsync, these two fail the trial unless they return the given result, or the given value and version.
         await _clients[0].PutsAsync("greeting", value, 0, PutResult.Ok);
         await _clients[^1].GetsAsync("greeting", value, 1);
         return _clients;
@@ -51,7 +56,7 @@ public sealed class KvCluster : Cluster
     public async Task<IReadOnlyList<KvClient>> StartWithLocksAsync(int clients)
     {
         await StartAsync(clients);
-        // With line 0, a failure report points to the calling scenario instead of this helper.
+        // Names this phase in failure reports until the method returns. With line 0, they point to the calling scenario, not this helper.
         using var story = World.Announce("at the start, two clients acquire and release a lock, one after the other", line: 0);
         var (first, last) = (_clients[0], _clients[^1]);
         await GetsLockAsync(first, "greeting lock");
@@ -88,14 +93,15 @@ public sealed class KvCluster : Cluster
     /// <summary>Creates a fault injector that mixes faults of all kinds. The server never crashes, because it has no disk.</summary>
     public FaultInjector Faults()
     {
-        // The first list has the repairs, which every trial uses. From the second list, the seed selects some kinds of fault.
+        // Each injection picks one action. The repairs in the first list are candidates in every trial. Of the faults in the second list,
+        // each trial uses a random subset, which RandomFor(0) selects.
         return new FaultInjector(this, RandomFor(0), [_ => Network.Heal(), _ => _clients.ForEach(client => client.Restart())],
         [
             random => Draw(random).CutRequests(),
             random => Draw(random).CutReplies(),
             CutOffSome,
             random => Draw(random).Crash(),
-            // Crashes just before or after one of the client's next effects of any kind, such as a send.
+            // Plans a crash just before or after one of the client's next few effects, such as sends; null stands for any kind.
             random => Draw(random).CrashAt(null, random.Next(1, 10), random.Next(2) == 0 ? Boundary.Before : Boundary.After),
             random => (random.Next(3) == 0 ? Server : Draw(random).Node).PauseOrResume(),
             // The drift is in parts per million, so clocks run up to 10 % fast or slow.
@@ -116,6 +122,7 @@ public sealed class KvCluster : Cluster
             Draw(random).SlowDown(least, least + random.Between(0.Milliseconds(), 1000.Milliseconds()));
         }
 
+        // Both of the last two are lossy. LabrpcSilent reveals a loss only by a timeout, and Late also delays some messages.
         void ChangeNetwork(Random random) => Profile = random.Next(4) switch
         {
             0 => Reliable,
@@ -163,7 +170,7 @@ public sealed class KvCluster : Cluster
     public async Task StaysIdleAsync(long idle)
     {
         using var story = World.Announce("the clients begin no more operations, and the test counts what the idle nodes still do", line: 0);
-        // Let unanswered calls time out first, which takes up to ten seconds.
+        // Rules.Quiet counts clients as idle only after this long. By then, unanswered calls have reached their ten-second timeout.
         await PassAsync(15.Seconds());
         var turns = await CountIdleTurnsAsync();
         // A solution may have steady background work. Only the excess over three times the baseline counts against the rule's limit.
@@ -174,6 +181,7 @@ public sealed class KvCluster : Cluster
             "look for timers that an operation leaves behind");
     }
 
+    /// <summary>Describes the pending operations and the held locks, for the message of a wait that has timed out.</summary>
     public override string Describe()
     {
         // If operations have a time limit (Patience), the timeout's message already names the late operation.

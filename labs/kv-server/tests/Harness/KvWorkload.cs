@@ -2,8 +2,12 @@ namespace Labs.KvServerLab.Tests;
 
 /// <summary>Background load for a scenario: each client repeatedly gets a random key, and usually puts a new value with the version it
 /// read.</summary>
-/// <remarks>The clients share a few keys, so their puts conflict. Every value is unique, so the cluster's history, which checks all
-/// results, can tell which put a get has seen.</remarks>
+/// <remarks>
+/// <para>The clients share a few keys, so their puts conflict. Every value is unique, so the cluster's history, which checks all results,
+/// can tell which put a get has seen.</para>
+/// <para>The inherited <c>Start</c> runs <see cref="LoopAsync"/> for each client, with the generator from <see cref="RandomOf"/>.
+/// <c>StopAsync</c> sets <c>IsOver</c>, and completes when all loops have ended. <c>Done</c> counts finished operations.</para>
+/// </remarks>
 internal sealed class KvWorkload(KvCluster cluster, params IReadOnlyList<string> keys) : Workload<KvClient>(cluster)
 {
     private int _lastValueNumber;
@@ -11,7 +15,7 @@ internal sealed class KvWorkload(KvCluster cluster, params IReadOnlyList<string>
     /// <summary>The number of puts that returned Ok.</summary>
     public int Oks { get; private set; }
 
-    /// <summary>The number of puts that returned Maybe.</summary>
+    /// <summary>The number of puts that returned Maybe: the client could not tell whether they were executed.</summary>
     public int Maybes { get; private set; }
 
     /// <summary>The longest pause of a client between two steps. A step is a get, and the put that may follow it.</summary>
@@ -20,7 +24,8 @@ internal sealed class KvWorkload(KvCluster cluster, params IReadOnlyList<string>
     /// <summary>How many of ten steps, on average, only get a value and put none.</summary>
     public int GetsInTen { get; init; } = 3;
 
-    /// <summary>Starts no further operations, and waits for those under way. Call it after the end of all faults.</summary>
+    /// <summary>Starts no further operations, and fails the trial if those under way take too long to return.</summary>
+    /// <remarks>Call it after the end of all faults.</remarks>
     public Task FinishAsync() => cluster.FinishAsync(StopAsync());
 
     // Started counts the client loops so far, so each loop has its own random sequence, even if a client is started twice.
@@ -57,7 +62,7 @@ internal sealed class KvWorkload(KvCluster cluster, params IReadOnlyList<string>
     {
         var key = keys[random.Next(keys.Count)];
         var (isOnlyGet, isOutdated) = (random.Next(10) < GetsInTen, random.Next(10) == 0);
-        // ShouldInclude is true except while a failed trial is being shrunk, which leaves out operations that the failure doesn't need.
+        // ShouldInclude is normally true. To simplify a failed trial, the grader reruns it with some operations left out ("shrinking").
         if (!ShouldInclude(client, $"gets \"{key}\""))
             return;
         var reply = await client.GetAsync(key);

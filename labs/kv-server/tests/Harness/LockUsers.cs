@@ -28,13 +28,14 @@ internal sealed class LockUsers(KvCluster cluster, string name)
     {
         foreach (var client in clients)
         {
+            // Each loop gets its own random sequence, which depends only on the seed, this text and this number.
             var random = cluster.World.RandomFor($"crowd {name}", (holder * 1000) + client.Id);
             _loops.Add(cluster.RunAsync(() => LoopAsync(client, holder, random)));
         }
     }
 
-    /// <summary>Starts no further turns, and waits until each client has finished its last one. Call it after the end of all
-    /// faults.</summary>
+    /// <summary>Starts no further turns, and fails the trial if the clients take too long to finish their current ones.</summary>
+    /// <remarks>Call it after the end of all faults.</remarks>
     public Task FinishAsync()
     {
         _isOver = true;
@@ -52,6 +53,7 @@ internal sealed class LockUsers(KvCluster cluster, string name)
             try
             {
                 await client.AcquireAsync(name, holder);
+                // The incarnation counts the node's starts, so a change reveals a crash and restart.
                 var incarnation = client.Node.Incarnation;
                 if (IsGuarding)
                     await UseGuardedKeyAsync(client, holder, random);
@@ -78,7 +80,8 @@ internal sealed class LockUsers(KvCluster cluster, string name)
         var (guarded, mark) = ($"guarded by {name}", $"{client.Id}/{holder}, section {Sections}");
         var found = await client.GetAsync(guarded);
         CheckGuardedValue(client, guarded, found, "");
-        // Only the lock's holder writes this key, so the put is executed even if it returns Maybe, and its result can be ignored.
+        // A put names the version that it replaces. Only the lock's holder writes this key, so the version is current, and the put is
+        // executed even if it returns Maybe ("unknown"). Its result can therefore be ignored.
         await client.PutAsync(guarded, mark, found.Version);
         await cluster.PassAsync(random.Between(TimeSpan.Zero, StayMax));
         found = await client.GetAsync(guarded);

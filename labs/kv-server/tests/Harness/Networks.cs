@@ -2,6 +2,8 @@ namespace Labs.KvServerLab.Tests;
 
 /// <summary>This lab's special network profiles, which are variants of the reliable (<c>Labrpc</c>) and the lossy (<c>LabrpcUnreliable</c>)
 /// profile that every cluster has.</summary>
+/// <remarks>The lossy profile loses one request in ten and one reply in ten. After a loss, the call fails without waiting for its timeout,
+/// which is 10 s by default. Changing a value here changes the trial that a seed produces.</remarks>
 internal static class Networks
 {
     /// <summary>The reliable network, except that a call to an unreachable server fails immediately, which exposes retry loops without a
@@ -10,10 +12,10 @@ internal static class Networks
 
     /// <summary>The lossy network, on which requests and replies can also arrive twice.</summary>
     /// <remarks>
-    /// <para>The lab promises that the reply to a duplicate never overtakes the reply to the original. Otherwise, a client that sent its
-    /// put only once could be told VersionMismatch although the put was executed, and would have to treat every mismatch as Maybe.</para>
+    /// <para>The lab promises that the reply to a duplicate never overtakes the reply to the original. Otherwise, a put that was sent only
+    /// once could be executed, and yet be reported as refused, because its own duplicate found that the key's version had changed.</para>
     /// <para>To keep that promise, a duplicate is delayed by at least a second, within which the server must have replied. For the same
-    /// reason, this network tells the caller of each loss, and has no late messages.</para>
+    /// reason, this profile must not get silent losses or late messages.</para>
     /// </remarks>
     public static readonly NetworkProfile Twice = NetworkProfile.LabrpcUnreliable with
     {

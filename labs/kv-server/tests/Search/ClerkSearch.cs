@@ -3,23 +3,29 @@ namespace Labs.KvServerLab.Tests;
 /// <summary>The search (randomized scenario) of parts A and B: clients make overlapping gets and puts through their clerks, the student's
 /// client library, while <see cref="ClientSearch"/> injects faults.</summary>
 /// <remarks>
-/// <para>The cluster's history checks the results. This class checks time limits and budgets. An operation that meets no fault must be
-/// fast, even if earlier operations of its clerk are stuck. Once a fault may have affected an operation, it is <i>excused</i> from that
-/// limit, and only has to return after the faults have ended.</para>
-/// <para>The <c>Draw</c> methods choose steps at random, which are recorded as the trial's <i>plan</i>. They don't run when a plan is
-/// replayed, so any state that the final checks read must be set by a step.</para>
+/// <para>A put names the version that it replaces (0 creates the key). The cluster's history checks the results, and this class checks time
+/// limits and budgets. An operation that meets no fault must be fast, even if earlier operations of its clerk are stuck. Once a fault may
+/// have affected an operation, it is <i>excused</i> from that limit, and only has to return after the faults have ended.</para>
+/// <para>The base class calls <see cref="DrawLargeStart"/> once, and then in each round <see cref="DrawStyle"/> once and
+/// <see cref="DrawWork"/> repeatedly. These methods choose <i>steps</i> at random and run them, and the steps are recorded as the trial's
+/// <i>plan</i>. A replay runs only the steps, so any state that the final checks read must be set by a step.</para>
+/// <para>The final checks are <see cref="WorkAsync"/> (in some trials), <see cref="FinishAsync"/> (always), and
+/// <see cref="CheckBudgetsAsync"/> (in some trials), in this order. Their time limits come from <c>WithinAsync</c>, which fails the trial
+/// if a task exceeds a rule's limit, and from <c>PatienceRule</c>, which does the same for every later get and put (null: no limit).</para>
 /// </remarks>
 internal sealed class ClerkSearch : ClientSearch
 {
-    // The idle check looks for a timer leaked by each put. It allows three times its baseline, which includes the timers leaked earlier. So
-    // these puts must far outnumber those of the plan.
+    // To find a timer that each put leaves running, CheckBudgetsAsync measures idle activity before and after this many puts. The activity
+    // may triple, so a leak shows only if this number is more than twice the number of earlier puts.
     private const int PutsBeforeIdleCheck = 100;
 
+    // The number of puts that CheckResendsAsync makes on a lossy network.
     private const int LossyOperations = 10;
 
     // A clerk that limits its concurrent calls needs several round trips for this many, and so exceeds the time limit.
     private const int CallsAtOnce = 300;
 
+    // Generates the random gets and puts as steps. It starts each one through the callback that the constructor gives it.
     private readonly VersionedSteps<GetReply, PutResult> _operationSteps;
 
     // The pending operations. Completing Excused lifts an operation's time limit.
@@ -44,7 +50,7 @@ internal sealed class ClerkSearch : ClientSearch
             cluster.History,
             cluster.Clients,
             (client, run) => Begin(client, () => RunWithTimeLimitAsync(client.Node, run)));
-        // A new fault excuses the pending operations of its client. A cut, or a fault of the server, excuses those of all clients.
+        // A new fault excuses the pending operations of its client. A cut link, or a fault of the server, excuses those of all clients.
         Faults.Changed += (harm, node, begins) =>
             Excuse(client => begins && (harm == Harm.Cut || node == cluster.Server || node == client));
         DefineStarts(cluster.Clients[0], cluster.Clients[1]);
@@ -57,15 +63,16 @@ internal sealed class ClerkSearch : ClientSearch
                 client => _resendCheckClient = client);
         }
 
-        // Unlike LockSearch, this search needs no Endings.Quiet (progress without new operations): FinishAsync already demands that the
-        // pending operations return and the clients fall silent, before it begins any more.
+        // Enables WorkAsync and CheckBudgetsAsync, and makes some trials "large": stress tests with many repetitions, many losses in a row,
+        // long texts or a long duration. No extra check is needed for progress without new operations, because FinishAsync begins with one.
         DefineEndings(isReliable ? Dimensions.All & ~Dimensions.Losses : Dimensions.All, Odds.LargeClerkTrial);
     }
 
+    // Each round picks one of these, in milliseconds, as the typical length of its faults and waits.
     protected override IReadOnlyList<int> Timeouts => IsReliable ? Odds.ReliableTimeouts : Odds.ClerkTimeouts;
 
-    // Starts with a put that succeeds, for a large trial (a stress test) to repeat, or to follow with a long wait. Only a successful put
-    // fills the server's table, or leaves a key that could wrongly expire.
+    // Scale.Drawn is the way in which a large trial grows. DrawNow then repeats the put many times, or lets a long time pass after it. The
+    // put is one that succeeds, because only such a put fills the server's table, or leaves a key that could wrongly expire.
     protected override void DrawLargeStart()
     {
         if (Scale.Drawn is not (Dimensions.Repetitions or Dimensions.Durations) || !Dice.Chance(Odds.LargeStart))
@@ -83,6 +90,7 @@ internal sealed class ClerkSearch : ClientSearch
             _checkResendsStep!(Dice.Pick(Cluster.Clients));
     }
 
+    // Begins a random get or put, unless the client is down or paused (not ready), or a cap is reached.
     protected override void DrawWork(bool isAtPoint)
     {
         var client = Dice.Pick(_activeClients);
@@ -91,12 +99,15 @@ internal sealed class ClerkSearch : ClientSearch
             _operationSteps.Draw(client);
     }
 
+    // The action of the step that slows a client's link. Pending operations began under the old time limit, so they are excused.
     protected override void SlowDown(KvClient client, TimeSpan time)
     {
         base.SlowDown(client, time);
         Excuse(node => node == client.Node);
     }
 
+    // Ends all faults. Every operation begun so far (Begun) must then return, and the clients must fall silent. Finally, one client reads
+    // all keys, and the whole history must be linearizable.
     protected override async Task FinishAsync()
     {
         Repair();
@@ -116,6 +127,7 @@ internal sealed class ClerkSearch : ClientSearch
         Cluster.CheckHistory();
     }
 
+    // Demands progress of a client while its own link stays slow or lossy (hasBadLink), or while another client stays unavailable.
     protected override async Task WorkAsync(KvClient client, bool hasBadLink)
     {
         Excuse(node => hasBadLink && node == client.Node);
@@ -127,7 +139,8 @@ internal sealed class ClerkSearch : ClientSearch
     }
 
     // After all the faults, the clerks must be as frugal as at the start: few bytes per put, and one request per operation. In part A,
-    // calls must also not queue, and in part B, puts must leave no timers running.
+    // calls must also not queue, and in part B, puts must leave no timers running. Unlike PutAsync and GetAsync, PutsAsync and GetsAsync
+    // fail the trial unless they return the given result, or the given value and version.
     protected override async Task CheckBudgetsAsync()
     {
         var (clients, network, value) = (Cluster.Clients, Cluster.Network, new string('v', 1000));
@@ -139,6 +152,7 @@ internal sealed class ClerkSearch : ClientSearch
             await client.PutsAsync(keys[client.Id], value, 0, PutResult.VersionMismatch);
         }
 
+        // The rules are stated per operation, so Times scales their limits. The messages assume three clients.
         Rules.PutBytes.Times(2 * clients.Count).Check(World, network.Bytes - bytes, "bytes for six puts of 1,000 bytes, three refused");
         foreach (var client in clients)
             await client.GetsAsync(keys[client.Id], value, 1);
@@ -170,8 +184,9 @@ internal sealed class ClerkSearch : ClientSearch
         await Task.WhenAll(Enumerable.Range(0, CallsAtOnce).Select(number => client.GetAsync($"at once {number}")));
     }
 
-    // Checks the pauses between resends from both sides. On a lossy network, long pauses make a put exceed its time limit. Then the client
-    // is cut off and its calls fail immediately, so that missing pauses exceed the limit on requests.
+    // Checks that the clerk's pauses between resends are neither too long nor too short:
+    // - On a lossy network, long pauses make a put exceed the time limit that BecomeUnreliable sets.
+    // - On Networks.Prompt, the calls of a cut-off client fail immediately, so short pauses exceed the limit on requests.
     private async Task CheckResendsAsync(KvClient client)
     {
         Cluster.BecomeUnreliable();
@@ -216,7 +231,7 @@ internal sealed class ClerkSearch : ClientSearch
         await done;
     }
 
-    // Small fixed plans for the exhaustive search, which replays each of them many times, with faults at different moments.
+    // A start is a small fixed plan for the exhaustive search, a separate mode that replays it with faults at different moments.
     private void DefineStarts(KvClient one, KvClient other)
     {
         DefineStart("two clients put equal values in one key, and get it", () =>

@@ -3,11 +3,15 @@ namespace Labs.KvServerLab.Tests;
 /// <summary>The common part of this lab's searches (randomized scenarios): it decides which faults happen, and when the clients work.
 /// <see cref="ClerkSearch"/> and <see cref="LockSearch"/> supply that work and the final checks.</summary>
 /// <remarks>
-/// <para>A trial has a few rounds. Each round picks a <i>style</i>, its mix of faults and operations, and then <i>draws</i> steps: it
-/// chooses them at random and runs them. The steps are recorded as the trial's <i>plan</i>. Finally, <c>FinishAsync</c> repairs all faults
-/// and demands progress. Some trials add an <i>ending</i>, a further check before or after that.</para>
+/// <para>A <i>step</i> is one action, such as a put, a wait or a crash. To <i>draw</i> a step is to choose it at random (with <c>Dice</c>
+/// and the tuning in <see cref="Odds"/>) and run it. The steps are recorded as text, and form the trial's <i>plan</i>. A trial runs:</para>
+/// <para>1. <see cref="Draw"/>: a few rounds of steps. Each round has its own <i>style</i>, a mix of faults and operations.</para>
+/// <para>2. In some trials, an <i>ending</i>: an extra check of progress, such as while one client stays unavailable.</para>
+/// <para>3. The subclass's <c>FinishAsync</c>, which repairs all faults and demands progress.</para>
+/// <para>4. In some trials, one more ending: <see cref="CheckBudgetsAsync"/>.</para>
 /// <para>A failed plan is replayed with steps removed or edited, and the drawing code doesn't run then. So only steps may change the world
-/// or the state that the checks read, and a step must do no harm in any state, even with values that would never be drawn.</para>
+/// or the state that the checks read, and a step must do no harm in any state, even with values that would never be drawn. Saved plans are
+/// parsed by the steps' sentences, so don't reword those.</para>
 /// </remarks>
 internal abstract class ClientSearch : PlanSearch
 {
@@ -35,11 +39,13 @@ internal abstract class ClientSearch : PlanSearch
         : base(cluster)
     {
         (Cluster, IsReliable) = (cluster, isReliable);
+        // Lifts the cluster's time limit on operations, and allows a put to return Maybe ("it may or may not have been executed").
         cluster.ExpectFaults();
-        // The fault model. In part A, messages can only be delayed (held). Later, clients can suffer every fault, but the server never
-        // crashes. A message fault belongs to the calling client, even if it hits the reply.
+        // The fault model. In part A (isReliable), messages can only be delayed (Hold). Later, clients can suffer every fault, while the
+        // server can only pause, or have its clock drift or jump. A message fault belongs to the calling client, even if it hits the reply.
         Faults.Allow(isReliable ? Harm.Hold : Harm.All, cluster.Clients);
         Faults.Allow(isReliable ? Harm.None : Harm.Pause | Harm.Drift | Harm.Jump, cluster.Server);
+        // A further condition on each allowed fault. False vetoes the fault.
         Faults.Permits = (harm, node, duration) => harm switch
         {
             Harm.Hold => !isReliable || duration <= SlowMessage,
@@ -48,6 +54,7 @@ internal abstract class ClientSearch : PlanSearch
             Harm.Duplicate => !Messages.All.Any(message => message.Caller == node && message.IsAwaited),
             _ => true,
         };
+        // Define takes a step's sentence, a StepWord to print and parse each {}, and its action. A Passive step calls no node.
         _setLossNoticeStep = Steps.Passive.Define(
             "from now on, callers notice a loss {}",
             StepWord.Choice("WHEN", LossNotices, loss => loss.Name),
@@ -72,6 +79,7 @@ internal abstract class ClientSearch : PlanSearch
     /// <summary>Whether <see cref="IsSlow"/> is true for any client.</summary>
     protected bool HasSlowLinks => _slowClients.Count > 0;
 
+    // A stress test repeats a step only while this count stays low. The base class can't count the work itself; see Begin.
     protected sealed override int PendingOperations => _pendingWorkCount;
 
     protected sealed override void Draw()
@@ -80,9 +88,10 @@ internal abstract class ClientSearch : PlanSearch
         for (int round = 0; round < Odds.Rounds; round++)
         {
             DrawStyle();
+            // HarmNode draws a fault of a random node, of its links or of its clock. Faults of single messages come from DrawAt.
             Action[] optionalMoves = IsReliable ? [Wait, Slow] : [Wait, Slow, () => RandomFaults.HarmNode(), DeliverOldMessage, Recover];
-            // A move is listed as often as its weight says. Each round uses only a random subset of the optional moves, so that those few
-            // interact more (swarm testing).
+            // A move is a function that may draw a step. It is listed as often as its weight says. Each round uses only a random subset of
+            // the optional moves, so that those few interact more (swarm testing).
             List<Action> moves =
                 [.. Enumerable.Repeat(Work, Odds.WorkWeight), .. Enumerable.Repeat(Wait, Odds.WaitWeight), .. Dice.SomeOf(optionalMoves)];
             for (int left = Dice.Between(Odds.MovesMin, Odds.MovesMax); left > 0; left--)
@@ -96,8 +105,8 @@ internal abstract class ClientSearch : PlanSearch
         void Slow() => _slowDownStep(Dice.Pick(Cluster.Clients), Dice.Pick(Odds.LinkMilliseconds).Milliseconds());
     }
 
-    // A point is a moment inside a step, such as just before a message arrives. Besides faults, new client work can begin there, so that
-    // calls overlap. A point is idle if its message only repeats an earlier one, as in polling.
+    // Runs at each point: a moment inside a step, such as just before a message arrives. The base method may inject a fault there. New
+    // client work can begin there too, so that calls overlap, but not at an idle point, whose message only repeats an earlier one.
     protected sealed override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
@@ -108,6 +117,7 @@ internal abstract class ClientSearch : PlanSearch
     /// <summary>Picks the style of the next round: the kinds, frequency and length of its faults, and how often calls overlap.</summary>
     protected virtual void DrawStyle()
     {
+        // RandomFaults generates the faults. Their durations are drawn around Timeout, and PerMille is the chance of one at each point.
         RandomFaults.DrawStyle();
         (RandomFaults.Timeout, RandomFaults.PerMille) = (Dice.Pick(Timeouts).Milliseconds(), Dice.Pick(Odds.FaultsPerMille));
         _overlapPercent = Dice.Pick(Odds.Overlaps);
@@ -121,7 +131,8 @@ internal abstract class ClientSearch : PlanSearch
     protected void DefineEndings(Dimensions dimensions, int largePercent)
     {
         SimulatedNode[] clients = [.. Cluster.Clients.Select(client => client.Node)];
-        // In these two endings, one client stays unavailable, or its link stays bad. Part A has no such lasting faults.
+        // In these two endings, exactly one client stays cut off, down or paused, or one client's link stays slow or lossy. Part A has no
+        // such lasting faults. The first argument of each ending is the percentage of trials that get it.
         if (!IsReliable)
         {
             Endings.WithoutMinority(Odds.ClientStaysAway, clients, unavailable => unavailable.Count == 1, WorkWithoutClientAsync);
@@ -161,8 +172,8 @@ internal abstract class ClientSearch : PlanSearch
     }
 
     /// <summary>Starts work of a client in the background, unless the client is down or paused. Call it inside a step.</summary>
-    /// <remarks><c>Operate</c> allows a client only one operation at a time. This method gives <c>Operate</c> a completed task, so that the
-    /// client stays ready and its work can overlap.</remarks>
+    /// <remarks>The inherited <c>Operate</c> ignores a client whose previous task is still running. So this method hands it a completed
+    /// task and tracks the real work itself, which lets the calls of one client overlap.</remarks>
     protected void Begin(NodeHandle client, Func<Task> work) => Operate(client, () =>
     {
         _begunWork.Add(Cluster.RunAsync(() => RunIgnoringCrashAsync(work)));
@@ -170,6 +181,7 @@ internal abstract class ClientSearch : PlanSearch
     });
 
     /// <summary>Checks that clients send nothing when they have no work.</summary>
+    /// <remarks>The first wait is the grace period that <see cref="Rules.Quiet"/> grants, and the second is the measurement.</remarks>
     protected async Task StaysQuietAsync()
     {
         await Cluster.PassAsync(15.Seconds());
@@ -178,6 +190,7 @@ internal abstract class ClientSearch : PlanSearch
         Rules.Quiet.Check(World, Cluster.Network.Calls - before, "requests in 15 s without an operation");
     }
 
+    // The other clients must keep the time limits of a fast link, so clients with a slowed link are left out.
     private async Task WorkWithoutClientAsync(IReadOnlyList<SimulatedNode> unavailable)
     {
         Cluster.Profile = Cluster.Reliable;
@@ -216,12 +229,14 @@ internal abstract class ClientSearch : PlanSearch
 
     private void Wait() => Time.Wait(Dice.Between(1.Milliseconds(), Dice.Pick(Odds.WaitsMax(RandomFaults.Timeout))));
 
+    // Delivers one of the earlier requests to the server: late if it is still held back, and otherwise as a duplicate.
     private void DeliverOldMessage()
     {
         if (RandomFaults.OldMessage(Cluster.Server) is { } old)
             Messages.Deliver(old);
     }
 
+    // Picks one of the current faults, and ends the faults of its node.
     private void Recover()
     {
         if (Faults.InForce.ToList() is { Count: > 0 } faults)

@@ -7,10 +7,14 @@ namespace Labs.KvServerLab.Tests;
 /// is more likely. Changing a value changes which trial a seed produces.</para>
 /// <para>A trial has several <i>rounds</i>, each with its own mix of faults. A round is a series of <i>moves</i>, such as starting an
 /// operation, waiting, or injecting a fault. An <i>ending</i> is an extra check that some trials run after their last round.</para>
+/// <para>Parts A and B search for bugs in gets and puts, which go through the student's client library, the <i>clerk</i>. Part C searches
+/// for bugs in locks. A <i>holder</i> is one lock object, whether it has the lock or still waits for it.</para>
 /// </remarks>
 internal static class Odds
 {
     public const int Rounds = 3;
+
+    // The range of the number of moves in a round.
     public const int MovesMin = 3;
     public const int MovesMax = 14;
 
@@ -18,29 +22,35 @@ internal static class Odds
     public const int WorkWeight = 5;
     public const int WaitWeight = 2;
 
-    // Caps that keep the history small enough for the final check, and the waiting clients few: gets and puts per trial, and at once per
-    // client; lock acquisitions per trial, and holders that are acquiring, holding or releasing at once.
+    // Caps on gets and puts, which keep the history small enough for the linearizability check: per trial, and at once per client.
     public const int OperationsMax = 40;
     public const int OverlappingMax = 4;
+
+    // Caps that keep the waiting clients few: acquisitions per trial, and holders that are acquiring, holding or releasing at once.
     public const int AcquisitionsMax = 30;
     public const int BusyHoldersMax = 4;
 
-    // At the end of a round, the chance of ending one more fault, again and again. It is high so that later rounds still get answers.
+    // After a round, one node after another recovers from its faults, until this chance fails. The value is high so that the clients still
+    // get answers in later rounds.
     public const int Recovery = 80;
 
     // The chance that a round picks anew how callers learn of a loss. Some clerks treat a timeout differently from an immediate failure.
     public const int OtherLossNotice = 40;
 
-    // The chance per round of adding the ending that finds pauses between resends that are missing or too long.
+    // The chance per round of adding a final check that the clerk's pauses between resends are neither missing nor too long.
     public const int ResendLimits = 2;
 
-    // The chances of three endings. In order, they find a server that waits for an unreachable client, timeouts that are too short, and
-    // needless requests or timers.
+    // The chance of the ending in which one client stays unavailable. It finds a server that waits for that client.
     public const int ClientStaysAway = 8;
+
+    // The chance of the ending in which one client's link stays slow or lossy. It finds timeouts that are too short.
     public const int LinkStaysBad = 6;
+
+    // The chance of the ending that checks the budgets of a fault-free system. It finds needless requests or timers.
     public const int HealthyAgain = 4;
 
-    // The chance of the ending in which holders keep their locks. It finds holders that keep sending requests.
+    // The chance of the ending in which holders keep their locks. It finds holders that keep sending requests. A trial gets at most one of
+    // this ending, ClientStaysAway and LinkStaysBad, so keep their sum within 100.
     public const int QuietHolders = 15;
 
     // The share of trials that are large, that is, stress tests. They find tables that are full, texts that are cut off, entries that
@@ -48,8 +58,8 @@ internal static class Odds
     public const int LargeClerkTrial = 16;
     public const int LargeLockTrial = 12;
 
-    // The chance that a trial with many repetitions or a long duration starts with steps that were written for it. Otherwise, it enlarges
-    // one of its random steps.
+    // Some large trials repeat steps many times, or let a long time pass. This is the chance that they do so right at the start, with a put
+    // or a lock that is set up for the purpose. Otherwise, they do so at a random place.
     public const int LargeStart = 70;
 
     // The chance that a trial uses several similar lock names instead of a single name. They find locks that share a key.
@@ -66,8 +76,9 @@ internal static class Odds
     // Multiplied by the number of holders, including those that wait, this is the chance that client work releases a held lock.
     public const int ReleasePerHolder = 30;
 
-    // The chance that a holder acquires its lock again right after a release, without and with other holders, and the chance of aiming a
-    // lost message at that release. This finds leftovers of a release that free the lock later.
+    // These find a leftover of a release, such as a resent request, that frees the lock after its holder has acquired it again. The first
+    // two are the chance of acquiring again right after a release, without and with other holders. The third is the chance of aiming a lost
+    // message at that release.
     public const int TakeAgainAlone = 70;
     public const int TakeAgainAmongOthers = 15;
     public const int LossInRelease = 60;
@@ -76,14 +87,15 @@ internal static class Odds
     public const int WaitsForRelease = 8;
     public const int ReleaseWaitMilliseconds = 30;
 
-    // How long a rival then gets to take that lock wrongly.
+    // After the holder has begun to acquire again, a rival gets this long to take the same lock wrongly.
     public static readonly int[] RivalMilliseconds = [150, 400];
 
-    // The chance of starting more client work in the middle of a step, as when a message is about to arrive. Overlapping calls find a
-    // client library that keeps a call's state in a field.
+    // The chance of starting more client work in the middle of a move, as when a message is about to arrive. Overlapping calls find a clerk
+    // that keeps a call's state in a field.
     public static readonly int[] Overlaps = [0, 3, 10, 20];
 
-    // The longest one-way delay of a slowed link. Slow links let requests overtake each other, and find timeouts that are too short.
+    // The longest one-way delay of a slowed link. Slow links let requests overtake each other, and find timeouts that are too short. The
+    // lab allows at most 2 s, and a larger value would be ignored.
     public static readonly int[] LinkMilliseconds = [1, 10, 40, 40, 700, 2000];
 
     // A round's time scale in milliseconds, for parts A, B and C, in this order. Its faults last about that long, so the values are near
@@ -96,6 +108,6 @@ internal static class Odds
     // likely.
     public static readonly int[] FaultsPerMille = [40, 100, 200, 400];
 
-    // The upper bounds for a random wait, such that it ends before, around or after the faults of its round.
+    // The upper bounds for a random wait, given the round's time scale. They let the wait end before, around or after the round's faults.
     public static TimeSpan[] WaitsMax(TimeSpan timeout) => [120.Milliseconds(), timeout, 3 * timeout];
 }
