@@ -3,12 +3,17 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Part C: the key/value service stays correct and keeps answering while links fail, and messages are lost, late or
 /// duplicated.</summary>
 /// <remarks>
-/// <para>The cluster records all operations, and <see cref="KvCluster.ConcludeAsync"/> checks at the end that they are linearizable. A
-/// <see cref="StressRun"/> keeps clients busy during rounds of faults, and ends with the same check.</para>
-/// <para><c>PatienceRule</c> sets the time limit for operations that begin afterwards, and <c>Patience = null</c> removes the limit, for
-/// operations that may block. <c>Partition</c> and <c>ConnectOnly</c> cut only links between servers, whereas <c>ReachOnly</c> cuts a
-/// client's links.</para>
-/// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course.</para>
+/// <para>The servers order the operations in Paxos <i>instances</i>, each of which decides one value. A <i>clerk</i> is the student's
+/// client library, which asks one server after the other until it gets an answer.</para>
+/// <para><c>StartAsync(n)</c> starts n clients. The cluster records their operations, and <c>ConcludeAsync</c> ends all faults, reads each
+/// key from each server, and checks that the operations are linearizable. A <see cref="StressRun"/> does both around its rounds of faults,
+/// during which its clients (four by default) must complete <c>Least</c> random operations.</para>
+/// <para><c>PatienceRule</c> sets the time limit for operations that begin afterwards. <c>Patience = null</c> removes the limit, for
+/// operations that may block; <c>ReturnAsync</c> then demands that they return in time after the faults.</para>
+/// <para><c>Partition</c> and <c>ConnectOnly</c> set the links between servers, and <c>ReachOnly</c> sets a client's links. Without
+/// arguments, <c>ConnectOnly</c> and <c>ReachOnly</c> cut all of these links. <c>Draw(random, n)</c> picks n servers.</para>
+/// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course. <c>ChangedIn</c> is the last
+/// release of Labs that changed what a scenario does, and so what its seeds produce.</para>
 /// </remarks>
 public sealed class ServiceFaultScenarios
 {
@@ -23,6 +28,7 @@ public sealed class ServiceFaultScenarios
         var majority = cluster.Except(minority);
         cluster.World.Announce("the servers are split: two clients ask the minority, and one asks the majority");
         cluster.Partition(minority, majority);
+        // In a replay with fewer servers, these two may be a majority. The trial is then inconclusive.
         cluster.RequireMinority(minority);
         clients[0].ReachOnly(minority);
         clients[1].ReachOnly(minority);
@@ -45,7 +51,7 @@ public sealed class ServiceFaultScenarios
         // The length of the outage is random. With a fixed length, a backoff that has grown far too long could end just after the repair,
         // and pass by luck.
         await cluster.PassAsync(Durations.LongFault + cluster.RandomFor(1).Between(TimeSpan.Zero, 3 * Durations.LongFault));
-        // IsFaultSuppressed means that this run shrinks a failure and has left out a fault, perhaps the partition.
+        // Skip the check in a rerun that simplifies a failure by leaving out faults, because the partition may be among them.
         Rules.Minority.Check(
             (!get.IsCompleted && !put.IsCompleted) || cluster.World.IsFaultSuppressed,
             $"an operation returned, but its client could reach only a minority: {cluster.History.LastAnswer(clients[0], clients[1])}");
@@ -64,6 +70,7 @@ public sealed class ServiceFaultScenarios
         cluster.World.Announce("six clients share two keys on an unreliable network");
         return new StressRun(cluster)
         {
+            // Before the rounds, drop the replies to one append, so that every trial has a retry.
             ForcesRetry = true,
             Clients = 6,
             PauseMax = 20.Milliseconds(),
@@ -92,6 +99,7 @@ public sealed class ServiceFaultScenarios
             Rounds = 4,
             Round = random =>
             {
+                // Each message has a chance of 10 to 40 % of arriving twice, and the same chance of being late.
                 cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(100, 400));
                 return cluster.PassAsync(300.Milliseconds());
             },
@@ -117,7 +125,7 @@ public sealed class ServiceFaultScenarios
             cluster.Patience = null;
             var otherAppend = other.AppendAsync("k", $"other {round};");
             await cluster.PassAsync(Durations.InFlight);
-            // The wanderer's clerk gets no answer, and goes from server to server.
+            // The wanderer's clerk gets no answer, and goes from server to server. Wait until it can have asked them all.
             var callsBefore = wanderer.Node.Calls;
             var wandererAppend = wanderer.AppendAsync("k", $"wanderer {round};");
             await cluster.PassUntilAsync(Durations.Faults, () => wanderer.Node.Calls - callsBefore > cluster.Servers.Count);
@@ -146,7 +154,8 @@ public sealed class ServiceFaultScenarios
         {
             var random = cluster.RandomFor(round);
             var servers = cluster.Shuffled(random);
-            // An append blocks at servers[0], and only servers[1] can hear of it. Meanwhile, the majority completes up to four operations.
+            // servers[0] is the proposer of an append that blocks, because only servers[1] can hear of it. Meanwhile, the other three
+            // servers complete up to four operations.
             cluster.Partition([servers[0], servers[1]], [servers[2], servers[3], servers[4]]);
             clients[0].ReachOnly(servers[0]);
             clients[1].ReachOnly(servers.Skip(2));
@@ -158,8 +167,8 @@ public sealed class ServiceFaultScenarios
             for (var i = random.Next(3); i > 0; i--)
                 await Task.WhenAll(clients[1].AppendAsync("k", $"{round}.{i};"), clients[2].GetAsync("k"));
 
-            // Move servers[1] into a majority, either without the crashed proposer or together with the live one. In both cases, the
-            // unfinished instance must not hold up new operations.
+            // Move servers[1], which may know of the unfinished instance, into a majority. Either the proposer crashes, or it joins that
+            // majority, too. In both cases, the unfinished instance must not hold up new operations.
             if (random.Next(2) == 0)
             {
                 servers[0].Crash();
@@ -181,8 +190,8 @@ public sealed class ServiceFaultScenarios
     }
 
     /// <summary>Operations at three of five servers stay fast although messages from and to the other two take seconds.</summary>
-    /// <remarks>Usual bugs: a server answers only when all servers have executed the operation; idle servers propose an empty operation in
-    /// each instance that they hear of, and so win every instance against a server with slower links.</remarks>
+    /// <remarks>Usual bugs: a server answers only when all servers have executed the operation; a server without clients proposes an empty
+    /// operation (a no-op) as soon as it hears of an instance.</remarks>
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.9.0")]
     public async Task A_slow_minority_does_not_slow_operations_down(KvCluster cluster)
     {
@@ -199,6 +208,7 @@ public sealed class ServiceFaultScenarios
         cluster.PatienceRule = Rules.OtherServer;
         await Task.WhenAll(clients.Select(client => client.GetAsync("k")));
         cluster.PatienceRule = Rules.OperationWithSlowMinority;
+        // From now on, every operation must be fast. The pauses spread the appends over about three seconds.
         for (var i = 0; i < 6; i++)
         {
             await Task.WhenAll(clients.Select(client => client.AppendAsync("k", $"{client.Id}.{i};")));
@@ -208,8 +218,9 @@ public sealed class ServiceFaultScenarios
         await cluster.ConcludeAsync();
     }
 
-    // Sends appends through a server with slower links than the others. The other servers hear of each instance that the far server begins,
-    // and would starve its client if they always got an empty operation decided there first.
+    // Sends appends through a "far" server, whose messages take the 5 ms that the README allows, instead of at most 0.5 ms. A server
+    // without clients may propose an empty operation to learn a decision that it has missed. If the other servers do so as soon as they
+    // hear of an instance, they beat the far server every time, and its client starves.
     private static async Task AskFarServerAsync(KvCluster cluster, KvClient client)
     {
         var far = cluster.Draw(cluster.RandomFor(1), 1)[0];
@@ -252,7 +263,8 @@ public sealed class ServiceFaultScenarios
         }
 
         cluster.World.Announce("a client gets a key while its messages from and to all servers take 40 ms");
-        // The opposite mistake: a clerk whose timeout is too short abandons servers that are merely far away, and never gets an answer.
+        // The opposite mistake: a clerk whose timeout is too short abandons servers that are merely far away, and never gets an answer. The
+        // round trip of about 80 ms must stay well below 200 ms, the shortest timeout that the README allows.
         foreach (var server in cluster.Servers)
         {
             cluster.Network.SetLatency(clients[0].Node, server.Node, 40.Milliseconds(), 41.Milliseconds());
@@ -302,6 +314,7 @@ public sealed class ServiceFaultScenarios
     [Scenario(Part = "C", Servers = 5)]
     public Task The_service_survives_a_storm(KvCluster cluster)
     {
+        // Each round injects one fault or repair, from a mix that is chosen at random for this trial.
         var faults = cluster.Faults();
         // No operation has to complete during the storm, only after it.
         return new StressRun(cluster) { Rounds = 15, Least = 0, Round = faults.InjectAsync }.RunAsync();

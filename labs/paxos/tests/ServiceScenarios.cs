@@ -3,12 +3,18 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Part C: the key/value service on top of Paxos gives correct answers, and stays within its limits on time, messages and disk
 /// space.</summary>
 /// <remarks>
-/// <para>Every scenario ends with <see cref="KvCluster.ConcludeAsync"/>, which reads each key from each server, and checks that the
-/// operations of all clients together are linearizable.</para>
-/// <para><c>GetsAsync</c> is a get that must return the given value. <c>PatienceRule</c> sets the time limit for later operations.
-/// <see cref="ServiceLimits.SettleAsync"/> runs short operations at each of the given servers, so that the Done values spread and old
-/// instances can be forgotten. It then checks that the saved state of these servers is small.</para>
-/// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course.</para>
+/// <para>The servers order the operations in Paxos <i>instances</i>. A server calls <c>Done</c> for the instances that it has executed, and
+/// passes a <i>snapshot</i> of its data. Once all servers have done so, Paxos must drop these instances from its <i>saved state</i> on
+/// disk. A server without clients has to keep up, too, and may propose an <i>empty operation</i> (a no-op) to learn a missed
+/// decision.</para>
+/// <para><c>StartAsync(n)</c> starts n clients, each with the student's client library, the <i>clerk</i>. <c>ConcludeAsync</c> ends all
+/// faults, reads each key from each server, and checks that the operations of all clients together are linearizable. <c>GetsAsync</c> is a
+/// get that fails the trial unless it returns the given value. <c>PatienceRule</c> sets the time limit for later operations,
+/// <c>ReachOnly</c> limits a client to the given servers, and <c>Draw(random, n)</c> picks n servers.</para>
+/// <para><c>SettleAsync</c> does ten short operations at each of the given servers, so that the Done values spread. It then fails the trial
+/// unless the saved state of these servers is small. <c>PutLongAsync</c> puts more bytes in total than that check allows.</para>
+/// <para>"2015" and "DSLabs" name the corresponding tests in MIT's 6.824 of 2015 and in the DSLabs course. <c>AddedIn</c> and
+/// <c>ChangedIn</c> are the releases of Labs that added a scenario, and that last changed what it does.</para>
 /// </remarks>
 public sealed class ServiceScenarios
 {
@@ -90,6 +96,7 @@ public sealed class ServiceScenarios
     [Scenario(Part = "C", Servers = 5)]
     public async Task Clients_that_never_pause_are_all_served(KvCluster cluster)
     {
+        // The clients are still running after this check, and ConcludeAsync stops them.
         var load = await ServiceLimits.CheckThroughputAsync(cluster, await cluster.StartAsync(ServiceLimits.BusyClients));
         await cluster.ConcludeAsync(load);
     }
@@ -128,7 +135,7 @@ public sealed class ServiceScenarios
         {
             var asked = cluster.Draw(cluster.RandomFor(round), 1);
             client.ReachOnly(asked);
-            // Slow down one server's replies, so that they always arrive after the proposer has its majority.
+            // Slow down one server's replies, so that they always arrive after the proposer has its majority. Others take up to 0.5 ms.
             cluster.Network.SetLatency(cluster.Except(asked)[round].Node, asked[0].Node, 3.Milliseconds(), 3.Milliseconds());
             var beginsIdle = round == 1;
             cluster.World.Announce(beginsIdle
@@ -185,7 +192,8 @@ public sealed class ServiceScenarios
 
     /// <summary>A server without clients learns the decision of the newest instance, although it has received only the first message of
     /// that instance, and no further operation follows.</summary>
-    /// <remarks>Usual bug: an idle server proposes only in the instances below Max.</remarks>
+    /// <remarks><c>Max</c> is the highest instance that a server has heard of. Usual bug: an idle server proposes only in the instances
+    /// below <c>Max</c>.</remarks>
     [Scenario(Part = "C", AddedIn = "1.4.0")]
     public async Task An_idle_server_learns_the_last_decision(KvCluster cluster)
     {
@@ -207,7 +215,7 @@ public sealed class ServiceScenarios
             await cluster.PassAsync(Durations.InFlight);
 
             cluster.EndFaults();
-            // The check applies only if the newest instance that the idle server has heard of was really decided.
+            // If any server has decided the newest instance that the idle server has heard of, the idle server must learn it in time.
             if (idle.Max is { } newestHeard && cluster.DecisionLog.Decided(newestHeard) is not null)
                 await ServiceLimits.LearnsAsync(cluster, idle, newestHeard);
         }
@@ -229,6 +237,7 @@ public sealed class ServiceScenarios
             await clients[i % 2].PutAsync("k", $"{i}");
         cluster.PatienceRule = Rules.AnswerAfterFaults;
         await ServiceLimits.SettleAsync(cluster, clients[0], cluster.Servers);
+        // Put more values until every server has forgotten an instance, and so depends on its snapshot.
         await ServiceLimits.ForceSnapshotsAsync(cluster, clients[0]);
         foreach (var server in cluster.Servers)
             Rules.SnapshotSize.CheckDisk(

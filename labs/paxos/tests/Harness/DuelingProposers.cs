@@ -4,16 +4,18 @@ namespace Labs.PaxosLab.Tests;
 /// preempting each other's ballots.</summary>
 /// <remarks>
 /// <para>Phase 1 (prepare) is delivered quickly. Phase 2 (accept) is held back until the rival has had time for a phase 1 with a higher
-/// ballot, and is then refused. To achieve that, phase 2 arrives just after a multiple of <see cref="SlotLength"/>: an even multiple for
-/// the first proposer, and an odd multiple for the second.</para>
+/// ballot, and is then refused. To achieve that, time is divided into <i>slots</i> of <see cref="SlotLength"/>. The first proposer's phase
+/// 2 arrives just after the start of an even slot, and the second proposer's just after the start of an odd slot.</para>
 /// <para>Students design their own messages, so the adversary can't read them. It infers the phase from the timing: calls that a proposer
-/// sends as soon as the replies to phase 1 can have arrived are its phase 2.</para>
+/// sends as soon as the replies to phase 1 can have arrived are its phase 2. Messages in flight keep their old delay.</para>
 /// </remarks>
 internal sealed class DuelingProposers
 {
-    // This leaves a refused proposer enough time to return with a higher ballot before the other's second phase arrives.
+    // A refused proposer has one slot to pause and to run phase 1 again, before its rival's phase 2 arrives. So this must exceed the
+    // longest pause that the README suggests, 320 ms, plus a quick round trip.
     private static readonly TimeSpan SlotLength = 350.Milliseconds();
 
+    // The one-way delay of every message that is not held back.
     private static readonly TimeSpan Quick = 5.Milliseconds();
 
     // A quick round trip, plus a margin. A proposer that stays silent for this long after phase 1 is assumed to have been refused.
@@ -38,6 +40,7 @@ internal sealed class DuelingProposers
             Delay(server, Quick);
 
         var start = _cluster.World.Now;
+        // StartAsync makes the server propose a new value, and doesn't wait for a decision.
         await _cluster.StartAsync([_proposers[0].Server]);
         while (_cluster.World.Now - start < time && _cluster.Decided() is null)
         {
@@ -49,7 +52,7 @@ internal sealed class DuelingProposers
             }
 
             foreach (var proposer in _proposers)
-                Watch(proposer, _cluster.World.Now - start);
+                AdjustDelay(proposer, _cluster.World.Now - start);
             await _cluster.PassAsync(1.Milliseconds());
         }
 
@@ -60,9 +63,11 @@ internal sealed class DuelingProposers
     }
 
     // Follows a proposer through its phases. A delay must be set before the message is sent, so the proposer's links are slowed down as
-    // soon as it has sent phase 1. They become quick again once it has sent phase 2, or has stayed silent because it was refused. Either
+    // soon as it has sent phase 1. The links become quick again once the proposer has sent phase 2, or has stayed silent because it was
+    // refused. Either way, its next calls are expected to be another phase 1. The time 'now' counts from the start of the duel. They become
+    // quick again once it has sent phase 2, or has stayed silent because it was refused. Either
     // way, its next calls are expected to be another phase 1.
-    private void Watch(Proposer proposer, TimeSpan now)
+    private void AdjustDelay(Proposer proposer, TimeSpan now)
     {
         var hasSent = proposer.Server.Node.Calls != proposer.Calls;
         proposer.Calls = proposer.Server.Node.Calls;
@@ -79,14 +84,15 @@ internal sealed class DuelingProposers
         }
     }
 
+    // Sets the delay of all messages from this server to the others.
     private void Delay(PaxosServer server, TimeSpan latency)
     {
         foreach (var other in _cluster.Except(server))
             _cluster.Network.SetLatency(server.Node, other.Node, latency, latency);
     }
 
-    // Returns the time at which a phase 2 should arrive: the proposer's first slot after the rival's next slot. The rival is refused in its
-    // slot, and so gets the time to preempt this ballot.
+    // Returns the time at which a phase 2 should arrive: the start of the proposer's first slot after the rival's next slot. The rival is
+    // refused at the start of its own slot, and so has that whole slot to preempt this ballot.
     private static TimeSpan NextArrival(TimeSpan now, int slotParity)
     {
         var slot = (int)(now / SlotLength) + 1;

@@ -13,13 +13,16 @@ internal sealed class KvWorkload(KvCluster cluster) : Workload<KvClient>(cluster
     /// <summary>The longest pause between two operations of a client.</summary>
     public TimeSpan PauseMax { get; init; } = 100.Milliseconds();
 
+    // The base class repeats this step for each client, with that client's own random numbers.
     protected override async Task StepAsync(KvClient client, Random random)
     {
         var (key, kind, pause) = ($"k{random.Next(Keys)}", random.Next(5), random.Between(TimeSpan.Zero, PauseMax));
         var value = $"{client.Id}.{++_valueCount};";
-        // Shrinking a failure may leave the operation out. All random choices were made above, so later operations stay the same.
+        // ShouldInclude is false only while a failed trial is being shrunk, which reruns it with fewer operations. No check needs this
+        // particular operation. All random choices were made above, so leaving it out doesn't change later operations.
         if (ShouldInclude(client, $"uses \"{key}\"", isNeeded: false))
             await DoAsync(client, kind, key, value);
+        // Scenarios read this count of finished operations to measure progress.
         Done++;
         // Always let some time pass. Otherwise, a client whose operations are left out could loop forever at one instant.
         await cluster.PassAsync(pause + 100.Microseconds());

@@ -2,8 +2,13 @@ namespace Labs.PaxosLab.Tests;
 
 /// <summary>The cluster for part A, in which a scenario plays the service on top of Paxos: it proposes values, and waits for
 /// decisions.</summary>
-/// <remarks>An <i>instance</i> is the choice of one value, and <c>sequence</c> is its number. Part A uses only instance 0, so a scenario
-/// calls <see cref="Renew"/> to repeat an experiment. The safety checks run in <see cref="PaxosGroup"/>.</remarks>
+/// <remarks>
+/// <para>An <i>instance</i> is the choice of one value, and <c>sequence</c> is its number. Part A uses only instance 0, so a scenario calls
+/// <see cref="Renew"/> to repeat an experiment. Part B's cluster derives from this one, and passes <c>isSequence</c> to turn on the checks
+/// of forgetting.</para>
+/// <para>The base class checks safety after every event, and keeps the <c>DecisionLog</c>: the instances in which any server has proposed
+/// (<c>Begun</c>), and their decisions. This class adds the waits for progress, which fail the trial at a rule's time limit.</para>
+/// </remarks>
 public class PaxosCluster : PaxosGroup
 {
     private const int InstancesListedMax = 8;
@@ -39,8 +44,8 @@ public class PaxosCluster : PaxosGroup
     // ---- Proposing -----------------------------------------------------------------------------------------------------------
 
     /// <summary>Lets each of these servers propose a different value in an instance, unless the server is down or paused.</summary>
-    /// <remarks>With <paramref name="isNeeded"/> false, the scenario says that its checks hold even if shrinking a failure leaves these
-    /// proposals out.</remarks>
+    /// <remarks>This doesn't wait for a decision. Shrinking reruns a failed trial with fewer faults and proposals. Pass
+    /// <paramref name="isNeeded"/> as false if the scenario's checks still hold when shrinking leaves these proposals out.</remarks>
     public async Task StartAsync(IEnumerable<PaxosServer> servers, int sequence = 0, bool isNeeded = true)
     {
         foreach (var server in servers.ToList())
@@ -56,6 +61,8 @@ public class PaxosCluster : PaxosGroup
         DecidesAsync(Rules.Decision.Plus((within - Rules.Decision.Limit) ?? TimeSpan.Zero), servers, sequence, what);
 
     /// <summary>Waits until these servers know the decision of an instance, within the limit of a rule.</summary>
+    /// <remarks><c>AllHave</c> works like <c>All</c>, but also tells a timeout's report which servers lag, and which part of their state to
+    /// compare.</remarks>
     public Task DecidesAsync(TimeRule rule, IReadOnlyList<PaxosServer> servers, int sequence, string what) => UntilAsync(
         rule,
         what,
@@ -65,6 +72,7 @@ public class PaxosCluster : PaxosGroup
     /// <summary>Checks for some time that an undecided instance stays undecided, because no server can reach a majority.</summary>
     public async Task StaysUndecidedAsync(TimeSpan time, int sequence = 0)
     {
+        // Ends the trial as inconclusive if a server can reach a majority after all, as in a replay with fewer servers.
         RequireMinority(Servers);
         var decidedBefore = Decided(sequence);
         await PassAsync(time);
@@ -78,6 +86,7 @@ public class PaxosCluster : PaxosGroup
     /// it.</summary>
     public async Task ConvergeAsync(int sequence = 0)
     {
+        // Names this phase in a failure report. With line 0, the report points to the scenario instead of this helper.
         using var story = World.Announce("all faults end, and each server that doesn't know the decision proposes a value", line: 0);
         EndFaults();
         // Let restarted servers run their first event, which creates their Paxos.
@@ -90,6 +99,7 @@ public class PaxosCluster : PaxosGroup
     public override string Describe() =>
         string.Join(", ", Servers.Select(server => $"{server} {(server.IsUp ? Describe(server) : "is down")}"));
 
+    // The server has forgotten the instances below its LastMin, so those don't count as unknown.
     private string Describe(PaxosServer server)
     {
         var decided = DecisionLog.Begun.Where(server.HasDecided).ToList();

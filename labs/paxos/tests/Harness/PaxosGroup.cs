@@ -3,6 +3,8 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>The base of this lab's clusters: it starts a group of servers that each run the student's Paxos, installs the safety checks,
 /// and offers faults to inject.</summary>
 /// <remarks>
+/// <para>The service on top of a server calls <c>Start</c> to propose a value in a numbered <i>instance</i>, and <c>Done</c> when it no
+/// longer needs the instances up to some number. A server's <c>Min</c> is the first instance that it has not forgotten.</para>
 /// <para>A scenario needn't check safety itself. After every event, <see cref="Watch"/> compares what a server reports with the
 /// <see cref="DecisionLog"/>, the record of all proposals, decisions and calls of <c>Done</c>. So every call of <c>Start</c> or <c>Done</c>
 /// must be recorded there, as <see cref="PaxosServer"/> and <see cref="PaxosSpy"/> do.</para>
@@ -23,6 +25,7 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
         StartGroup("paxos");
     }
 
+    // How often a wait checks its condition.
     protected override TimeSpan PollInterval => 1.Milliseconds();
 
     /// <summary>The proposals and decisions of the current group.</summary>
@@ -41,7 +44,7 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
         return $"the servers' Min is {string.Join(", ", mins)}, and their highest Done is {string.Join(", ", dones)}";
     }
 
-    /// <summary>Returns the end of a message about a server that has saved too much.</summary>
+    /// <summary>Returns the hint that ends the failure message about a server that keeps too much on its disk.</summary>
     internal string AdviceOnDisk(PaxosServer server) => $"{DescribeForgetting()}; look at the last save of {server}";
 
     /// <summary>Creates the object that a server's node runs, at every start and restart. By default, this is the Paxos itself.</summary>
@@ -53,13 +56,15 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
     private protected void StartGroup(string name)
     {
         var decisions = new DecisionLog();
-        // The boot callback captures this variable. It runs only in a later event, when the array has been assigned.
+        // AddGroup's callback captures this variable. The callback first runs in a later event, when the array has been assigned.
         PaxosServer[] servers = [];
         servers = [.. World.AddGroup(name, _size, (node, handle) => Boot(node, servers![handle.Id]))
             .Select(node => new PaxosServer(node, decisions))];
+        // Set up the new log's check that a majority takes part in each decision. DecisionLog is still the previous group's log here.
         decisions.Majority.Servers = servers;
         decisions.Majority.DemandsSaves = DecisionLog.Majority.DemandsSaves;
         (Servers, DecisionLog) = (servers, decisions);
+        // Supplies each server's state for failure reports. Other nodes, and servers that haven't booted yet, show nothing.
         World.ShowState(node => servers.FirstOrDefault(server => server.Node == node) is { Paxos: not null } server
             ? ShownState.Of(server, decisions, _isSequence)
             : null);
@@ -67,7 +72,7 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
         _ = new Watch(World, servers, decisions, _isSequence);
     }
 
-    // Runs in the node's first event after every start or restart.
+    // Runs in the node's first event after every start or restart, and constructs the student's Paxos anew.
     private object Boot(INode node, PaxosServer server)
     {
         server.Paxos = Subject.Create<IPaxos>(node);
@@ -89,7 +94,9 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
 
     /// <summary>Creates a fault injector with a random mix of cuts, pauses, crashes and other faults. Every mix also has the two repairs:
     /// healing the network, and restarting all servers.</summary>
-    /// <param name="round">The round whose random numbers decide the mix.</param>
+    /// <remarks>Each fault in the second list has a 50 % chance of being in the mix. The injector never undoes a fault by itself. Changing
+    /// either list changes the runs that existing seeds produce.</remarks>
+    /// <param name="round">Selects the sequence of random numbers that decides the mix.</param>
     public FaultInjector Faults(int round = 0)
     {
         var faults = new ServerFaults<PaxosServer>(this);
@@ -118,7 +125,8 @@ public abstract class PaxosGroup : Cluster<PaxosServer>
             Network.SetLatency(pair[0].Node, pair[1].Node, minDelay, minDelay + random.Between(TimeSpan.Zero, 1.Seconds()));
         }
 
-        // Plans a crash just before or after one of a server's next effects of any kind, such as a send or a save.
+        // Plans a crash of one random server, just before or after one of its next 19 effects (actions such as a send or a save). The null
+        // stands for any kind of effect.
         void CrashAtEffect(Random random)
         {
             var boundary = random.Next(2) == 0 ? Boundary.Before : Boundary.After;

@@ -1,8 +1,14 @@
 namespace Labs.PaxosLab.Tests;
 
 /// <summary>A scenario's handle on one server, through which it calls the student's Paxos as a service would.</summary>
-/// <remarks>The handle never exposes the student's object to a scenario. It stays valid across restarts, and records each <c>Start</c> and
-/// <c>Done</c> in the <see cref="DecisionLog"/>, on which the safety checks rely.</remarks>
+/// <remarks>
+/// <para>An <i>instance</i> is the choice of one value, and <c>sequence</c> is its number. The handle never exposes the student's object to
+/// a scenario, and stays valid across restarts.</para>
+/// <para>The safety checks rely on the <see cref="DecisionLog"/> knowing each <c>Start</c> and <c>Done</c>. Record a call there before
+/// making it, because the checks already run at the end of the call's own event.</para>
+/// <para><i>Shrinking</i> reruns a failed trial with fewer faults and calls, to find those that the failure needs. <c>ShouldInclude</c>
+/// returns false for a call that such a rerun leaves out, and is true in every other run.</para>
+/// </remarks>
 public sealed class PaxosServer : NodeHandle
 {
     private readonly DecisionLog _decisions;
@@ -16,12 +22,14 @@ public sealed class PaxosServer : NodeHandle
     /// <summary>The lowest instance that the server has not forgotten; <see langword="null"/> while the server is down.</summary>
     public int? Min => Look<int?>(static paxos => paxos.Min);
 
-    /// <summary>The Min that the server reported after its last event; 0 in part A.</summary>
-    /// <remarks><see cref="Watch"/> updates it. Failure messages use this copy, because reading it runs none of the student's
-    /// code.</remarks>
+    /// <summary>The Min that the server reported after its last event; 0 in part A, which has no Min yet.</summary>
+    /// <remarks>The safety checks (<see cref="Watch"/>) update this copy. Failure messages use it, because reading it runs none of the
+    /// student's code.</remarks>
     internal int LastMin { get; set; }
 
-    /// <summary>The student's object from the server's latest start; null before the first start. A crash doesn't clear it.</summary>
+    /// <summary>The student's Paxos, which the cluster sets each time the server boots; null before the first boot.</summary>
+    /// <remarks>A crash doesn't clear it. In part C, the node's own object is the key/value server, so the callbacks below ignore the
+    /// object that the node passes to them, and use this property instead.</remarks>
     internal IPaxos? Paxos { get; set; }
 
     /// <summary>Returns the status of an instance on this server; <see langword="null"/> while the server is down.</summary>
@@ -33,8 +41,8 @@ public sealed class PaxosServer : NodeHandle
     /// <summary>Proposes a value in an instance, unless the server is down or paused. It doesn't wait for the decision.</summary>
     /// <param name="sequence">The instance.</param>
     /// <param name="value">The value to propose.</param>
-    /// <param name="isNeeded">Whether the scenario's checks rely on the proposal. If shrinking a failure leaves out a needed proposal, a
-    /// failed check of the scenario doesn't count.</param>
+    /// <param name="isNeeded">Whether the scenario's checks rely on the proposal. If so, and shrinking leaves it out, a failed check of the
+    /// scenario only makes that rerun inconclusive.</param>
     public async Task StartAsync(int sequence, string value, bool isNeeded = true)
     {
         if (!IsUp || Node.IsPaused
@@ -49,6 +57,7 @@ public sealed class PaxosServer : NodeHandle
 
     /// <summary>Tells the server that its service no longer needs the instances up to this one, unless the server is down or
     /// paused.</summary>
+    /// <remarks>For shrinking, the call always counts as needed.</remarks>
     public async Task DoneAsync(int sequence)
     {
         if (!IsUp || Node.IsPaused || !Node.World.ShouldInclude(Node.Address, () => $"{this} is done with instance {sequence}"))

@@ -1,19 +1,25 @@
 namespace Labs.PaxosLab.Tests;
 
 /// <summary>The cluster for part B, whose servers decide many numbered instances and forget the old ones.</summary>
-/// <remarks>The scenario plays each server's service, and calls <c>Done</c> when it no longer needs an instance. A server may forget the
+/// <remarks>
+/// <para>The scenario plays each server's service, and calls <c>Done</c> when it no longer needs an instance. A server may forget the
 /// instances below its <c>Min</c>, which is one more than the lowest Done of all servers. A solution needs no extra messages to spread the
-/// Done values, so a scenario has to cause traffic with <see cref="GossipAsync"/> before it can expect Min to rise.</remarks>
+/// Done values, so a scenario has to cause traffic with <see cref="GossipAsync"/> before it can expect Min to rise.</para>
+/// <para>The inherited <c>StartAsync</c> makes each given server propose a new value, without waiting. <c>DecidesAsync</c> and
+/// <c>UntilAsync</c> wait, and fail the trial at a rule's time limit. <c>AllHave</c> works like <c>All</c>, but also tells a timeout's
+/// report which servers lag, and which part of their state to compare. <c>DecisionLog.Begun</c> has the instances in which any server has
+/// proposed.</para>
+/// </remarks>
 public sealed class SequenceCluster : PaxosCluster
 {
     private int _next;
 
-    /// <summary>Starts the servers.</summary>
+    /// <summary>Starts the servers, and adds the check of each server's <c>Max</c> to the checks that run after every event.</summary>
     public SequenceCluster(Trial trial)
         : base(trial, isSequence: true) => World.AddInvariant(new MaxWatch(this).Check);
 
-    /// <summary>Allocates the next instance number, starting with 0. The counter doesn't know of instances that were begun without
-    /// it.</summary>
+    /// <summary>Allocates the next instance number, starting with 0.</summary>
+    /// <remarks>If instances were begun with numbers from elsewhere, call <see cref="SkipBegun"/> first.</remarks>
     public int Next() => _next++;
 
     /// <summary>Allocates several consecutive instance numbers.</summary>
@@ -77,6 +83,7 @@ public sealed class SequenceCluster : PaxosCluster
         () => AllHave(Servers, server => server.Min == min, ShownState.Min));
 
     /// <summary>Checks that every server's saved state is small. Call it after nearly all instances have been forgotten.</summary>
+    /// <remarks>The service's snapshot, whose size is the lambda's second argument, doesn't count.</remarks>
     public void CheckMemory()
     {
         foreach (var server in Servers)
@@ -91,6 +98,7 @@ public sealed class SequenceCluster : PaxosCluster
     /// decisions.</summary>
     public async Task ConvergeAllAsync()
     {
+        // Names this phase in a failure report. With line 0, the report points to the scenario instead of this helper.
         using var story = World.Announce("all faults end, and each server proposes in the instances whose decisions it lacks", line: 0);
         EndFaults();
         // Let restarted servers run their first event, which creates their Paxos.
@@ -104,6 +112,7 @@ public sealed class SequenceCluster : PaxosCluster
             () => DecisionLog.Begun.All(sequence => AllHave(Servers, server => Knows(server, sequence), ShownState.NameOf(sequence))));
     }
 
+    // The servers' state for the message of a timeout.
     public override string Describe() => $"{DescribeForgetting()}; {base.Describe()}";
 
     // A forgotten instance counts as known, because the server can't learn its decision again.

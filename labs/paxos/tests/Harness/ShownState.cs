@@ -12,7 +12,9 @@ internal static class ShownState
 
     private const int InstancesMax = 3;
 
-    /// <summary>Reads the values to show. <paramref name="isSequence"/> is false in part A, where Min isn't implemented yet.</summary>
+    /// <summary>Reads the values to show; <paramref name="isSequence"/> is false in part A, where Min isn't implemented yet.</summary>
+    /// <remarks>This runs after each event of a server in a run that is traced for a report, and must not change anything.
+    /// <c>server.Look</c> reads the student's Paxos, and returns the default value while the server is down.</remarks>
     public static IEnumerable<StateValue> Of(PaxosServer server, DecisionLog decisions, bool isSequence)
     {
         if (isSequence)
@@ -20,7 +22,7 @@ internal static class ShownState
         var highestPromised = 0L;
         foreach (var sequence in decisions.ByBeginning.TakeLast(InstancesMax))
         {
-            var (promised, text) = server.Look(paxos => Look(paxos, sequence));
+            var (promised, text) = server.Look(paxos => DescribeInstance(paxos, sequence));
             highestPromised = Math.Max(highestPromised, promised);
             yield return new(NameOf(sequence), text ?? "");
         }
@@ -33,8 +35,9 @@ internal static class ShownState
             yield return StateValue.MissingProbe(nameof(IPaxosProbe));
     }
 
-    /// <summary>Returns the name of the value that shows an instance. A wait passes it on, so that the report of a timeout compares this
-    /// value across the servers.</summary>
+    /// <summary>Returns the name of the value that shows an instance.</summary>
+    /// <remarks>A wait for a decision uses the same name to tell the report of a timeout which value to compare across the
+    /// servers.</remarks>
     public static string NameOf(int sequence) => $"instance {sequence}";
 
     private static bool LacksProbe(IPaxos paxos, int sequence)
@@ -50,7 +53,7 @@ internal static class ShownState
     }
 
     // Returns the ballot that the server has promised in an instance (0 if unknown), and the text that describes the instance.
-    private static (long Promised, string Text) Look(IPaxos paxos, int sequence)
+    private static (long Promised, string Text) DescribeInstance(IPaxos paxos, int sequence)
     {
         var status = paxos.Status(sequence);
         if (status.Fate == Fate.Forgotten)
@@ -59,7 +62,7 @@ internal static class ShownState
         try
         {
             var probed = paxos is IPaxosProbe probe ? ProbedInstance.Of(paxos, probe, sequence) : default;
-            // 0 can mean "no ballot" or a real ballot 0, so it is shown only if the server has certainly voted.
+            // 0 can mean "no ballot" or a real ballot 0, so it is shown only if the server has certainly voted (accepted a value).
             if (probed is { Promised: > 0 } or { Promised: 0, HasVote: true })
             {
                 var vote = probed.HasVote ? $", accepted \"{probed.Value}\" in {probed.Accepted}" : "";

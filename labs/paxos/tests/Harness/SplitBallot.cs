@@ -11,6 +11,7 @@ namespace Labs.PaxosLab.Tests;
 /// </remarks>
 internal sealed class SplitBallot
 {
+    // The fixed one-way delay. The first wait in ProposeAsync must stay between one and two trips.
     private static readonly TimeSpan Trip = 1.Milliseconds();
 
     private readonly PaxosCluster _cluster;

@@ -3,13 +3,13 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>The common frame of part C's stress scenarios: clients run random operations while the scenario injects rounds of faults. Then
 /// the faults end, every client must get its answer, and the history must be linearizable.</summary>
 /// <remarks>The clients must also complete <see cref="Least"/> operations during the faults. How many complete in a fixed time depends on
-/// luck, so the run adds rounds, less and less often, until that number is reached. Only a solution that hasn't reached it after
-/// <see cref="Durations.Faults"/> fails.</remarks>
+/// luck, so the run adds rounds until that number is reached, with growing pauses between them. A solution fails only if it is still short
+/// of that number after <see cref="Durations.Faults"/>.</remarks>
 internal sealed class StressRun(KvCluster cluster)
 {
-    // If the clients have completed too little by this time, the pauses between rounds begin to grow. A correct server may need such
-    // pauses: if it keeps decisions only in memory, it must learn them all again after each restart, and it may call Done only once a
-    // second.
+    // If the clients have completed too few operations by this time, each round is followed by a pause of a fifth of the time since then. A
+    // correct server may need such pauses between faults: if it keeps decisions only in memory, it must learn them all again after each
+    // restart, and it may call Done (which lets Paxos forget old decisions) only once a second.
     private static readonly TimeSpan UsualLength = 5.Seconds();
 
     /// <summary>The number of clients.</summary>
@@ -24,14 +24,15 @@ internal sealed class StressRun(KvCluster cluster)
     /// <summary>The minimum number of rounds.</summary>
     public int Rounds { get; init; } = 6;
 
-    /// <summary>The number of operations that must be completed before the faults end.</summary>
+    /// <summary>The number of operations that all clients together must complete before the faults end.</summary>
     public int Least { get; init; } = (int)Rules.WorkDuringFaults.Limit;
 
     /// <summary>Whether to drop the replies to one append before the first round, so that its clerk has to retry. The random faults of the
     /// rounds don't always cause a retry.</summary>
     public bool ForcesRetry { get; init; }
 
-    /// <summary>Injects the faults of one round, and completes when the round is over. Faults that it doesn't undo stay in place.</summary>
+    /// <summary>Injects the faults of one round, with that round's random numbers, and completes when the round is over.</summary>
+    /// <remarks>Faults that it doesn't undo stay in place.</remarks>
     public required Func<Random, Task> Round { get; init; }
 
     /// <summary>Runs the clients and the faults.</summary>
@@ -42,6 +43,7 @@ internal sealed class StressRun(KvCluster cluster)
         cluster.Patience = null;
         if (ForcesRetry)
             await ForceRetryAsync(clients[0]);
+        // The clients run in the background, and load.Done counts their completed operations.
         var load = new KvWorkload(cluster) { Keys = Keys, PauseMax = PauseMax };
         load.Start(clients);
         var start = cluster.World.Now;
@@ -56,6 +58,7 @@ internal sealed class StressRun(KvCluster cluster)
         var rule = Rules.WorkDuringFaults;
         // Check the rule with Least in place of its usual limit.
         rule.Plus(Least - rule.Limit).Check(cluster.World, load.Done, "operations completed during the faults");
+        // Only for statistics: records how near this trial came to the time limit.
         cluster.World.NoteMargin("enough operations to complete during the faults", cluster.World.Now - start, Durations.Faults);
         await cluster.ConcludeAsync(load);
     }
@@ -68,6 +71,7 @@ internal sealed class StressRun(KvCluster cluster)
         var append = client.AppendAsync("retried", "once;");
         await cluster.PassAsync(100.Milliseconds());
         cluster.Network.Heal();
+        // Fails the trial unless the append now returns in time.
         await cluster.ReturnAsync(append);
     }
 }

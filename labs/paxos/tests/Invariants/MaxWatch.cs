@@ -6,12 +6,14 @@ namespace Labs.PaxosLab.Tests;
 internal sealed class MaxWatch(SequenceCluster cluster)
 {
     // The last Max of each server, indexed by node id. A scenario can replace the whole group with new servers that have the same ids, so
-    // each entry also says which server it belongs to.
+    // each entry also says which server it belongs to. The incarnation grows with each restart.
     private readonly (PaxosServer? Server, int Incarnation, int Max)[] _lastSeen = new (PaxosServer?, int, int)[cluster.Servers.Count];
 
+    /// <summary>Checks the server whose code has just run, and fails the trial if its <c>Max</c> is wrong.</summary>
     public void Check(SimulatedNode node)
     {
         var server = cluster.Servers[node.Id];
+        // Skip a server that is down, or that hasn't created its Paxos yet.
         if (!node.IsRunning || server.Paxos is null || server.Max is not { } max)
             return;
         var before = _lastSeen[node.Id];
