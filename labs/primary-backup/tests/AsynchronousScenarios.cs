@@ -6,10 +6,13 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// scenarios run the same steps in both modes, and <i>require</i> these differences. The others check the guarantees that remain. To be
 /// sure that the backup has an operation, a scenario first waits for <see cref="Durations.Lag"/>, the longest replication lag allowed
 /// without faults.</para>
+/// <para>The view service names a primary and a backup in each <i>view</i>. It replaces a server whose pings have been missing for
+/// <c>Pace.Death</c>, but only once the primary has <i>acknowledged</i> the current view. <c>SettleAsync</c> waits for an acknowledged view
+/// whose backup has the data. <c>ViewAsync</c> gets the current view, or waits for one that meets a condition.</para>
 /// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>EndFaults</c> repairs the network and restarts
 /// crashed nodes. <c>PatienceRule</c> sets the time limit for operations that begin from then on, and <c>Patience = null</c> removes the
-/// limit. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that all
-/// operations were linearizable. The optional third argument of <c>GetsAsync</c> names the section of FAILURES.md for a wrong value.</para>
+/// limit; <c>FinishAsync</c> later demands that such operations return. <c>GetsAsync</c> is a get that fails the trial unless it returns
+/// the given value. Its third argument and <c>WithHints</c> name a section of FAILURES.md.</para>
 /// </remarks>
 public sealed class AsynchronousScenarios
 {
@@ -31,12 +34,14 @@ public sealed class AsynchronousScenarios
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
             cluster.Network.SetLatency(primary, backup, OneWayDelay, OneWayDelay + 1.Milliseconds());
             cluster.Network.SetLatency(backup, primary, OneWayDelay, OneWayDelay + 1.Milliseconds());
-            // This get lets the clerk find the primary before the measurement starts.
+            // This get lets the client's library (the clerk) find the primary before the measurement starts.
             await client.GetAsync("k");
             var start = cluster.World.Now;
             for (var number = 1; number <= 20; number++)
                 await client.AppendAsync("k", Appends.Text(client.Id, number));
             averageAppendTimes.Add((cluster.World.Now - start) / 20);
+            // CheckAppends demands each append exactly once, in order. ConcludeAsync crashes two primaries in turn, reads every key after
+            // each crash, and checks that all operations were linearizable.
             service.CheckAppends("k", await client.GetAsync("k"));
             await service.ConcludeAsync();
         }
@@ -78,7 +83,8 @@ public sealed class AsynchronousScenarios
             var isAsynchronous = mode == ReplicationMode.Asynchronous;
             cluster.PatienceRule = isAsynchronous ? Rules.Operation : null;
             var write = writer.AppendAsync("k", Appends.Text(writer.Id, 1));
-            // An asynchronous primary must answer promptly. A synchronous primary must not answer, so its client retries after the crash.
+            // An asynchronous primary must answer promptly. A synchronous primary must not answer: StaysOpenAsync waits for some seconds,
+            // and fails the trial if the append returns. That client retries after the crash.
             if (isAsynchronous)
                 await write;
             else
@@ -97,6 +103,7 @@ public sealed class AsynchronousScenarios
                 continue;
             }
 
+            // The answered append must be lost, so the history must not be linearizable.
             Rules.OnlyLatestLost.WithHints("nothing-lost").Check(
                 value.Length == 0 && !service.IsLinearizable(),
                 $"the new primary returns \"{value}\", although the old primary could not have sent it that append");
@@ -123,11 +130,13 @@ public sealed class AsynchronousScenarios
             await cluster.PassAsync(Durations.Lag);
             var oldPrimary = service.Node(view.Primary);
             cluster.World.Announce($"{In(mode)}, the primary loses the view service, and one client reaches only that server");
-            // The stale client gets no replies from the view service either, so it never hears of the new primary.
+            // ReachOnly limits only the servers that a client reaches. So also cut the view service's replies to the stale client, which
+            // must never hear of the new primary.
             service.Cut(oldPrimary, service.ViewService);
             staleClient.ReachOnly(oldPrimary);
             cluster.Network.Cut(service.ViewService, staleClient.Node);
-            // In asynchronous mode, no other server may tell the old primary that it was replaced.
+            // In asynchronous mode, no other server may tell the old primary that it was replaced. In synchronous mode, the old primary
+            // must not answer, whether its backup refuses or is unreachable, so try both.
             if (mode == ReplicationMode.Asynchronous)
                 service.Cut(oldPrimary, service.Except(oldPrimary));
             else if (random.Next(2) == 0)
@@ -216,13 +225,15 @@ public sealed class AsynchronousScenarios
             {
                 cluster.World.Announce("the backup crashes after a client's appends, so that the idle server can replace it");
                 backup.Crash();
+                // Wait longer than Pace.Death, so that the backup counts as dead.
                 await cluster.PassAsync(random.Between(700.Milliseconds(), 1.Seconds()));
-                // The primary must have acknowledged the view with the next backup, or no server could succeed it.
+                // Give the next backup time to join and get the data. Until then, no server could succeed the primary.
                 await WaitForAnotherBackupAsync(service, view.Backup);
                 await cluster.PassAsync(5 * Pace.Ping);
             }
 
             var viewAtCrash = await service.ViewAsync();
+            // Check this round only if the primary is still the same, and has a live backup to succeed it.
             if (viewAtCrash.Primary != view.Primary || viewAtCrash.Backup is null || !service.Node(viewAtCrash.Backup).IsUp)
                 continue;
             hasCheckedARound = true;
@@ -241,6 +252,7 @@ public sealed class AsynchronousScenarios
 
         if (!hasCheckedARound)
             throw new InconclusiveException("an unexpected server was the primary in every round");
+        // Each of these further cases runs on a new service.
         cluster.World.Announce("the answer to an append is lost, and its client can ask again only after the primary's crash");
         await AsynchronousFailovers.RepeatAtTheNextPrimaryAsync(cluster);
         cluster.World.Announce("a client appends while the primary is cut off from its first backup; then the primary crashes");
@@ -248,8 +260,9 @@ public sealed class AsynchronousScenarios
         await AsynchronousFailovers.CrashUnderLoadAsync(cluster);
     }
 
-    // Makes the network reliable again, and returns the view once pings have got through. Before one server crashes, the view service must
-    // hear from the other, or it could remove the only server with the data. The cut keeps the backup from catching up meanwhile.
+    // Makes the network reliable again, and returns the view once pings have got through. If a server crashed while the survivor's pings
+    // were still missing, the view service could remove the survivor, which has the only copy of the data. The cut keeps the backup from
+    // catching up during this wait, so that the last appends can still be lost.
     private static async Task<View> EndLossesAsync(Service service, View view)
     {
         service.Cut(service.Node(view.Primary), service.Node(view.Backup));
@@ -283,6 +296,7 @@ public sealed class AsynchronousScenarios
             var (oldPrimary, successor) = (service.Node(view.Primary), service.Node(view.Backup));
             var kept = Appends.Text(writer.Id, ++number);
             await writer.AppendAsync(key, kept);
+            // This get lets the retrier find the primary now, so that its append below goes straight there.
             await retrier.GetAsync(key);
             await cluster.PassAsync(Durations.Lag);
 
@@ -290,7 +304,8 @@ public sealed class AsynchronousScenarios
             service.Cut(oldPrimary, [service.ViewService, successor]);
             writer.ReachOnly(oldPrimary);
             service.Cut(writer.Node, service.ViewService);
-            // The retrier's append reaches the old primary, but the reply is lost. Then the retrier is cut off, so that it can't retry.
+            // The retrier's append reaches the old primary within the 10 ms, but the reply is lost. Then the retrier is cut off, so that it
+            // can't retry.
             cluster.Network.Cut(oldPrimary, retrier.Node);
             cluster.Patience = null;
             var retriedAppend = retrier.AppendAsync($"repeated {round}", "once");
@@ -299,13 +314,14 @@ public sealed class AsynchronousScenarios
             cluster.PatienceRule = Rules.Failover;
             for (var lost = cluster.RandomFor(round).Next(1, 5); lost > 0; lost--)
                 await writer.AppendAsync(key, Appends.Text(writer.Id, ++number));
-            // The successor never has this key, so a transfer that is merged into the old data would leave it in place.
+            // Only the old primary ever has this key. The key survives if that server merges a state transfer into its old data.
             await writer.PutAsync($"lost {round}", "lost");
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             // Give the backup time to learn the new view. Until then, it would rightly accept the old primary's remaining messages.
             await cluster.PassAsync(3 * Pace.Ping);
             cluster.World.Announce("a replaced primary, whose last writes reached no backup, is connected again");
             cluster.EndFaults();
+            // The retrier stays cut off until the old primary has taken over again.
             service.Cut(retrier.Node, [service.ViewService, .. service.Servers]);
             await service.SettleAsync();
             await reader.GetsAsync(key, kept, "hole");
@@ -353,8 +369,9 @@ public sealed class AsynchronousScenarios
             var view = await service.SettleAsync();
             cluster.World.Announce("three clients work, and the backup crashes while a third server is idle");
             cluster.Patience = null;
+            // In the background, two clients run random operations on the keys "a" and "b", and the third client appends to "c".
             var load = new KvWorkload(service, "a", "b") { PauseMax = 30.Milliseconds() };
-            // This key gets only appends, because a put would hide missing ones.
+            // That key gets only appends, because a put would hide missing ones.
             var appends = new KvWorkload(service, "c") { PauseMax = 30.Milliseconds(), IsOnlyAppends = true };
             load.Start(clients.Skip(1));
             appends.Start(clients.Take(1));
@@ -364,6 +381,7 @@ public sealed class AsynchronousScenarios
             // Either messages are lost, or the next backup gets the data slowly, while clients continue.
             if (random.Next(2) == 0)
             {
+                // Losses may begin only when the dead backup has left the view, or lost pings could get the primary removed first.
                 await service.RemovedAsync(view.Backup);
                 cluster.World.Announce("clients work on an unreliable network after the backup has crashed");
                 cluster.Profile = cluster.Unreliable;
@@ -391,6 +409,7 @@ public sealed class AsynchronousScenarios
 
         if (!hasCheckedARound)
             throw new InconclusiveException("the primary was replaced in every round");
+        // Each of these further cases runs on a new service.
         cluster.World.Announce("a client appends 600 times while the backup is cut off; after the repair, the primary crashes");
         await AsynchronousFailovers.AppendWithoutTheBackupAsync(cluster);
         cluster.World.Announce("after 300 appends, a first backup joins, and the servers' links are slow; then the primary crashes");

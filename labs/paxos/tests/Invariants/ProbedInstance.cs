@@ -6,8 +6,9 @@ namespace Labs.PaxosLab.Tests;
 /// <para>The probe is an optional interface through which a student's server shows its state, so that the tests can explain a
 /// failure.</para>
 /// <para>Ballot 0 is ambiguous. Some solutions return 0 for "no ballot", while others return a negative number and use 0 as a real ballot.
-/// Only an accepted value can tell a vote in ballot 0 from no vote, and not always. So the properties claim only what is certain, and
-/// <see cref="HasVote"/> and <see cref="LacksVote"/> can both be false.</para>
+/// So a vote in ballot 0 shows only through its value, and the value is reliable only while the instance is <c>Pending</c> (the server
+/// knows no decision). The properties claim only what is certain, so <see cref="HasVote"/> and <see cref="LacksVote"/> can both be
+/// false.</para>
 /// </remarks>
 internal readonly record struct ProbedInstance(int Sequence, PaxosStatus Status, long Promised, long Accepted, string? Value)
 {

@@ -2,8 +2,15 @@ namespace Labs.PaxosLab.Tests;
 
 /// <summary>Checks the handout's limits on remote calls and on the time for a decision, and the value of <c>Max</c>, in a group that
 /// decides a sequence of Paxos instances.</summary>
-/// <remarks>The checks use new instances, so they work in a fresh group as well as after the random faults of a search. All earlier
-/// instances must be decided by then, because proposers that are still at work would add their calls to the counts.</remarks>
+/// <remarks>
+/// <para>Each instance decides one value, and <c>sequence</c> is its number. A server's <c>Max</c> is the highest instance that it has
+/// heard of. The checks take new instances from <c>cluster.Next</c>, so they work in a fresh group as well as after the faults of a
+/// randomized test. All earlier instances must be decided by then, because proposers that are still at work would add their calls to the
+/// counts.</para>
+/// <para><c>StartAsync</c> calls <c>Start</c> on each listed server, with a new value each time, and doesn't wait for a decision.
+/// <c>DecidesAsync</c> waits until the listed servers know the decision, and fails the trial if that exceeds the given rule's limit (by
+/// default <c>Rules.Decision</c>). The argument of <c>RandomFor</c> only selects an independent stream of random numbers.</para>
+/// </remarks>
 internal static class SequenceLimits
 {
     /// <summary>Counts the remote calls in three situations: a single proposer, <c>Start</c> for instances that are already decided, and
@@ -22,7 +29,7 @@ internal static class SequenceLimits
             await cluster.DecidesAsync(cluster.Servers, sequence);
         }
 
-        // Also count the calls that follow the last decision.
+        // Also count the calls that follow the last decision. The limit is per instance and server, and Times scales it to the total.
         await cluster.PassAsync(100.Milliseconds());
         Rules.SingleProposerCalls.Times(20 * serverCount).Check(
             cluster.World, cluster.Network.Calls - callsBefore, "calls for twenty instances in a row, with ten calls of Start for each");
@@ -31,6 +38,7 @@ internal static class SequenceLimits
         callsBefore = cluster.Network.Calls;
         foreach (var decided in sequences)
             await cluster.StartAsync(cluster.Servers, decided);
+        // The rule's text states this time, and allows for at most twenty instances.
         await cluster.PassAsync(100.Milliseconds());
         Rules.FinishedInstanceCalls.Check(
             cluster.World, cluster.Network.Calls - callsBefore, "calls for instances that are already decided");
@@ -50,9 +58,11 @@ internal static class SequenceLimits
 
     /// <summary>Checks that <c>Max</c> counts an undecided instance, of which the other servers have received only the first
     /// request.</summary>
-    /// <remarks>The proposer first gets an instance decided. Then the links to it are cut, so that its requests for the next instance
-    /// arrive, but the replies don't. The first instance matters for a design with one promise for all instances, as in Multi-Paxos: such a
-    /// proposer then begins with phase 2, whose request names the instance. The links stay cut afterwards.</remarks>
+    /// <remarks>
+    /// <para>The links to the proposer are cut, so that its requests arrive, but the replies don't. They stay cut afterwards.</para>
+    /// <para>Before the cut, the proposer gets an earlier instance decided. That matters for a design with one promise for all instances,
+    /// as in Multi-Paxos: such a proposer then begins the next instance with phase 2, whose request names the instance.</para>
+    /// </remarks>
     /// <param name="unused">The first of the two instances. It must be higher than all instances that were started so far.</param>
     public static async Task CheckMaxAsync(SequenceCluster cluster, PaxosServer proposer, int unused)
     {
@@ -63,7 +73,7 @@ internal static class SequenceLimits
         var max = unused + 1;
         await cluster.StartAsync([proposer], max);
         await cluster.PassAsync(100.Milliseconds());
-        // A correct proposer may begin with a pause, or ask only a majority at first. So give it more time if necessary.
+        // A correct proposer may begin with a pause, or ask only a majority at first, so allow more time. This wait never fails the trial.
         await cluster.PassUntilAsync(Rules.Decision.Limit, () => cluster.Servers.All(server => server.Max == max));
         foreach (var server in cluster.Servers)
             Rules.Max.Check(server.Max == max, $"Max of {server} is {server.Max}, but {proposer} proposes in instance {max}");
@@ -74,6 +84,7 @@ internal static class SequenceLimits
     {
         var random = cluster.RandomFor(1);
         var fastMajority = cluster.Draw(random, cluster.Majority);
+        // Slow down all links. AgreeAsync starts a new instance on one of the listed servers, and waits until they all know the decision.
         cluster.SlowDown(Durations.SlowLink, Durations.SlowLink);
         await cluster.AgreeAsync(random, cluster.Servers);
         cluster.EndFaults();

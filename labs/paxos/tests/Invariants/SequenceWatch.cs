@@ -1,13 +1,16 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>Checks, in the search of part B, that servers keep track of Paxos instances and forget those that nobody needs.</summary>
+/// <summary>Checks, in part B's randomized test, that servers keep track of Paxos instances and forget those that nobody needs.</summary>
 /// <remarks>
-/// <para>A server's <c>Max</c> is the highest instance that it has heard of. Its <i>service</i>, played here by the test, calls <c>Done</c>
-/// to say that it no longer needs the instances up to some number. Once all services have done so, the servers must raise their <c>Min</c>,
-/// and forget the instances below it.</para>
-/// <para>The checks after each event catch a <c>Max</c> or <c>Min</c> that is too high or that decreases. This class catches values that
-/// stay too low. It knows which <c>Min</c> to expect only if the search calls <c>Done</c> through it. Servers need no extra messages to
-/// spread their <c>Done</c> values, so before <c>Min</c> is checked, <c>GossipAsync</c> lets each server propose in a new instance.</para>
+/// <para>Each instance decides one value, and <c>sequence</c> is its number. A server's <c>Max</c> is the highest instance that it has
+/// heard of. Its <i>service</i>, played here by the test, calls <c>Done</c> to say that it no longer needs the instances up to some number.
+/// Once all services have done so, the servers must raise their <c>Min</c> to the lowest such number plus one, and forget the instances
+/// below.</para>
+/// <para>The cluster's invariants catch a <c>Max</c> or <c>Min</c> that is too high or that decreases. This class catches values that stay
+/// too low. It knows which <c>Min</c> to expect only if the test makes all calls of <c>Done</c> through <see cref="DoneAsync"/>.</para>
+/// <para>Servers may spread their <c>Done</c> values only on ordinary Paxos messages. So before <c>Min</c> is checked, <c>GossipAsync</c>
+/// lets each server propose in a new instance. <c>SkipBegun</c> must come first: it moves the cluster's counter of new instances past all
+/// that were started so far (<c>DecisionLog.Begun</c>).</para>
 /// </remarks>
 internal sealed class SequenceWatch
 {
@@ -53,11 +56,15 @@ internal sealed class SequenceWatch
         var last = _cluster.Servers.Min(server => server.Max) ?? -1;
         foreach (var server in _cluster.Servers)
             _highestDone[server] = (server.Node.Incarnation, last);
+        // This calls Done on every server, and waits for Min to rise. With restarts, all servers restart before the last Done, so Min rises
+        // only if the earlier calls were saved.
         await _cluster.ForgetAsync(last, restarts: _cluster.RandomFor(0).Next(2) == 0);
+        // The handout allows one second before CheckMemory's limit on the size of the saved state applies.
         await _cluster.PassAsync(1.Seconds());
         _cluster.CheckMemory();
 
-        // Once all earlier calls have returned, start some forgotten instances again. That must cause almost no calls.
+        // Once all earlier remote calls have returned, start some forgotten instances again. That must cause almost no remote calls. The
+        // rule's text states the 100 ms, and allows for at most twenty instances.
         await _cluster.PassAsync(Durations.CalmDown);
         var callsBefore = _cluster.Network.Calls;
         foreach (var sequence in recentInstances)
@@ -70,7 +77,8 @@ internal sealed class SequenceWatch
     /// <summary>Ends a trial: waits until all servers know all decisions, and then checks their <c>Max</c> and <c>Min</c>.</summary>
     public async Task ConcludeAsync()
     {
-        // If the trial has proposed nothing, as can happen after shrinking, demand a decision in instance 0.
+        // Both Converge methods end all faults, let the servers that lack a decision propose, and wait until all know it. If the trial has
+        // proposed nothing, as can happen when a failed trial is minimized, ConvergeAsync demands a decision in instance 0.
         if (_cluster.DecisionLog.Begun.Count == 0)
             await _cluster.ConvergeAsync();
         await _cluster.ConvergeAllAsync();

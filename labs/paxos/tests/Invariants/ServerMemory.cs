@@ -2,10 +2,10 @@ namespace Labs.PaxosLab.Tests;
 
 /// <summary>Remembers which Paxos instances one server has reported as decided or forgotten, so that the checks after each event needn't
 /// query all instances.</summary>
-/// <remarks>A trial can have hundreds of instances, and querying all of them after every event would be slow. The pending ones matter most,
-/// so <see cref="Look"/> returns all of those, but only a rotating sample of the others. So a decision that is lost or forgotten may be
-/// noticed only some events later. For each check, call <see cref="Live"/>, then <see cref="Look"/>, and then record what the server has
-/// reported.</remarks>
+/// <remarks>A trial can have hundreds of instances, and querying all of them after every event would be slow. The pending (undecided) ones
+/// matter most, so <see cref="Look"/> returns all of those, but only a rotating sample of the others. A lost decision may therefore be
+/// noticed only some events later. For each check, call <see cref="Live"/>, then <see cref="Look"/>, and then record the server's answers
+/// with <see cref="Decide"/> and <see cref="Settle"/>.</remarks>
 internal sealed class ServerMemory
 {
     // Each instance that Look has seen is in exactly one of these three collections.
@@ -20,17 +20,17 @@ internal sealed class ServerMemory
 
     private int _roundRobin;
 
-    /// <summary>The incarnation in which the server's <c>Min</c> was last read, so that a failure message can say whether it has restarted
-    /// since.</summary>
+    /// <summary>The incarnation in which the server's <c>Min</c> (its lowest unforgotten instance) was last read, so that a failure message
+    /// can say whether the server has restarted since.</summary>
     public int MinLife { get; set; } = 1;
 
     /// <summary>Notes the server's current incarnation. A restart may lose decisions, so it makes the decided instances pending again.
     /// Forgotten instances must stay forgotten.</summary>
-    public void Live(int life)
+    public void Live(int incarnation)
     {
-        if (_incarnation == life)
+        if (_incarnation == incarnation)
             return;
-        _incarnation = life;
+        _incarnation = incarnation;
         _pending.UnionWith(_decided);
         _decided.Clear();
     }

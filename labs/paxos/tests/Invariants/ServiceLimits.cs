@@ -2,12 +2,16 @@ namespace Labs.PaxosLab.Tests;
 
 /// <summary>Checks the handout's limits on time, remote calls and disk space for the key/value service of part C.</summary>
 /// <remarks>
-/// <para>The search runs most of these checks after its random faults. So they must not assume a fresh service: keys may exist, and servers
+/// <para>A randomized test runs most of these checks after its faults. So they must not assume a fresh service: keys may exist, and servers
 /// may have restarted or be behind. No operation may be under way when a check begins.</para>
-/// <para>The service orders its operations in Paxos <i>instances</i>. A server saves the instances that are still needed (its <i>saved
-/// state</i>), and a <i>snapshot</i> of its data, which replaces the instances that it has forgotten.</para>
-/// <para>Several checks change the time limit for each operation (<c>PatienceRule</c>) or the servers that a client can reach, and don't
-/// restore them.</para>
+/// <para>The service orders its operations in numbered Paxos <i>instances</i>. Each server calls <c>Done</c> for the instances that it no
+/// longer needs. Once all have done so, Paxos forgets these instances, and raises its <c>Min</c> above them. A server's disk has the
+/// remaining instances (the <i>saved state</i>), and a <i>snapshot</i> of the data, which replaces the forgotten ones.</para>
+/// <para>The limits are in <see cref="Rules"/>, whose texts also state most of the counts used here, so change both together. <c>Times</c>
+/// scales a limit that is stated per server or per operation. <c>UntilAsync</c> fails the trial when its rule's time is up, and
+/// <c>PassUntilAsync</c> just stops waiting.</para>
+/// <para>Several checks change the time limit for each later operation (<c>PatienceRule</c>; <c>Patience = null</c> removes it) or the
+/// servers that a client can reach (<c>ReachOnly</c>), and don't restore them.</para>
 /// </remarks>
 internal static class ServiceLimits
 {
@@ -68,8 +72,8 @@ internal static class ServiceLimits
     }
 
     /// <summary>Checks that each server learns, without a client's request, all decisions below the highest one that it knows.</summary>
-    /// <remarks>Servers that have restarted are skipped. Such a server may have begun with a snapshot, and so need fewer instances than its
-    /// calls of <c>Done</c> suggest.</remarks>
+    /// <remarks>Only servers in their first incarnation are checked. A restarted server may have loaded a snapshot that covers instances
+    /// for which it has not called <c>Done</c>, and it needn't learn those.</remarks>
     public static async Task CheckIdleServersLearnAsync(KvCluster cluster)
     {
         var log = cluster.DecisionLog;
@@ -101,8 +105,9 @@ internal static class ServiceLimits
     public static async Task CheckMemoryAsync(KvCluster cluster, KvClient client)
     {
         cluster.PatienceRule = Rules.AnswerAfterFaults;
-        // Measure a baseline. These values add up to more than the saved state may hold, so each server must take a snapshot, which then
-        // has all earlier data. Only one server gets the requests, and the others must follow on their own.
+        // First measure the snapshots' size as a baseline. The 24 values add up to more than the saved state may hold (Rules.ServiceState),
+        // so each server must take a snapshot, which includes all earlier data. One random server gets the requests, and the others must
+        // follow on their own.
         var asked = cluster.Draw(cluster.RandomFor(0), 1);
         client.ReachOnly(asked);
         for (var i = 0; i < 24; i++)
@@ -111,16 +116,18 @@ internal static class ServiceLimits
         await SettleAsync(cluster, client, cluster.Servers);
         // A snapshot may lag a little behind, so allow for one long value that has since been overwritten.
         var snapshotBaseline = cluster.Servers.Max(server => server.Node.SnapshotSize) + 2000;
-        // The key is long, so that a server which keeps it exceeds the limit. It must be unused, and a hand-written plan can use any key.
+        // Next, read a key that doesn't exist. It is so long that a server which stores it exceeds the limit below. A hand-written test
+        // case may already have used any key, so extend this one until it is new.
         var missingKey = "missing".PadRight(8000, '.');
         while (cluster.History.Keys.Contains(missingKey))
             missingKey += '.';
-        // Gets add no data, although they take up Paxos instances. So the snapshots must not grow much beyond the baseline.
+        // Gets take up Paxos instances but add no data, so the snapshots must stay near the baseline. GetsAsync also checks the value.
         for (var i = 0; i < 3; i++)
             await client.GetsAsync(missingKey, "");
         await SettleAsync(cluster, client, cluster.Servers, isReading: true);
         foreach (var server in cluster.Servers)
         {
+            // The lambda gets the sizes of the saved state and of the snapshot, and returns the amount that the rule limits.
             Rules.SnapshotSize.CheckDisk(
                 server.Node,
                 (_, snapshot) => Math.Max(0, snapshot - snapshotBaseline),
@@ -149,7 +156,8 @@ internal static class ServiceLimits
         cluster.PatienceRule = Rules.OperationWithSlowMinority;
         await client.AppendAsync("k", "slow;");
 
-        // All servers are cut off from each other. Once the slow messages have arrived, even a get must block until the faults end.
+        // ConnectOnly without arguments cuts all servers off from each other. Once the slow messages have arrived, even a get must block
+        // until the faults end. ReturnAsync then fails the trial unless the get returns in time.
         cluster.ConnectOnly();
         await cluster.PassAsync(Durations.LateMessages);
         cluster.Patience = null;
@@ -185,8 +193,8 @@ internal static class ServiceLimits
     public static async Task SettleAsync(
         KvCluster cluster, KvClient client, IReadOnlyList<PaxosServer> asked, bool isReading = false)
     {
-        // No server can forget the instances that a lagging server still has to learn. So if the operations began before the time for
-        // catching up was over, and a saved state is still too large, repeat them.
+        // No server can forget the instances that a lagging server still has to learn. CatchUpTime is the time allowed for learning them.
+        // If a saved state is still too large after a pass that began within that time, run another pass.
         var caughtUpAt = cluster.World.Now + cluster.CatchUpTime;
         bool mayRepeat;
         do

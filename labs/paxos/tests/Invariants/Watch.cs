@@ -3,10 +3,14 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Checks the safety rules of one Paxos group, by reading a server's <c>Status</c> and <c>Min</c> after each event in which its
 /// code ran.</summary>
 /// <remarks>
-/// <para>The <see cref="DecisionLog"/> compares the decisions of different servers. This class adds the rules for a single server: it keeps
-/// a decision until it restarts or forgets the instance, it reports exactly the instances below its <c>Min</c> as forgotten, and <c>Min</c>
-/// neither decreases nor passes an instance that is still needed. A <see cref="ServerMemory"/> remembers the server's earlier reports, and
-/// selects the instances to query.</para>
+/// <para>The group decides one value in each numbered <i>instance</i> (<c>sequence</c> is the number). The service above each server calls
+/// <c>Done</c> for the instances that it no longer needs, and a server forgets the instances below its <c>Min</c>. The
+/// <see cref="DecisionLog"/> compares the decisions of different servers. This class adds the rules for a single server:</para>
+/// <list type="bullet">
+/// <item>It keeps a decision until it restarts or forgets the instance.</item>
+/// <item>It reports exactly the instances below its <c>Min</c> as forgotten.</item>
+/// <item>Its <c>Min</c> neither decreases nor passes an instance that any service still needs.</item>
+/// </list>
 /// <para>Only what is visible through <see cref="IPaxos"/> may fail a trial. <see cref="AcceptorWatch"/> reads promises and votes through
 /// an optional probe, so it is registered only as an explanation, which adds a cause to a failure that another check has found.</para>
 /// </remarks>
@@ -40,11 +44,13 @@ internal sealed class Watch
     private void Check(PaxosServer server)
     {
         var memory = _memory[server.Id];
+        // Live notes a restart, after which decisions may be lost. Look then selects the instances to query: all pending ones, and a sample
+        // of the others.
         memory.Live(server.Node.Incarnation);
         var sequences = memory.Look(_decisions.ByBeginning);
         var (min, statuses) = server.Look(paxos => (
             _isSequence ? paxos.Min : 0, sequences.Select(sequence => (Sequence: sequence, Status: paxos.Status(sequence))).ToList()));
-        // Look returns the default value if the server is down or not constructed yet.
+        // server.Look runs the lambda on the submission's Paxos. It returns the default value if the server is down or not yet constructed.
         if (statuses is null)
             return;
 
@@ -60,6 +66,8 @@ internal sealed class Watch
         Rules.Min.Check(
             min >= server.LastMin,
             $"Min of {server} went back from {server.LastMin} to {min}{(memory.MinLife < incarnation ? " after a restart" : "")}");
+        // The bound is one more than the lowest Done of all services. It is not enforced while shrinking, which minimizes a failed trial,
+        // has left out one of the scenario's faults.
         var highestAllowed = _decisions.MinMax(_servers.Count);
         Rules.Min.Check(
             min <= highestAllowed || server.Node.World.IsFaultSuppressed,
@@ -77,12 +85,14 @@ internal sealed class Watch
             isForgotten == sequence < min, $"{server} reports instance {sequence} as {status.Fate}, but its Min is {min}");
         if (isForgotten)
         {
+            // Remember the instance as forgotten.
             memory.Settle(sequence);
             return;
         }
 
         if (status.Fate == Fate.Decided)
         {
+            // This fails the trial if the value was never proposed, or differs from an earlier report.
             _decisions.Decide(server, sequence, status.Value);
             memory.Decide(sequence);
             return;

@@ -1,32 +1,36 @@
 namespace Labs.PaxosLab.Tests;
 
-/// <summary>The extra checks of progress, called <i>endings</i>, with which some trials of <see cref="PaxosSearch"/> finish.</summary>
+/// <summary>The extra checks of progress, called <i>endings</i>, with which some trials of the randomized test <see cref="PaxosSearch"/>
+/// finish.</summary>
 /// <remarks>
 /// <para>At the <i>usual end</i> of a trial, all faults are repaired, and each server proposes again in the Paxos instances whose decision
 /// it lacks. That can hide a liveness bug, such as a proposer that gives up, or one that needs replies from all servers. An ending demands
-/// more: decisions without a new proposal, without a minority, or over bad links. <see cref="SearchEndings"/> chooses among them, and
-/// injects their faults.</para>
-/// <para>An ending may demand only what the handout promises.</para>
+/// more, but only what the handout promises.</para>
+/// <para><see cref="SearchEndings"/> chooses the endings, injects their faults, and calls the checks below. After a trial's random steps
+/// come the repair, at most one of <c>Quiet</c>, <c>WithoutMinority</c> and <c>OverBadLinks</c>, the usual end, and perhaps
+/// <c>HealthyAgain</c>.</para>
+/// <para>In part B, a server is told <c>Done</c> when its service no longer needs an instance. Once all servers are, they forget it.</para>
 /// </remarks>
-/// <param name="sequence">Knows which instances are still needed in part B; <see langword="null"/> in part A, which has only instance
+/// <param name="sequenceWatch">Tracks the calls of <c>Done</c> in part B; <see langword="null"/> in part A, which has only instance
 /// 0.</param>
-internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence)
+internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequenceWatch)
 {
     private readonly List<(PaxosServer Server, int Incarnation, int Instance)> _starts = [];
 
     /// <summary>Defines the endings in which the handout promises progress.</summary>
+    /// <remarks>In each definition, the first argument is the ending's chance in percent, and the last is its check.</remarks>
     public void Define(SearchEndings endings)
     {
         List<SimulatedNode> nodes = [.. cluster.Servers.Select(server => server.Node)];
         endings.Quiet(PaxosOdds.QuietEnding, QuietAsync);
         endings.WithoutMinority(
-            sequence is null ? PaxosOdds.EndingWithoutMinority : PaxosOdds.SequenceEndingWithoutMinority,
+            sequenceWatch is null ? PaxosOdds.EndingWithoutMinority : PaxosOdds.SequenceEndingWithoutMinority,
             nodes,
             absent => nodes.Count - absent.Count >= cluster.Majority,
             absent => ProposeAndDecideAsync(Rules.DecisionAfterFaults, Without(absent), "the decisions of the connected majority"));
         if (nodes.Count >= 3)
             endings.OverBadLinks(PaxosOdds.EndingOverBadLinks, nodes, Durations.SlowLink, BadLinksAsync);
-        // In part A, the only instance is decided by then, so no limit is left to check.
+        // Only part B has this ending, because it needs new instances to measure.
         if (cluster is SequenceCluster group)
             endings.HealthyAgain(PaxosOdds.HealthyEnding, () => HealthyAsync(group));
     }
@@ -69,10 +73,9 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
     private List<PaxosServer> Without(IEnumerable<SimulatedNode> absent) =>
         [.. cluster.Servers.Where(server => !absent.Contains(server.Node))];
 
-    // Whether a server still has to learn a decision. It needn't once it has been told Done for the instance. The status is null while the
-    // server is down.
+    // Whether a server still has to learn a decision: its service still needs the instance, and the server is undecided or down (null).
     private bool LacksDecision(PaxosServer server, int instance) =>
-        sequence?.Needs(server, instance) != false && server.Status(instance) is null or { Fate: Fate.Pending };
+        sequenceWatch?.Needs(server, instance) != false && server.Status(instance) is null or { Fate: Fate.Pending };
 
     // Nobody calls Start again, so the proposers that have not restarted must reach their decisions on their own.
     private async Task QuietAsync()
@@ -83,13 +86,14 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
             "the started instances to be decided without another call of Start",
             [.. _starts.Where(start => start.Incarnation == start.Server.Node.Incarnation)
                 .Select(start => (start.Server, start.Instance))]);
-        // To spread the Done values, each server proposes in further instances, which stay in the saved state. The limit on its size allows
-        // for those of three servers, but not for more.
-        if (sequence is not null && cluster.Servers.Count <= 3)
-            await sequence.ForgetAllAsync();
+        // ForgetAllAsync tells all servers Done, and checks that their saved state shrinks. To spread the Done values, it lets each server
+        // propose in further instances, which stay saved. The limit on the size has room for those of only three servers.
+        if (sequenceWatch is not null && cluster.Servers.Count <= 3)
+            await sequenceWatch.ForgetAllAsync();
     }
 
-    // The server with the bad links is held only to LastingFaults, a longer limit that costs no points.
+    // The other servers must decide in the usual time. The server with the bad links gets a longer limit, which is only advice: missing it
+    // costs no points.
     private async Task BadLinksAsync(SimulatedNode node)
     {
         await ProposeAndDecideAsync(Rules.DecisionAfterFaults, Without([node]), "the decisions of the majority that has good links");
@@ -113,8 +117,8 @@ internal sealed class PaxosEndings(PaxosCluster cluster, SequenceWatch? sequence
         await UntilKnownAsync(rule, what, awaited);
     }
 
-    // Waits until each listed server knows the decision of its instance. AllHave is like All, but also tells the failure report which
-    // servers are late, and which part of their state to show.
+    // Waits until each listed server knows the decision of its instance, and fails the trial if that exceeds the rule's limit. AllHave is
+    // like All, but also tells the failure report which servers are late, and which part of their state to show.
     private Task UntilKnownAsync(TimeRule rule, string what, List<(PaxosServer Server, int Instance)> awaited)
     {
         awaited.RemoveAll(pair => !LacksDecision(pair.Server, pair.Instance));

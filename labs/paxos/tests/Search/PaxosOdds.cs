@@ -5,77 +5,104 @@ namespace Labs.PaxosLab.Tests;
 /// <remarks>
 /// <para>A trial consists of <i>rounds</i>. In each round, servers compete to decide one Paxos instance, and then a <i>rival</i>, a server
 /// that doesn't know the decision, tries to get another value decided. A <i>move</i> is one action of a proposer, such as the delivery of
-/// one phase's requests. An <i>ending</i> is an extra check of progress at the end of a trial.</para>
+/// one phase's requests. A message is <i>held</i> until the search delivers it. Part A has one instance. Part B ("sequence" in names) has
+/// many, and tells servers <c>Done</c> so that they forget old ones. "Finds" in a comment names the bugs that a setting is meant to
+/// expose.</para>
 /// <para>The static members are the same for all trials. An object holds the probabilities that are chosen anew for each round, as in swarm
-/// testing. Changing a number changes the trials that the seeds generate, so it needs a release mark (<c>ChangedIn</c>) on the
-/// scenarios.</para>
+/// testing. Changing a number changes the trials that the seeds generate, so set <c>ChangedIn</c> in SearchScenarios.cs to the next
+/// release.</para>
 /// </remarks>
 internal sealed class PaxosOdds
 {
-    // Finds proposers that give up, and servers that keep instances which they should forget. The second bug exceeds the limit on the saved
-    // state only with long values.
+    // An ending is an extra check of progress at the end of a trial. A trial has at most one of the quiet ending, the ending without a
+    // minority, and the ending over bad links, so their chances must add up to at most 100.
+    // The quiet ending demands decisions without new proposals. Finds proposers that give up, and servers that don't forget instances.
     public const int QuietEnding = 25;
+
+    // The chance of long values in part B. Only with these does a server that doesn't forget exceed the limit on its saved state.
     public const int LongValues = 30;
 
-    // Finds proposers that wait for a reply from a server that stays unreachable.
+    // The ending without a minority, in part A and in part B, and the ending in which one server's links stay slow or lossy. Finds
+    // proposers that wait for a reply from a server that stays unreachable.
     public const int EndingWithoutMinority = 35;
     public const int SequenceEndingWithoutMinority = 20;
     public const int EndingOverBadLinks = 6;
 
-    // Finds backoff that is never reset, messages that are resent forever, and timeouts that are too short.
+    // Part B only: the chance that the limits without faults are checked at the end. Finds backoff that is never reset, and messages that
+    // are resent forever.
     public const int HealthyEnding = 6;
+
+    // Part B only: the chance that the limits for slow and lossy links are checked at the end. Finds timeouts that are too short.
     public const int EndingWithTimeLimits = 6;
 
-    // The share of large trials, and the fewest instances in one that is large by repetition. Finds votes that expire, tables with a fixed
-    // size, and values that are truncated.
+    // The share of large trials (stress tests). Finds votes that expire, tables with a fixed size, and values that are truncated.
     public const int Large = 6;
+
+    // The fewest instances with which a trial begins if it is large by repetition.
     public const int ManyInstancesMin = 6;
 
-    // An ordinary trial in which a minority misses a medium number of instances. Finds bugs in servers that catch up in batches.
+    // The chance that a trial which is not large and has no long values begins with a minority missing this many instances. Finds bugs in
+    // servers that catch up in batches.
     public const int MiddlingSequence = 1;
     public const int MiddlingInstancesMin = 60;
     public const int MiddlingInstancesMax = 110;
+
+    // The chance that a server which has missed many instances then exchanges its held messages with their proposer.
     public const int AbsentServerReturns = 70;
 
-    // A server without the decision gets some of the latest requests that it has missed. Finds servers that mistake their own vote for the
-    // decided value.
+    // The chance that each server without the decision gets some of the requests that it has missed: of the latest MissedRequestsMax, each
+    // with the chance MissedRequestArrives. Finds servers that mistake their own vote for the decided value.
     public const int LosersHearTheWinner = 15;
     public const int MissedRequestsMax = 4;
     public const int MissedRequestArrives = 65;
 
-    // One server proposes in two instances at once. Finds votes that are counted for the wrong instance.
+    // The chance that a round begins with one server proposing in two instances. Finds votes that are counted for the wrong instance.
     public const int TwoInstancesAtOnce = 15;
+
+    // In such a round, the chance that the next message to arrive is the oldest one rather than a random one.
     public const int OldestMessageFirst = 50;
 
-    // Late replies need a ballot that is left unfinished. A long round finishes most ballots, so some rounds that want late replies are
-    // short. WaitForReplies is the chance that a proposer with held replies waits instead of retrying; LateReplies is subtracted from it.
+    // The chance that a round with LateReplies is short. Late replies need an unfinished ballot, and a long round finishes most ballots.
     public const int ShortRound = 50;
+
+    // The chance that a proposer with held replies waits instead of retrying. The round's LateReplies is subtracted from it.
     public const int WaitForReplies = 70;
+
+    // The chance that such a waiting proposer gets its replies.
     public const int RepliesArrive = 40;
+
+    // The chance that a proposer's run of moves ends after a first phase in which spare promises were held back.
     public const int StopAfterLatePromises = 50;
 
     // The chance that a first phase reaches no majority. It is low, because such a failure changes little.
     public const int FirstPhaseReachesFew = 5;
 
-    // Finds servers that begin a second proposer when Start is repeated, or that use the time of day for ballots and pauses. ClockJumps is
-    // the share of the crashes that are replaced by a jump of the clock.
+    // The chance that a retry calls Start again instead of firing a timer. Finds servers that then begin a second proposer.
     public const int StartAgain = 3;
+
+    // The share of the crashes that are replaced by a jump of the clock. Finds servers that use the time of day for ballots and pauses.
     public const int ClockJumps = 5;
 
-    // A rival finds decisions that can be undone. In part B, some rounds have no rival, so that some servers never hear of the decision.
-    // RivalFirst is the chance that the rival runs before the unfinished ballots resume.
+    // The chance that a round of part B has a rival. Without one, some servers never hear of the decision.
     public const int RivalInSequence = 70;
+
+    // The chance that the rival runs before the unfinished ballots resume.
     public const int RivalFirst = 25;
+
+    // The most ballots that a rival tries. It needs several, because its first ones may be too low.
     public const int TriesOfRival = 3;
+
+    // The most late or duplicated messages that each undecided server gets before the rival runs.
     public const int OldMessagesBeforeRivalMax = 3;
 
-    // Finds servers that treat a peer differently after a long silence.
+    // The chance that all clocks jump ahead before the rival runs. Finds servers that treat a peer differently after a long silence.
     public const int SleepBeforeRival = 8;
     public static readonly TimeSpan SleepMax = 3600.Seconds();
 
-    // The chances that Done names the current instance rather than any used one, and that a used instance is started again. Finds servers
-    // that forget too early, or that take part in a forgotten instance.
+    // The chance that Done names the current instance rather than a random used one. Finds servers that forget too early.
     public const int DoneWithLatest = 75;
+
+    // The chance that a used instance is started again after a round. Finds servers that take part in a forgotten instance.
     public const int StartOldInstance = 30;
 
     // The chance that the next round uses the next instance number. Otherwise an offset is added to the highest number so far. Finds
@@ -95,6 +122,8 @@ internal sealed class PaxosOdds
 
     // The chance that a server is told Done after a round. Each round picks one of these values.
     public static readonly int[] ServicesDone = [0, 70, 100, 100];
+
+    // How far a clock jumps.
     public static readonly int[] JumpSeconds = [-3600, 3600];
 
     // How far back, counted in messages, the search looks for an old message to deliver.
@@ -117,11 +146,11 @@ internal sealed class PaxosOdds
         ReplyToCopy = dice.OneOf(0, 0, 0, 30);
     }
 
-    /// <summary>The chance, in thousandths, that <see cref="RandomFaults"/> injects a fault at a given message or effect within a
-    /// step.</summary>
+    /// <summary>The chance, in thousandths, that the framework injects one of its generic faults just before a given message arrives, or
+    /// just after a given send or save.</summary>
     public int FaultsPerMille { get; }
 
-    /// <summary>The largest number of faults that <see cref="RandomFaults"/> injects in the round.</summary>
+    /// <summary>The largest number of such generic faults in the round.</summary>
     public int FaultCount { get; }
 
     /// <summary>The chance that a second phase reaches no majority, which leaves votes for different values.</summary>
@@ -142,8 +171,8 @@ internal sealed class PaxosOdds
     /// <summary>The chance of a restart between two phases, which finds state that isn't saved.</summary>
     public int Crash { get; }
 
-    /// <summary>The chance of a restart or an old message in the middle of a step, which finds servers that reply before they
-    /// save.</summary>
+    /// <summary>The chance of a restart just after a send or save, or of an old message just before another message arrives. Finds servers
+    /// that reply before they save.</summary>
     public int FaultAtPoint { get; set; }
 
     /// <summary>A few values from which all proposals are picked, so that they can be equal, empty or unusual. If the list is empty, each

@@ -4,13 +4,15 @@ namespace Labs.PaxosLab.Tests;
 /// <para>Uniformly random deliveries would rarely get that far, so a trial follows a strategy, in <i>rounds</i> of one instance each.
 /// Proposers alternate phase by phase, and each phase reaches different servers, which leaves unfinished ballots and conflicting votes. As
 /// soon as one server knows a decision, a <i>rival</i> that doesn't know it proposes, and must not get another value decided.</para>
-/// <para>The clocks are stopped, and messages are held until a step delivers them. The steps are defined in PaxosSearch.cs.
+/// <para>The clocks are stopped, and messages are <i>held</i> until a step delivers them. The steps are defined in PaxosSearch.cs.
 /// <c>_deliverRequestsStep</c> delivers a server's latest requests to the given servers, and <c>_roundTripStep</c> also delivers their
 /// replies. <c>_proposeStep</c> and <c>_timeOutStep</c> let a server begin or retry, and exchange messages with the given servers; with an
-/// empty list, its requests are just held. <c>_sequenceWatch</c> is null in part A, which has only one instance.</para>
+/// empty list, its requests are just held. <c>_doneStep</c> calls <c>Done</c> on a server; instances are forgotten once all servers are
+/// done with them. <c>_sequenceWatch</c> is null in part A of the lab, which has only one instance; part B has many.</para>
 /// <para>To <i>draw</i> a step is to choose it at random and run it at once, so each choice sees the state that earlier steps have left. A
-/// replay runs only the recorded steps, so this file must change the world only through steps. Adding, removing or reordering a use of
-/// <c>Dice</c> changes the trial of each seed, and needs a release mark (<c>ChangedIn</c>) on the scenarios.</para></content>
+/// replay runs only the recorded steps, so this file must change the world only through steps, which include the actions of
+/// <c>Messages</c>, <c>Faults</c> and <c>Scale</c>. Adding, removing or reordering a use of <c>Dice</c> changes the trial of each seed, so
+/// set <c>ChangedIn</c> in SearchScenarios.cs to the next release. <c>Dice.Chance</c> takes a percentage.</para></content>
 internal sealed partial class PaxosSearch
 {
     // The proposals that were begun. A restart ends a proposal, so each entry includes the server's incarnation.
@@ -26,8 +28,8 @@ internal sealed partial class PaxosSearch
     private int _instance;
     private int _lastValueNumber;
 
-    // A server that has missed many instances, or null. FinishInstance never tells it Done, because the group would then forget most of
-    // these instances before the server has to learn them.
+    // A server that has missed many instances, or null. FinishInstance never tells this server Done. Otherwise the group would forget most
+    // of the missed instances, and the server would not have to learn them.
     private PaxosServer? _lagging;
 
     // The probabilities of the current round. Draw sets them before the first step.
@@ -35,11 +37,12 @@ internal sealed partial class PaxosSearch
 
     private List<PaxosServer> Undecided => [.. _servers.Where(server => IsPending(server, _instance))];
 
+    // The base class calls this once per trial, unless the trial is a replay. Afterwards, all faults end and progress is checked.
     protected override void Draw()
     {
         DrawStyle();
-        // Some trials of part B begin with long values or many instances. Scale.Drawn says in which way, if any, the framework has chosen
-        // to make this trial large.
+        // Some trials of part B begin with long values or many instances. The framework makes a few trials large (stress tests), and
+        // Scale.Drawn says how: by many repetitions or a long duration, for example. It is None in an ordinary trial.
         if (_sequenceWatch is not null && Dice.Chance(PaxosOdds.LongValues) && Scale.Drawn == Dimensions.None)
             _lengthenValuesStep();
         if (_sequenceWatch is not null && Scale.Drawn == Dimensions.Repetitions)
@@ -80,11 +83,13 @@ internal sealed partial class PaxosSearch
             _checkTimesAtEndStep();
     }
 
-    // Injects faults in the middle of a step: just before a message arrives, or (if Message is null) just after an effect such as a save.
+    // The base class calls this in the middle of a step, so that faults can be injected there: just before a message arrives at point.Node,
+    // or (if Message is null) just after that node has sent or saved something. base.DrawAt injects the framework's generic faults.
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
         if (point.Message is { } message && Dice.Chance(_odds.ReplyToCopy))
+            // If the message is a reply, this holds it and delivers its request again, so that the reply to the duplicate comes first.
             RandomFaults.ReplyToCopy(message);
         if (!Dice.Chance(_odds.FaultAtPoint))
             return;
@@ -94,7 +99,7 @@ internal sealed partial class PaxosSearch
             DeliverOldMessage(_servers[point.Node.Id]);
     }
 
-    // Chooses new probabilities, both for this class and for the framework's generic faults.
+    // Chooses new probabilities, both for this class and for the framework's generic faults. Left is how many of those may still occur.
     private void DrawStyle()
     {
         RandomFaults.DrawStyle();
@@ -133,8 +138,9 @@ internal sealed partial class PaxosSearch
         return true;
     }
 
-    // Sometimes delivers a server's held replies, if one of them answers an earlier request of the same type as its latest one, such as the
-    // Prepare of an earlier ballot. This finds proposers that count old replies for a new ballot. Returns whether it has delivered them.
+    // Finds proposers that count old replies for a new ballot. A held reply is outdated if the server has sent a request of the same type
+    // in a later step, such as the Prepare of a new ballot. If there is such a reply, this sometimes delivers all held replies of the
+    // server. Returns whether it has done so.
     private bool DeliverOutdatedReplies(PaxosServer server)
     {
         var latest = Messages.All.LastOrDefault(message => !message.IsReply && message.From == server.Node);
@@ -153,7 +159,7 @@ internal sealed partial class PaxosSearch
     // are held. Returns whether the proposer should go on.
     private bool DeliverPhase(PaxosServer server, List<PaxosServer> unreached)
     {
-        // The student names the message types, but the first message of a run must be a request of the first phase.
+        // Students name their own message types. But the oldest message of the trial, All[0], must be a request of the first phase.
         var isFirstPhase = HeldLatestRequest(server, unreached[0])!.Type == Messages.All[0].Type;
         var reachesNoMajority = Dice.Chance(isFirstPhase ? PaxosOdds.FirstPhaseReachesFew : _odds.ReachesFew);
         // The proposer itself counts towards the majority.
@@ -162,8 +168,7 @@ internal sealed partial class PaxosSearch
             : _cluster.Majority - 1;
         var getsReplies = !Dice.Chance(isFirstPhase ? _odds.RepliesHeld / 2 : _odds.RepliesHeld);
         _callsAtLastPhase[server] = server.Node.Calls;
-        // The proposer needs only a majority. So the other servers can get the request too, and their promises can stay held until a later
-        // ballot.
+        // Late promises: the servers that the proposer doesn't need get the request too, but their replies stay held for a later ballot.
         var hasLatePromises = isFirstPhase && count < unreached.Count && Dice.Chance(_odds.LateReplies);
         if (hasLatePromises)
             _deliverRequestsStep(server, [.. unreached.Skip(count)]);
@@ -186,9 +191,10 @@ internal sealed partial class PaxosSearch
 
         List<SearchMessage> requests = [.. others.Select(other => HeldLatestRequest(server, other)).OfType<SearchMessage>()];
         _deliverRequestsStep(server, others);
-        var first = Messages.All.Count;
+        var firstDuplicate = Messages.All.Count;
+        // Delivering a request that has already arrived duplicates it.
         requests.ForEach(Messages.Deliver);
-        DeliverRepliesSince(first, server);
+        DeliverRepliesSince(firstDuplicate, server);
     }
 
     // A bare majority decides the instances from 0 to count - 1, without random faults, and the other servers miss them all.
@@ -199,9 +205,10 @@ internal sealed partial class PaxosSearch
         _odds.ReplyToCopy = 0;
         _proposeManyStep(order[0], count, 0, order[1.._cluster.Majority]);
         _instances.Add(_instance = count);
-        // In a large trial, catching up on every instance would cost too much to demand it each time.
+        // Only an ordinary trial makes sure that an absent server has to learn all these instances. In a large trial, that costs too much.
         if (Scale.Drawn == Dimensions.None)
             _lagging = order[^1];
+        // From now on, an ordinary trial injects faults into calls that carry much data, such as those with which a server catches up.
         Scale.DrawTransferFaults();
         if (Dice.Chance(PaxosOdds.AbsentServerReturns))
             Messages.DeliverAmong(Nodes(order[0], [order[^1]]));
@@ -301,7 +308,7 @@ internal sealed partial class PaxosSearch
     }
 
     // Lets an unfinished proposer go through up to two phases. Usually it first gets its held replies. With delaysReplies, it gets them
-    // only once they are outdated.
+    // only after it has sent a newer request of the same type.
     private void Resume(PaxosServer server)
     {
         var delaysReplies = Dice.Chance(_odds.LateReplies);
@@ -309,6 +316,7 @@ internal sealed partial class PaxosSearch
             Messages.DeliverReplies(server.Node);
         for (var phases = 2; phases > 0 && IsPending(server, _instance); phases--)
         {
+            // If the replies are to be delayed and have not just been delivered, the phase reaches all servers. Otherwise, a bare majority.
             var count = !DeliverOutdatedReplies(server) && delaysReplies ? _servers.Count : _cluster.Majority - 1;
             List<PaxosServer> others =
                 [.. AllUndecidedFirst().Where(other => HeldLatestRequest(server, other) is { IsAwaited: true }).Take(count)];
@@ -333,6 +341,7 @@ internal sealed partial class PaxosSearch
         var percent = Dice.Pick(PaxosOdds.ServicesDone);
         foreach (var server in Dice.Shuffled(_servers).Where(server => Dice.Chance(percent) && server.Max >= 0 && server != _lagging))
         {
+            // Done may name only an instance that the server has heard of, and Max is the highest such instance.
             _doneStep(server, Math.Min(server.Max ?? 0, Dice.Chance(PaxosOdds.DoneWithLatest) ? _instance : Dice.Pick(_instances)));
             if (Dice.Chance(_odds.Crash))
                 CrashOrJumpClock(server);

@@ -7,9 +7,12 @@ namespace Labs.PaxosLab.Tests;
 /// messages, and nothing happens until a <i>step</i> fires a timer or delivers a message. The cluster checks safety after every event.
 /// Progress is demanded only at the end, when the clocks run again. The search must work with any student's protocol, so it sees only
 /// <see cref="IPaxos"/> and the types of messages.</para>
-/// <para>This file defines the steps and the end of a trial, and PaxosSearch.Drawing.cs chooses the steps. They are recorded as sentences
-/// in a <i>plan</i>, which can be saved, shrunk and replayed. So a step must be safe to run in any state, and must make no random choices.
-/// Keep its sentence and its effect as they are, or saved plans will break.</para>
+/// <para>A trial runs the constructor, which defines the steps, then <c>Draw</c> (in PaxosSearch.Drawing.cs), which calls steps at random,
+/// and then <see cref="FinishAsync"/>. The calls are recorded as sentences in a <i>plan</i>, which can be saved, minimized by removing
+/// steps, and replayed in place of <c>Draw</c>. So a step must be safe to run in any state, and must make no random choices. Keep its
+/// sentence and its effect as they are, or saved plans will break.</para>
+/// <para>Part A of the lab decides one value, in <i>instance</i> 0. Part B has many instances: a server's <c>Max</c> is the highest that it
+/// has heard of, and once all servers are told <c>Done</c> for an instance, they forget it and raise their <c>Min</c> above it.</para>
 /// </remarks>
 internal sealed partial class PaxosSearch : PlanSearch
 {
@@ -49,16 +52,19 @@ internal sealed partial class PaxosSearch : PlanSearch
         : base(cluster)
     {
         (_cluster, _servers) = (cluster, cluster.Servers);
+        // NoRouteDelay is the time until a call to an unreachable server fails.
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, 500.Microseconds()) };
         StopClocks();
         Faults.Allow(Harm.Messages | Harm.Crash | Harm.Jump, _servers);
+        // Also check that a majority has saved something to disk before each decision.
         cluster.DemandSaves();
 
+        // Each {} in a step's sentence is an argument, which the matching StepWord prints and parses. A Passive step calls no server.
         var (server, group, instance) =
             (StepWord.OneOf(_servers), StepWord.ListOf(StepWord.OneOf(_servers)), StepWord.Number(0, InstanceMax));
         _timeOutStep = Steps.Define(
             "{} times out, and reaches {}", server, group, (one, others) => ExchangeUntilDecision(one, others, () => TimeOut(one)));
-        _deliverRequestsStep = Steps.Define("the latest requests of {} arrive at {}", server, group, Tell);
+        _deliverRequestsStep = Steps.Define("the latest requests of {} arrive at {}", server, group, DeliverRequests);
         _roundTripStep = Steps.Define("the latest requests of {} are answered by {}", server, group, Ask);
         if (cluster is SequenceCluster sequence)
         {
@@ -86,14 +92,17 @@ internal sealed partial class PaxosSearch : PlanSearch
             _ = Steps.Passive.Define("after the repair, the others must first decide without {}", group, absent => _absentAtEnd = absent);
         }
 
-        DefineStarts();
+        DefineExhaustiveSearchStarts();
         DefineCoverageGoals();
+        // Some trials get an ending (a stricter check of progress before or after FinishAsync), and some are scaled up to stress tests.
+        // Scale.Allow must come last.
         _endings = new PaxosEndings(cluster, _sequenceWatch);
         _endings.Define(Endings);
         Scale.Allow(Dimensions.All, PaxosOdds.Large);
     }
 
-    // Ends all faults, and demands that every server learns the decisions that it lacks.
+    // Ends all faults, and demands that every server learns the decisions that it lacks. Messages that are held only because the clocks
+    // were stopped are lost.
     protected override async Task FinishAsync()
     {
         Repair();
@@ -105,6 +114,7 @@ internal sealed partial class PaxosSearch : PlanSearch
             await _cluster.DecidesAsync(Rules.DecisionAfterFaults, rest, 0, "a decision of the connected majority");
         }
 
+        // Both methods let the servers that lack a decision propose, and wait until all know it. ConcludeAsync also checks Max and Min.
         await (_sequenceWatch?.ConcludeAsync() ?? _cluster.ConvergeAsync());
         if (_checksTimes && _servers.Count >= 3)
             await _endings.CheckTimesAsync();
@@ -129,14 +139,14 @@ internal sealed partial class PaxosSearch : PlanSearch
             is { IsHeld: true } latest ? latest : null;
 
     // Delivers a server's latest requests to the given servers. Their replies stay held.
-    private void Tell(PaxosServer server, IReadOnlyList<PaxosServer> others) =>
+    private void DeliverRequests(PaxosServer server, IReadOnlyList<PaxosServer> others) =>
         others.Select(other => HeldLatestRequest(server, other)).OfType<SearchMessage>().ToList().ForEach(Messages.Deliver);
 
     // Runs one phase of a ballot: delivers a server's latest requests, and then their replies. The requests of the next phase stay held.
     private void Ask(PaxosServer server, IReadOnlyList<PaxosServer> others)
     {
         var firstIndex = Messages.All.Count;
-        Tell(server, others);
+        DeliverRequests(server, others);
         DeliverRepliesSince(firstIndex, server);
     }
 
@@ -149,13 +159,16 @@ internal sealed partial class PaxosSearch : PlanSearch
     private void Propose(PaxosServer server, string value, int instance, IReadOnlyList<PaxosServer> others) =>
         ExchangeUntilDecision(server, others, () =>
         {
-            var (calls, text) = (server.Node.Calls, _hasLongValues && value.Length > 0 ? value.PadRight(LongValueLength, '.') : value);
+            var (callsBefore, text) =
+                (server.Node.Calls, _hasLongValues && value.Length > 0 ? value.PadRight(LongValueLength, '.') : value);
+            // One ending demands that this proposal is decided without another call of Start.
             _endings.NoteStart(server, instance);
+            // A step can't await. So it starts the call as a task of the test's own node, and Settle runs the simulation briefly.
             World.Tester.Start(() =>
                 _sequenceWatch is null ? server.StartAsync(instance, text) : SequenceWatch.StartAsync(server, instance, text));
             Time.Settle();
             // Some proposers begin with a pause. If no request has been sent, end that pause, because the clocks are stopped.
-            if (server.Node.Calls == calls && IsPending(server, instance))
+            if (server.Node.Calls == callsBefore && IsPending(server, instance))
                 TimeOut(server);
         });
 
@@ -177,8 +190,9 @@ internal sealed partial class PaxosSearch : PlanSearch
         Time.Settle();
     }
 
-    // Defines small, fixed situations. An exhaustive search replays them, and tries faults at each of their messages and effects.
-    private void DefineStarts()
+    // Defines small, fixed sequences of steps, called "starts" (unrelated to Paxos's Start). Random trials don't use them. The framework's
+    // exhaustive mode replays each one many times, and tries faults at each message, send and save.
+    private void DefineExhaustiveSearchStarts()
     {
         if (_servers.Count < 3)
             return;
@@ -209,7 +223,7 @@ internal sealed partial class PaxosSearch : PlanSearch
     }
 
     // Names situations that some trials should reach, to measure how good the search is. They never affect a verdict. A condition is
-    // evaluated at each message or effect within a step (a "point"), and with null after each step.
+    // evaluated at each "point" within a step (before a message arrives, or after a send or save), and with null after each step.
     private void DefineCoverageGoals()
     {
         Sometimes("a majority doesn't know a decision that a server has reported", _ => _cluster.DecisionLog.Begun.Any(

@@ -3,12 +3,16 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>The search of part C: a randomized test in which clients use the Paxos-based key/value service while servers, clients and links
 /// fail.</summary>
 /// <remarks>
-/// <para>A trial has a few <i>rounds</i>, each with its own random mix of operations and faults. The clocks run as usual. Operations have
-/// no time limit until the end, when all faults are repaired. Then they must return, and their history must be linearizable. Some trials
-/// add an <i>ending</i>, a stricter check of progress or of the handout's limits.</para>
-/// <para>To <i>draw</i> is to choose steps at random and run them at once. The steps are recorded as a <i>plan</i>, and a replay runs only
-/// the plan. So code that draws must change the world only through steps, such as those of <c>Faults</c>. Changing its random choices
-/// changes the trial of each seed, and needs a release mark (<c>ChangedIn</c>) on the scenario.</para>
+/// <para>A trial runs the constructor, then <see cref="Draw"/>, and then <see cref="FinishAsync"/>. <c>Draw</c> has a few <i>rounds</i>,
+/// each with its own random mix of operations and faults, in which operations have no time limit. <c>FinishAsync</c> repairs all faults.
+/// Then the operations must return, and their history must be linearizable.</para>
+/// <para>Some trials add an <i>ending</i>, a stricter check. At most one of <c>Quiet</c>, <c>WithoutMinority</c> and <c>OverBadLinks</c>
+/// runs before <c>FinishAsync</c>; the framework first repairs all faults, and injects the ending's own. <c>HealthyAgain</c> runs
+/// last.</para>
+/// <para>To <i>draw</i> is to choose steps at random and run them at once. The steps are recorded as a <i>plan</i>, and a replay runs the
+/// plan in place of <c>Draw</c>. So code that draws must change the world only through steps: those of <c>Faults</c> and <c>Scale</c>, and
+/// the inherited <c>Draw...</c> helpers. Changing its random choices changes the trial of each seed, so set <c>ChangedIn</c> in
+/// SearchScenarios.cs to the next release.</para>
 /// </remarks>
 internal sealed class ServiceSearch : KvSearch
 {
@@ -24,11 +28,14 @@ internal sealed class ServiceSearch : KvSearch
         _cluster = cluster;
         RandomFaults.Timeout = ServiceOdds.Timeout;
         Faults.Allow(Harm.All, World.Nodes);
+        // Also check that a majority has saved something to disk before each Paxos decision.
         cluster.DemandSaves();
+        // Setting the flag is a step, so that a replay sets it too.
         _checkMinorityAtEndStep = Steps.Passive.Define(
             "at the end, the limits with a slow or missing minority must hold", () => _checksMinority = true);
 
-        // A starting situation for the exhaustive search, and goals that measure the coverage of the random one.
+        // Neither of these affects a random trial. DefineStart gives the framework's exhaustive mode a small situation in which to try all
+        // faults. Sometimes names a situation for the coverage statistics. Max is the highest Paxos instance that a server has heard of.
         DefineStart("two clients append to the same key", () =>
         {
             Append(Clients[0], "a", "k");
@@ -39,14 +46,16 @@ internal sealed class ServiceSearch : KvSearch
             cluster.Servers.Max(server => server.Max) - cluster.Servers.Min(server => server.Max) >= 3);
         Sometimes("all clients wait for an answer", _ => Clients.All(client => client.IsUp && !IsReady(client)));
 
-        // A trial with a gap (see DrawGap) always gets the quiet ending, which checks that the gap is filled. So choose it already here.
+        // An ending's first argument is its chance, and the last is its check. A trial with a gap (see DrawGap) always gets the quiet
+        // ending, which checks that the gap is filled. So the gap must be chosen here, before the endings are defined.
         _leavesGap = Servers.Count >= 3 && new Dice(World.RandomFor("gap")).Chance(ServiceOdds.Gap);
         Endings.Quiet(_leavesGap ? 100 : ServiceOdds.QuietEnding, QuietAsync);
         Endings.WithoutMinority(
             ServiceOdds.EndingWithoutMinority,
             Servers,
             absent => Servers.Count - absent.Count >= cluster.Majority,
-            // A call to a paused server can take very long, so only the lenient limit applies, which costs no points.
+            // A call to a paused server can take very long, so only the lenient limit applies, which costs no points. WithHints selects the
+            // section of FAILURES.md that the report cites.
             absent => ServeDuringFaultAsync(
                 absent[0].IsPaused ? Rules.LastingFaults.WithHints("no-answer") : Rules.AnswerAfterFaults.Plus(cluster.CatchUpTime)));
         if (Servers.Count >= 3)
@@ -59,11 +68,13 @@ internal sealed class ServiceSearch : KvSearch
         }
 
         Endings.HealthyAgain(Servers.Count == 5 ? ServiceOdds.HealthyEndingOfFive : ServiceOdds.HealthyEnding, HealthyAsync);
+        // Some trials are large (stress tests). Scale.Drawn then says in which dimension; otherwise it is None. This call must come last.
         Scale.Allow(Dimensions.All, ServiceOdds.Large);
     }
 
     protected override void Draw()
     {
+        // DrawInput chooses the trial's keys and values. DrawStyle chooses a round's kinds of operation, and its rate of faults in steps.
         DrawInput();
         DrawLargeRound();
         if (Scale.Drawn == Dimensions.None && Servers.Count >= 3 && Dice.Chance(ServiceOdds.ManyKeys))
@@ -88,8 +99,10 @@ internal sealed class ServiceSearch : KvSearch
                 Dice.Pick(moves)();
             if (Dice.Chance(ServiceOdds.RestartAfterRound))
                 Restart();
+            // Ends each node's faults with this chance.
             DrawRecovery(ServiceOdds.Recovery);
             if (Dice.Chance(ServiceOdds.Retry))
+                // A client loses the reply to an operation, and can retry only after the given fault.
                 DrawRetry(Dice.OneOf(Restart, Restart, Restart, Partition));
         }
 
@@ -103,8 +116,10 @@ internal sealed class ServiceSearch : KvSearch
     {
         _cluster.History.Check(SequentialModel.Kv);
         Repair();
+        // Fails the trial unless all pending operations return in time.
         await _cluster.ReturnAsync(Operations);
-        // Each server has its own copy of the data, so read all keys from each of them.
+        // Each server has its own copy of the data, so let the first client read all keys from each of them. PatienceRule limits each later
+        // operation, and CatchUpTime allows for a server that must first learn the decisions that it has missed.
         _cluster.PatienceRule = Rules.AnswerAfterFaults.Plus(_cluster.CatchUpTime);
         foreach (var server in Servers)
         {
@@ -120,7 +135,8 @@ internal sealed class ServiceSearch : KvSearch
         _cluster.History.Check(SequentialModel.Kv);
     }
 
-    // Sometimes crashes a node right after a save. This finds state that is split over two saves, and is inconsistent between them.
+    // The base class calls this in the middle of steps: before each message arrives, and after effects such as a send or a save. This
+    // override sometimes crashes a node right after a save, to find state that is split over two saves and inconsistent between them.
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
@@ -131,8 +147,9 @@ internal sealed class ServiceSearch : KvSearch
         }
     }
 
-    // In a trial that was chosen to be large, puts the long time or the many operations between a request and its retry, perhaps while one
-    // server is cut off. Or cuts all servers off from each other, so that an operation is blocked for the long time.
+    // In a trial that is large by duration or by repetition, draws one of two situations:
+    // - A client loses a reply, and retries only after a long time or many other operations (DrawLateRetry). One server may be cut off.
+    // - All servers are cut off from each other, and a write stays blocked during a long time (Scale.DrawNow).
     private void DrawLargeRound()
     {
         if (Scale.Drawn is not (Dimensions.Durations or Dimensions.Repetitions))
@@ -154,7 +171,8 @@ internal sealed class ServiceSearch : KvSearch
         DrawRecovery(100);
     }
 
-    // A server misses many writes, and must catch up during the faults of the first round.
+    // A server misses many writes, and must catch up during the faults of the first round. DrawOperation waits for the answer only if it is
+    // given a time, and for at most that long.
     private void DrawManyKeys()
     {
         var absent = Dice.Pick(Servers);
@@ -167,7 +185,7 @@ internal sealed class ServiceSearch : KvSearch
     }
 
     // Leaves a gap in a server's log: it misses one operation, and hears of the next one. The server must never have restarted, because the
-    // quiet ending checks only such servers.
+    // quiet ending checks only such servers. All other faults end first, and DrawNothingAtPoints prevents new ones within steps.
     private void DrawGap()
     {
         if (Dice.Shuffled(Servers).FirstOrDefault(server => server.Incarnation == 1) is not { } absent)
@@ -210,8 +228,8 @@ internal sealed class ServiceSearch : KvSearch
     }
 
     // The ending that checks that the limits for a service without faults hold again. Some limits are stated only for three or for five
-    // servers. Of the plan's clients, it uses only the first: faults may have left the clients at different servers, and an operation can
-    // be slow if it goes to another server than the previous one.
+    // servers. Only the first of the three clients is used: faults may have left the clients at different servers, and an operation can be
+    // slow if it goes to another server than the previous operation.
     private async Task HealthyAsync()
     {
         await CalmDownAsync();
@@ -261,13 +279,17 @@ internal static class ServiceOdds
     // The weight of an operation among a round's moves. Each other entry in the list of moves has the weight 1.
     public const int OperationWeight = 3;
 
-    // Finds servers that learn decisions only when a client asks, and proposers that never stop.
+    // The ending without new operations. Finds servers that learn decisions only when a client asks, and proposers that never stop.
     public const int QuietEnding = 6;
+
+    // The chance that a server misses one operation just before the end. Such a trial always gets the quiet ending.
     public const int Gap = 8;
 
     // Finds servers and clients that wait for a server that stays unreachable, or whose links stay bad.
     public const int EndingWithoutMinority = 20;
     public const int EndingOverBadLinks = 6;
+
+    // The chance that FinishAsync also checks the time limits with a slow or cut-off minority.
     public const int EndingWithMinorityLimits = 6;
 
     // Finds backoff that is never reset, and memory that is no longer freed after a fault.
@@ -276,11 +298,14 @@ internal static class ServiceOdds
     // The limits for ten clients apply only to five servers. Few trials have five, so more of those get this ending.
     public const int HealthyEndingOfFive = 20;
 
-    // Finds duplicate detection that expires or overflows, and servers that catch up on only some of many operations.
+    // The share of large trials. Finds duplicate detection that expires or overflows, and servers that catch up on only some operations.
     public const int Large = 12;
+
+    // The chance that servers are cut off in DrawLargeRound.
     public const int SplitInLargeRound = 40;
 
-    // Finds servers that catch up in batches, and go wrong if a batch is lost, late or repeated.
+    // The chance that a server misses many writes, and the largest number of them. Finds servers that catch up in batches, and go wrong if
+    // a batch is lost, late or repeated.
     public const int ManyKeys = 1;
     public const int ManyKeysMax = 110;
 
