@@ -3,23 +3,22 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Tests that Paxos still chooses only one value when servers crash just before or after they save, send or reply (part
 /// A).</summary>
 /// <remarks>
-/// <para>An acceptor must keep its promises and votes (accepted values) across a restart: see the end of 2.2, and 'stable storage' in 2.5
-/// of Lamport's <i>Paxos Made Simple</i>. So the scenarios restart a server, and then let a later ballot depend on what the server
-/// remembers. Most assertions are implicit: after every event, the cluster checks that no two different values are decided.
-/// <c>DemandSaves</c> adds the check that a majority has saved something before each decision.</para>
-/// <para><c>StartAsync</c> makes each given server propose a new value, and <c>DecidesAsync</c> fails unless the given servers learn the
-/// decision in time. <c>ConvergeAsync</c> ends all faults, makes each server that lacks the decision propose, and waits until all servers
-/// know the decision. <c>Renew</c> replaces the servers with a fresh group, and the next round first waits 10 ms for that group to boot.
-/// <c>isNeeded: false</c> says that the scenario's checks still hold if shrinking a failed trial drops the proposal.</para>
-/// <para><c>CrashAt(kind, n, boundary)</c> schedules a crash just before or after the server's nth <i>effect</i> of that kind (such as a
-/// save, a request or a reply), counting from now. The server may never get that far, so a crash that is still pending must be canceled
-/// before it hits a later phase. <see cref="SplitBallot"/> runs a ballot whose phase 1 reaches only the <c>promising</c> servers and whose
-/// phase 2 reaches only the <c>voting</c> servers, after the given delay. It then cuts the proposer's outgoing links.</para>
+/// <para>In each <i>ballot</i>, a proposer asks a majority for promises (phase 1), and then for votes for a value (phase 2). An acceptor
+/// must keep its promises and votes across a restart: see 2.2 and 2.5 of Lamport's <i>Paxos Made Simple</i>. So the scenarios restart a
+/// server, and let a later ballot depend on what the server remembers. The main assertion is implicit: after every event, the cluster
+/// checks that no two different values are decided. So a changed delay can disarm a scenario without failing it. After changing a scenario,
+/// set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
+/// <list type="bullet">
+/// <item><c>StartAsync</c> makes each given server propose a new value, without waiting. A 0 is the instance's number.</item>
+/// <item><c>DecidesAsync</c> fails unless the servers learn the decision in time. <c>PassUntilAsync</c> just returns at its limit.</item>
+/// <item><c>ConvergeAsync</c> ends all faults, makes undecided servers propose, and waits until all servers know the decision.</item>
+/// <item><c>Renew</c> replaces the servers with a fresh group. Short waits after it, and after <c>Restart</c>, let servers boot.</item>
+/// </list>
 /// </remarks>
 public sealed class DecreeCrashScenarios
 {
-    // The kinds of effect at which a crash can be scheduled; null means any kind. The order matters, because the scenarios pick from the
-    // first two, or from all but the first.
+    // The effects (actions of a server) at which a crash can be scheduled; null means any kind. The order matters, because the scenarios
+    // pick from the first two, or from all but the first.
     private static readonly EffectKind?[] Kinds = [EffectKind.Reply, EffectKind.Save, EffectKind.Send, null];
 
     /// <summary>An acceptor that crashes just before or after it replies keeps the promises and accepted values that its replies
@@ -30,6 +29,7 @@ public sealed class DecreeCrashScenarios
     [Scenario(Part = "A", ChangedIn = "1.8.0")]
     public async Task An_acceptor_that_crashes_around_its_reply_keeps_its_promises(PaxosCluster cluster)
     {
+        // Also check that a majority has saved something to disk before each decision.
         cluster.DemandSaves();
         for (var round = 0; round < 10; round++)
         {
@@ -39,12 +39,14 @@ public sealed class DecreeCrashScenarios
             await cluster.PassAsync(10.Milliseconds());
             // servers[0] proposes, servers[1] is the acceptor that crashes, and servers[2] hears nothing for now.
             cluster.ConnectOnly(servers[0], servers[1]);
+            // Schedule a crash just before or after the first or second reply or save from now: normally that of the promise or the vote.
             servers[1].CrashAt(
                 Kinds[random.Next(2)], random.Next(1, 3), random.Next(3) == 0 ? Boundary.Before : Boundary.After);
             await cluster.StartAsync([servers[0]]);
             await cluster.PassUntilAsync(50.Milliseconds(), () => !servers[1].IsUp || servers[0].HasDecided(0));
             // Let the acceptor's last replies arrive, because the proposer may count them.
             await cluster.PassAsync(Durations.InFlight);
+            // If the acceptor is still up, crash it now. This also cancels the scheduled crash.
             servers[1].Crash();
             servers[1].Restart();
             cluster.World.Announce("an acceptor has restarted after one proposal, and reaches only the third server, which proposes");
@@ -77,11 +79,14 @@ public sealed class DecreeCrashScenarios
             for (var attempt = 0; attempt < 4; attempt++)
             {
                 cluster.ConnectOnly([servers[0], .. servers.Skip(1).OrderBy(_ => random.Next()).Take(2)]);
+                // Twelve effects cover the requests of a usual ballot: four each for phase 1, phase 2 and the decision.
                 servers[0].CrashAt(
                     Kinds[random.Next(1, Kinds.Length)], random.Next(1, 13), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
+                // No check relies on this proposal (isNeeded), so it may be dropped when a failed trial is shrunk to its essentials.
                 await cluster.StartAsync([servers[0]], 0, isNeeded: false);
                 await cluster.PassUntilAsync(20.Milliseconds(), () => !servers[0].IsUp);
                 await cluster.PassAsync(random.Between(TimeSpan.Zero, 2.Milliseconds()));
+                // If the proposer never reached that effect, it stays up, and the crash must not hit it later.
                 servers[0].Node.CancelPlannedCrash();
                 servers[0].Restart();
                 await cluster.PassAsync(100.Microseconds());
@@ -97,9 +102,9 @@ public sealed class DecreeCrashScenarios
     }
 
     /// <summary>A proposer that restarts doesn't use one of its ballots again for another value (2.5).</summary>
-    /// <remarks>The proposer and one other server accept a value in the first ballot. The proposer then promises its own higher ballots. If
-    /// it reuses the first ballot after a restart, its own acceptor therefore refuses instead of reporting that value, and the same ballot
-    /// gets a second value. Usual bug: a server keeps its ballot counter only in memory.</remarks>
+    /// <remarks>The proposer and one voter accept a value in the first ballot. The proposer then tries higher ballots, and promises them
+    /// itself. If it reuses the first ballot after a restart, its own acceptor refuses that ballot instead of reporting the vote. So the
+    /// same ballot gets a second value. Usual bug: a server keeps its ballot counter only in memory.</remarks>
     [Scenario(Part = "A", Servers = 5)]
     public async Task A_ballot_is_not_used_again_after_a_restart(PaxosCluster cluster)
     {
@@ -109,6 +114,8 @@ public sealed class DecreeCrashScenarios
             var servers = cluster.Shuffled(cluster.RandomFor(round));
             var (proposer, voter) = (servers[0], servers[1]);
             await cluster.PassAsync(10.Milliseconds());
+            // A SplitBallot's phase 1 reaches only the 'promising' servers, and its phase 2 only the 'voting' servers, after the given
+            // delay. ProposeAsync returns while phase 2 is in flight, and leaves the proposer's outgoing links cut.
             var ballot = new SplitBallot(cluster);
             await ballot.ProposeAsync(proposer, promising: [voter, servers[2]], voting: [voter], 1.Milliseconds());
             // The proposer tries higher ballots, but reaches no other server.
@@ -119,8 +126,8 @@ public sealed class DecreeCrashScenarios
             // The restarted proposer offers a new value to the three servers that have not voted.
             await ballot.ProposeAsync(proposer, promising: servers[2..], voting: servers[2..], 1.Milliseconds());
             await cluster.PassAsync(Durations.InFlight);
-            // Connect voters of both values. If the values share a ballot, the order of the promises determines which one is proposed next,
-            // so the rounds alternate between a proposer from each side.
+            // Connect voters of both values. If both votes have the same ballot, the next proposer may adopt either value, depending on the
+            // order of the promises. So the rounds alternate between a proposer from each side.
             cluster.ConnectOnly(voter, servers[2], servers[3]);
             var nextProposer = round % 2 == 0 ? voter : servers[2];
             await cluster.StartAsync([nextProposer]);
@@ -143,12 +150,13 @@ public sealed class DecreeCrashScenarios
             for (var crash = 0; crash < 4; crash++)
             {
                 var random = cluster.RandomFor((10 * round) + crash);
+                // After the first crash, only this majority runs.
                 var up = cluster.Draw(random, 3);
                 foreach (var server in up)
                     server.Restart();
                 await cluster.PassAsync(100.Microseconds());
                 await cluster.StartAsync(up.Take(random.Next(1, 4)), 0, isNeeded: false);
-                // A short wait tends to interrupt a ballot, and a long wait tends to let it finish.
+                // An undisturbed ballot takes up to 2 ms, so the short wait often interrupts one, and the long wait usually lets it finish.
                 await cluster.PassAsync(random.Between(TimeSpan.Zero, random.Next(2) == 0 ? 4.Milliseconds() : 60.Milliseconds()));
                 cluster.CrashAll();
             }
@@ -163,6 +171,7 @@ public sealed class DecreeCrashScenarios
     internal static async Task CrashAfterAPromiseAsync(PaxosCluster cluster, Random random, int sequence = 0)
     {
         var phase2Delay = 20.Milliseconds();
+        // Proposers picks two servers such that older's first ballot should be lower than newer's.
         var (older, newer, others) = DecreeOrderScenarios.Proposers(cluster, random);
         var acceptor = others[0];
         await cluster.PassAsync(10.Milliseconds());
@@ -170,12 +179,13 @@ public sealed class DecreeCrashScenarios
         await ballot.ProposeAsync(older, promising: others, voting: others, phase2Delay);
         acceptor.CrashAt(EffectKind.Reply, 1, Boundary.After);
         var proposal = cluster.RunAsync(() => ballot.ProposeAsync(newer, promising: others, voting: others, phase2Delay));
-        // The proposal runs in the background, and each message takes 1 ms. So the acceptor replies and crashes after 1 ms, and must be up
-        // again before the proposer sends phase 2, after 2 ms.
+        // The proposal runs in the background, and SplitBallot makes each message take 1 ms. So the acceptor replies and crashes after
+        // 1 ms, and must be up again before the proposer sends phase 2, after 2 ms.
         await cluster.PassAsync(1200.Microseconds());
         acceptor.Node.CancelPlannedCrash();
         acceptor.Restart();
         await proposal;
+        // Let both accept requests arrive. The caller has to end the faults.
         await cluster.PassAsync(phase2Delay + 10.Milliseconds());
     }
 }

@@ -2,17 +2,21 @@ namespace Labs.PaxosLab.Tests;
 
 /// <summary>Tests that Paxos chooses exactly one value while links fail, messages are late, and proposers compete (part A).</summary>
 /// <remarks>
-/// <para>Most scenarios script ballots that leave votes (accepted values) on a few servers, and then let a majority decide in which a
-/// typical bug leads to a second value. Most assertions are implicit: after every event, the cluster checks that no two different values
-/// are decided. Numbers such as 2.2 are sections of Lamport's <i>Paxos Made Simple</i>.</para>
-/// <para><c>StartAsync</c> makes each given server propose a new value, and <c>DecidesAsync</c> fails unless the given servers learn the
-/// decision in time. <c>ConvergeAsync</c> ends all faults, makes each server that lacks the decision propose, and waits until all servers
-/// know the decision. <c>Renew</c> replaces the servers with a fresh group, and the next round first waits 10 ms for that group to boot.
-/// <c>isNeeded: false</c> says that the scenario's checks still hold if shrinking a failed trial drops the proposal.</para>
-/// <para><c>CrashAt(Reply, 2, After)</c> crashes an acceptor after its second reply from now, normally its vote, so that it misses the
-/// decision. A crash that has not happened must be canceled. <see cref="SplitBallot"/> runs a ballot whose phase 1 reaches only the
-/// <c>promising</c> servers and whose phase 2 reaches only the <c>voting</c> servers, after the given delay. It then cuts the proposer's
-/// outgoing links.</para>
+/// <para>In each <i>ballot</i>, a proposer asks a majority, itself included, for promises (phase 1) and then for votes (phase 2). It must
+/// adopt the value of the highest-ballot vote that the promises report. Most scenarios leave votes on a few servers, and then connect a
+/// majority in which a typical bug leads to a second value. The main assertion is implicit: after every event, the cluster checks that no
+/// two different values are decided. So a changed delay can disarm a scenario without failing it. After changing a scenario, set its
+/// <c>ChangedIn</c> to the next release, since old seeds may give other runs. Numbers such as 2.2 refer to Lamport's <i>Paxos Made
+/// Simple</i>.</para>
+/// <list type="bullet">
+/// <item><c>StartAsync</c> makes servers propose new values, and keep trying until they learn the decision or crash. A 0 is the instance's
+/// number. <c>isNeeded: false</c> marks a proposal that no check relies on, so shrinking a failed trial may drop it.</item>
+/// <item><c>DecidesAsync</c> fails unless the servers learn the decision in time. <c>PassUntilAsync</c> just returns at its limit.</item>
+/// <item><c>ConnectOnly</c> and <c>Partition</c> replace all earlier cuts. Messages in flight still arrive. On a fast link, waiting for
+/// <c>Durations.InFlight</c> gets them out of the way.</item>
+/// <item><c>ConvergeAsync</c> ends all faults, makes undecided servers propose, and waits until all servers know the decision.</item>
+/// <item><c>Renew</c> replaces the servers with a fresh group. Each round first gives them 10 ms to boot.</item>
+/// </list>
 /// </remarks>
 public sealed class DecreeFaultScenarios
 {
@@ -24,8 +28,8 @@ public sealed class DecreeFaultScenarios
 
     /// <summary>No value is chosen while a proposer reaches only half of the servers, but one is chosen soon after the links are repaired,
     /// even if that takes a minute.</summary>
-    /// <remarks>Usual bugs: half of the servers count as a majority; a proposer gives up, or its backoff has no upper bound, or it times
-    /// the backoff with the wall clock.</remarks>
+    /// <remarks>Usual bugs: half of the servers count as a majority; a proposer gives up; the backoff has no upper bound, or is timed with
+    /// the wall clock.</remarks>
     [Scenario(Part = "A", Servers = 4)]
     public async Task A_minority_chooses_nothing(PaxosCluster cluster)
     {
@@ -35,6 +39,7 @@ public sealed class DecreeFaultScenarios
             var random = cluster.RandomFor(round);
             var minority = cluster.Draw(random, 2);
             await cluster.PassAsync(10.Milliseconds());
+            // Announce tells failure reports what the scenario is doing. With "using", the text is withdrawn at the end of the block.
             using var story = cluster.World.Announce("only two of four servers are connected, and one or both of them propose");
             cluster.ConnectOnly(minority);
             // Use one proposer in the long outage, because a second one could hide that the first backs off for too long.
@@ -84,9 +89,9 @@ public sealed class DecreeFaultScenarios
 
     /// <summary>If a majority has chosen a value, every other majority finds the same value, whichever value is proposed next (2.2,
     /// P2c).</summary>
-    /// <remarks>The two majorities share only one server. Usual bugs: a proposer always sends its own value in phase 2; it takes any
-    /// accepted value, or the most frequent one, instead of the one with the highest ballot; a new promise clears the accepted value; an
-    /// acceptor that accepts a value again keeps the old ballot.</remarks>
+    /// <remarks>The two majorities share only one server. Usual bugs of a proposer: it always sends its own value in phase 2, or adopts any
+    /// vote or the most frequent one instead of the one with the highest ballot. Usual bugs of an acceptor: a new promise clears its vote,
+    /// or a second vote for the same value keeps the old ballot.</remarks>
     [Scenario(Part = "A", Servers = 5, ChangedIn = "1.5.0")]
     public async Task A_value_that_is_chosen_stays_chosen(PaxosCluster cluster)
     {
@@ -97,7 +102,8 @@ public sealed class DecreeFaultScenarios
             var servers = cluster.Shuffled(random);
             await cluster.PassAsync(10.Milliseconds());
             cluster.ConnectOnly(servers[0], servers[1], servers[2]);
-            // servers[2] is the one that both majorities share. It crashes after its vote, so it doesn't learn the decision.
+            // Both majorities share servers[2]. Schedule its crash after its second reply from now, normally its vote, so that it doesn't
+            // learn the decision. Another design may never send that reply, so the crash is canceled afterwards.
             servers[2].CrashAt(EffectKind.Reply, 2, Boundary.After);
             await servers[0].StartAsync(0, cluster.NextValue());
             await cluster.PassUntilAsync(100.Milliseconds(), () => servers[0].HasDecided(0));
@@ -107,7 +113,7 @@ public sealed class DecreeFaultScenarios
             cluster.ConnectOnly(servers[2], servers[3], servers[4]);
             await cluster.PassAsync(Durations.InFlight);
             var (failingProposer, nextProposer) = random.Next(2) == 0 ? (servers[3], servers[4]) : (servers[4], servers[3]);
-            // A promise for a ballot that fails must not change what the shared server has accepted.
+            // Sometimes, insert a ballot that fails after phase 1. Promising that ballot must not change the shared server's vote.
             if (random.Next(2) == 0)
                 await CrashInPhase2Async(cluster, victim: failingProposer, Boundary.Before, proposer: failingProposer);
             await cluster.StartAsync([nextProposer]);
@@ -121,19 +127,20 @@ public sealed class DecreeFaultScenarios
         await cluster.ConvergeAsync();
     }
 
-    // The shared server accepts the same value twice: in the oldest ballot, and in the ballot that chooses it. In between, the rival and
-    // its partner accept another value. When only these three are connected, the shared server's vote must outrank the other two.
+    // The shared server votes for value A twice: in the oldest ballot, and in the ballot that chooses A. In between, the rival and its
+    // partner vote for B. When only these three are connected, the shared server's vote must outrank the other two.
     private static async Task ChooseAgainstTwoVotesAsync(PaxosCluster cluster, Random random)
     {
+        // Proposers picks two servers such that the first has the lower first ballot, and also returns the remaining servers.
         var (shared, rival, others) = DecreeOrderScenarios.Proposers(cluster, random);
         var (partner, proposer, last) = (others[0], others[1], others[2]);
         await cluster.PassAsync(10.Milliseconds());
         cluster.ConnectOnly(shared, proposer, last);
-        await CrashInPhase2Async(cluster, victim: shared, Boundary.After, proposer: shared);
+        await CrashInPhase2Async(cluster, victim: shared, Boundary.After, proposer: shared); // Only shared votes, for A.
         cluster.ConnectOnly(rival, partner, last);
-        await CrashInPhase2Async(cluster, victim: last, Boundary.Before, proposer: rival);
+        await CrashInPhase2Async(cluster, victim: last, Boundary.Before, proposer: rival); // Only rival and partner vote, for B.
         cluster.ConnectOnly(shared, proposer, last);
-        // The shared server crashes when it has accepted the value again, so it doesn't learn the decision.
+        // The proposer adopts A, and gets it chosen. The shared server crashes after its vote, so it doesn't learn the decision.
         shared.CrashAt(EffectKind.Reply, 2, Boundary.After);
         await cluster.StartAsync([proposer]);
         await cluster.PassUntilAsync(100.Milliseconds(), () => proposer.HasDecided(0));
@@ -155,6 +162,7 @@ public sealed class DecreeFaultScenarios
         for (var round = 0; round < 6; round++)
         {
             await cluster.PassAsync(10.Milliseconds());
+            // Each turn connects a random bare majority, crashes some of its servers, and lets one or two of them propose briefly.
             for (var turn = 0; turn < 25; turn++)
                 await Rotation.TurnAsync(cluster, cluster.RandomFor((100 * round) + turn), 0);
             await cluster.ConvergeAsync();
@@ -196,8 +204,9 @@ public sealed class DecreeFaultScenarios
         }
     }
 
-    // Each proposer crashes when only it has voted. Servers 0, 1 and 2 accept value A, each in its own ballot, and server 3 accepts B in a
-    // ballot higher than server 0's. The fifth proposal sees three votes for A, but A is not chosen: the last majority chooses B.
+    // Each triple is a majority whose first server proposes, and crashes as soon as it has saved its own vote. The votes are, in order:
+    // server 0 for A, server 3 for B, server 1 for A, and server 2 for A. The fifth proposal sees three votes for A, but they are from
+    // different ballots, so A is not chosen. In the last majority, server 3's vote outranks server 0's, and B is chosen.
     private static async Task AcceptOneByOneAsync(PaxosCluster cluster, PaxosServer[] servers)
     {
         await cluster.PassAsync(10.Milliseconds());
@@ -240,6 +249,7 @@ public sealed class DecreeFaultScenarios
             var callsBefore = cluster.Network.Calls;
             await cluster.StartAsync(lateProposer);
             await cluster.DecidesAsync(majority);
+            // Also count the calls that are made shortly after the decision.
             await cluster.PassAsync(100.Milliseconds());
             Rules.LateProposerCalls.Check(cluster.World, cluster.Network.Calls - callsBefore, "calls from a single late proposer");
             cluster.Renew();
@@ -259,7 +269,8 @@ public sealed class DecreeFaultScenarios
             cluster.Network.SetLatency(servers[0].Node, servers[1].Node, 1.Milliseconds(), 1.Milliseconds());
             cluster.Network.SetLatency(servers[0].Node, servers[2].Node, 1.Milliseconds(), 1.Milliseconds());
             await cluster.StartAsync([servers[0]]);
-            // The first proposer's phase 1 is in flight. Slow down its phase 2, so that the second proposer can decide first.
+            // Phase 1 takes 1 ms, so it is still in flight after this wait. Slow down phase 2, so that the second proposer can decide
+            // first.
             await cluster.PassAsync(random.Between(100.Microseconds(), 1.Milliseconds()));
             foreach (var other in cluster.Except(servers[0]))
                 cluster.Network.SetLatency(servers[0].Node, other.Node, 50.Milliseconds(), 150.Milliseconds());
@@ -275,7 +286,7 @@ public sealed class DecreeFaultScenarios
             await cluster.DecidesAsync([servers[1]]);
             if (servers[0].Node.IsPaused)
                 servers[0].Node.Resume();
-            await cluster.PassAsync(200.Milliseconds());
+            await cluster.PassAsync(200.Milliseconds()); // Longer than the delay of the first proposer's phase 2.
             await cluster.ConvergeAsync();
             cluster.Renew();
         }
@@ -308,6 +319,7 @@ public sealed class DecreeFaultScenarios
             cluster.World.Announce("random servers propose and restart while messages arrive twice or late");
             await cluster.PassAsync(10.Milliseconds());
             var random = cluster.RandomFor(1000 * round);
+            // The argument is the chance of each of these faults for a message, in thousandths.
             cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(200, 600));
             for (var step = 1; step <= 8; step++)
             {
@@ -340,6 +352,8 @@ public sealed class DecreeFaultScenarios
         }
 
         cluster.World.Announce("two replies to a proposer's phase 1 are a little late, and a rival proposes meanwhile");
+        // Two promises for a failed ballot arrive during the proposer's next ballot, for which they must not count. The submission's
+        // timeouts and backoff are unknown, so try both a short and a long delay.
         await LatePromises.DeliverAsync(cluster, cluster.RandomFor(11), LatePromises.BeforeAnyTimeout);
         await cluster.ConvergeAsync();
         cluster.Renew();
@@ -361,13 +375,15 @@ public sealed class DecreeFaultScenarios
             DuplicateReplyPerMille = 1000,
             DuplicateDelay = new(TimeSpan.Zero, 2.Milliseconds()),
         };
+        // A SplitBallot's phase 1 reaches only the 'promising' servers, and its phase 2 only the 'voting' servers, after the given delay.
+        // ProposeAsync returns while phase 2 is in flight, and leaves the proposer's outgoing links cut until Join or a new partition.
         await new SplitBallot(cluster).ProposeAsync(proposer, promising: [voter, others[0]], voting: [voter], 1.Milliseconds());
         cluster.Partition([proposer, voter], others);
         cluster.Network.SetLatency(voter.Node, proposer.Node, 100.Milliseconds(), 300.Milliseconds());
-        await cluster.PassAsync(500.Milliseconds());
+        await cluster.PassAsync(500.Milliseconds()); // Longer than the delay of the vote.
         await cluster.StartAsync([others[1]]);
-        // Allow the longer limit. The refusal of a duplicated request can overtake the promise, so any ballot can fail, and a proposer may
-        // back off for a second after each failure.
+        // This rule allows more time than the default. Any ballot can fail here, because the refusal of a duplicated request can overtake
+        // the promise, and a proposer may back off for a second after each failure.
         await cluster.DecidesAsync(Rules.DecisionAfterFaults, [others[1]], 0, "a decision");
     }
 
@@ -385,7 +401,7 @@ public sealed class DecreeFaultScenarios
         cluster.Network.SetLatency(firstVoter.Node, proposer.Node, voteDelay, voteDelay);
         await ballot.ProposeAsync(proposer, promising: [secondVoter, nonVoter], voting: [firstVoter], 1.Milliseconds());
         await ballot.ProposeAsync(rival, promising: [secondVoter, nonVoter], voting: [], 1.Milliseconds());
-        // Two servers promise the proposer's second ballot, but one of them crashes before it can vote.
+        // The proposer retries by itself. Two servers promise its second ballot, but one of them crashes before it can vote.
         cluster.Network.Join(proposer.Node, secondVoter.Node);
         cluster.Network.Join(proposer.Node, nonVoter.Node);
         nonVoter.CrashAt(EffectKind.Reply, 1, Boundary.After);
@@ -410,6 +426,7 @@ public sealed class DecreeFaultScenarios
         cluster.Network.SetLatency(older.Node, proposer.Node, 20.Milliseconds(), 20.Milliseconds());
         await ballot.ProposeAsync(proposer, promising: [older, firstVoter, secondVoter], voting: [firstVoter], 1.Milliseconds());
         cluster.CutOneWay(older, proposer);
+        // Let the proposer reach two more servers, so that a repeated phase 2 can win a majority.
         cluster.Network.Join(proposer.Node, secondVoter.Node);
         cluster.Network.Join(proposer.Node, last.Node);
         // The second voter crashes after its next reply, so it doesn't learn a decision.
@@ -434,11 +451,12 @@ public sealed class DecreeFaultScenarios
         for (var round = 0; round < 3; round++)
         {
             await cluster.PassAsync(10.Milliseconds());
+            // Faults picks this round's kinds of fault. InjectAsync injects one fault or repair, and lets up to 400 ms pass.
             var faults = cluster.Faults(1000 * round);
             for (var fault = 1; fault <= 15; fault++)
             {
                 await faults.InjectAsync(cluster.RandomFor((1000 * round) + fault));
-                // The negated key gives the choice of the proposer a random sequence of its own.
+                // RandomFor gives the same numbers for the same key. Negating the key makes the proposer independent of the fault.
                 await cluster.StartAsync(cluster.Draw(cluster.RandomFor(-((1000 * round) + fault)), 1), 0, isNeeded: false);
             }
 
@@ -456,6 +474,7 @@ public sealed class DecreeFaultScenarios
     {
         await cluster.PassAsync(10.Milliseconds());
         var duel = new DuelingProposers(cluster, cluster.Shuffled(cluster.RandomFor(0)));
+        // Two servers propose. Until a decision or this time limit, each phase 2 is delayed so that the rival can preempt it.
         await duel.RunAsync(20.Seconds());
         await cluster.ConvergeAsync();
     }

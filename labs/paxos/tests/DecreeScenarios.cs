@@ -3,13 +3,17 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Tests the basic cases of agreeing on one value (single-decree Paxos, part A), and how much time and how many calls that
 /// takes.</summary>
 /// <remarks>
-/// <para>Most assertions are implicit. After every event, the cluster checks that at most one value is decided, and that some server
-/// proposed it. If the submission implements <c>IPaxosProbe</c>, promises and accepted values are checked too, to explain a failure.
-/// Numbers such as 2.2 are sections of Lamport's <i>Paxos Made Simple</i>.</para>
-/// <para>The instance is always 0, and it can be decided only once, so each round needs new servers. The cluster's <c>StartAsync</c> makes
-/// each given server propose a new value, and <c>DecidesAsync</c> fails unless the given servers learn the decision in time.
-/// <c>ConvergeAsync</c> ends all faults, makes each server that lacks the decision propose, and waits until all servers know the decision.
-/// <c>Renew</c> replaces the servers with a fresh group, and the next round first waits 10 ms for that group to boot.</para>
+/// <para>A proposer needs the promises and then the votes of a majority, counting its own. Most assertions are implicit: after every event,
+/// the cluster checks that at most one value is decided, and that some server proposed it. Numbers such as 2.4 are sections of Lamport's
+/// <i>Paxos Made Simple</i>. After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.
+/// <c>AddedIn</c> is the release that introduced a scenario.</para>
+/// <list type="bullet">
+/// <item>The cluster's <c>StartAsync</c> makes each given server propose a new value. A server's <c>StartAsync(0, value)</c> proposes the
+/// given value in instance 0, the only one in part A. Neither waits for a decision.</item>
+/// <item><c>DecidesAsync</c> fails unless the given servers learn the decision in time, by default within <c>Rules.Decision</c>.</item>
+/// <item><c>ConvergeAsync</c> ends all faults, makes undecided servers propose, and waits until all servers know the decision.</item>
+/// <item>An instance is decided only once, so <c>Renew</c> replaces the servers with a fresh group. They get 10 ms to boot.</item>
+/// </list>
 /// </remarks>
 public sealed class DecreeScenarios
 {
@@ -34,6 +38,7 @@ public sealed class DecreeScenarios
             await cluster.DecidesAsync(cluster.Servers);
             // Also count calls that are made shortly after the decision.
             await cluster.PassAsync(100.Milliseconds());
+            // Check fails the trial if the calls exceed the rule's budget. That budget is per server, so Times multiplies it.
             Rules.SingleProposerCalls.Times(cluster.Servers.Count).Check(
                 cluster.World, cluster.Network.Calls - callsBefore, "calls for a value without a competing proposal");
             cluster.Renew();
@@ -49,12 +54,14 @@ public sealed class DecreeScenarios
         var servers = cluster.Shuffled(cluster.RandomFor(0));
         // Two servers choose the empty string while the third is down.
         servers[2].Crash();
-        // The acceptor crashes after its second reply, which is its vote, so it doesn't learn the decision.
+        // Schedule a crash of the acceptor after its second reply, normally its vote, so that it doesn't learn the decision.
         servers[1].CrashAt(EffectKind.Reply, 2, Boundary.After);
         await servers[0].StartAsync(0, "");
+        // This wait doesn't fail at its limit, because the proposer needn't have decided by then.
         await cluster.PassUntilAsync(100.Milliseconds(), () => servers[0].HasDecided(0));
         // Without the proposer, the only trace of the chosen value is that vote. The third server's proposal must not replace it.
         servers[0].Crash();
+        // Another design may not have sent a second reply. Its crash must not hit the next proposal.
         servers[1].Node.CancelPlannedCrash();
         servers[1].Restart();
         servers[2].Restart();
@@ -71,7 +78,7 @@ public sealed class DecreeScenarios
         await cluster.PassAsync(10.Milliseconds());
         await cluster.StartAsync(cluster.Servers);
         await cluster.DecidesAsync(cluster.Servers);
-        // After a restart, the server must come to the same decision.
+        // ConvergeAsync restarts the server, which must come to the same decision.
         cluster.CrashAll();
         await cluster.ConvergeAsync();
     }
@@ -87,6 +94,7 @@ public sealed class DecreeScenarios
             await cluster.PassAsync(10.Milliseconds());
             var callsBefore = cluster.Network.Calls;
             var valuesDiffer = round % 2 == 0;
+            // Announce tells failure reports what the scenario is doing. With "using", the text is withdrawn at the end of the block.
             using var story = cluster.World.Announce(valuesDiffer
                 ? "all three servers propose different values at the same time"
                 : "all three servers propose the same value at the same time");
@@ -125,6 +133,7 @@ public sealed class DecreeScenarios
             cluster.Renew();
         }
 
+        // This budget is for the total of five rounds, so it must change with their number.
         Rules.NineProposersCalls.Check(cluster.World, calls, "calls for five values with nine competing proposers");
     }
 
@@ -155,7 +164,8 @@ public sealed class DecreeScenarios
             using var story = cluster.World.Announce(speed == Links.Slow
                 ? $"two of five servers are {absent}, and one of the others proposes; each reply takes 80 ms"
                 : $"two of five servers are {absent}, and up to three of the others propose");
-            // The slow round tests the timeouts of calls, so it has a single proposer. The delay is for one direction.
+            // The slow round tests the timeouts of calls, so it has a single proposer. The delay is for one direction: a round trip must
+            // stay below the 100 ms that Rules.Decision announces.
             if (speed == Links.Slow)
                 cluster.SlowDown(40.Milliseconds(), 41.Milliseconds());
             await cluster.StartAsync(majority.Take(speed == Links.Slow ? 1 : random.Next(1, 4)));

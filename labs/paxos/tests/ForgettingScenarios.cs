@@ -3,15 +3,21 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Tests that servers discard old instances, permanently, once every server's service is done with them, and never earlier (part
 /// B).</summary>
 /// <remarks>
-/// <para>A service calls <c>Done(n)</c> when it no longer needs the instances up to n. <c>Min</c> is one more than the lowest Done of all
-/// servers, and the instances below it are <i>forgotten</i>. With Done values of 5, 7 and 9, for example, Min is 6. After every event, the
-/// cluster checks that Min never decreases or exceeds that target, and that no instance gets two values.</para>
-/// <para>Done values may travel only on ordinary Paxos messages, so a scenario must cause traffic before it expects Min to rise.
-/// <c>GossipAsync</c> does so by making each server propose in a new instance. <c>ForgetAsync</c> calls Done everywhere, gossips, and waits
-/// for Min. <c>AgreeAsync</c> gets a new instance decided among the given servers, and returns its number. <c>ConvergeAllAsync</c> ends all
-/// faults, makes each server propose in the started instances that are still pending there, and waits until none is pending.
-/// <c>CheckMemory</c> checks the size of each server's saved state. <c>isNeeded: false</c> says that the scenario's checks still hold if
-/// shrinking a failed trial drops the proposal.</para>
+/// <para>An <i>instance</i> is one numbered Paxos decision. The scenario plays each server's service, which calls <c>Done(n)</c> when it no
+/// longer needs the instances up to n. A server's <c>Min</c> rises to one more than the lowest Done of all servers, and the instances below
+/// Min are <i>forgotten</i>. With Done values of 5, 7 and 9, for example, Min becomes 6. After every event, the cluster checks that Min
+/// never decreases or exceeds that target, and that no instance gets two values.</para>
+/// <para>Done values may travel only on ordinary Paxos messages, so a scenario must cause traffic before it expects Min to rise. Each
+/// scenario first gives the servers 10 ms to boot. The waits in these helpers fail the trial if they take too long:</para>
+/// <list type="bullet">
+/// <item><c>StartAsync</c> only proposes a value, and <c>DecidesAsync</c> waits for the decision. <c>AgreeAsync</c> does both in the next
+/// unused instance (<c>Next</c>), among the given servers, and returns the instance's number.</item>
+/// <item><c>GossipAsync</c> causes traffic, by getting a new instance decided from each server. <c>MinIsAsync</c> waits for Min on all
+/// servers.</item>
+/// <item><c>ForgetAsync(n)</c> calls Done(n) on all servers, gossips, and waits until Min is n + 1.</item>
+/// <item><c>ConvergeAllAsync</c> ends all faults, makes each server propose in the started instances that are pending there, and waits
+/// until none is pending.</item>
+/// </list>
 /// </remarks>
 public sealed class ForgettingScenarios
 {
@@ -65,6 +71,7 @@ public sealed class ForgettingScenarios
             var random = cluster.RandomFor(round);
             var absent = cluster.Draw(random, 1)[0];
             var others = cluster.Except(absent);
+            // The absent server won't call Done while it is away, so Min must stay at this value.
             var min = absent.Min;
             if (random.Next(2) == 0)
                 cluster.ConnectOnly([.. others]);
@@ -73,12 +80,12 @@ public sealed class ForgettingScenarios
 
             cluster.World.Announce(Describe(absence));
             var last = 0;
-            // The others must keep every instance that the absent server misses, however many there are.
+            // The others must keep every instance that the absent server misses. The large number exposes a cap on the kept instances.
             for (var i = 0; i < (absence == Absence.ManyInstances ? 120 : 5); i++)
                 last = await cluster.AgreeAsync(random, others);
             foreach (var server in others)
                 await server.DoneAsync(last);
-            // They must also keep the instances for any length of time, because the server may still return.
+            // The long wait exposes servers that give up on the absent one after a timeout.
             if (absence == Absence.LongTime)
                 await cluster.PassAsync(70.Seconds());
             // More instances spread the Done values among the connected servers. Min must still not move.
@@ -88,7 +95,7 @@ public sealed class ForgettingScenarios
             foreach (var server in others)
             {
                 Rules.Min.Check(
-                    // Shrinking a failed trial may have removed the fault, and then the server was never absent.
+                    // Shrinking (minimizing) a failed trial may have suppressed the fault, and then the server was never absent.
                     server.Min == min || cluster.World.IsFaultSuppressed,
                     $"Min of {server} is {server.Min}, but {absent} is not done with instance {min}");
             }
@@ -97,7 +104,7 @@ public sealed class ForgettingScenarios
                 await server.DoneAsync(newest);
             await cluster.ConvergeAllAsync();
             cluster.World.Announce("the server that was away calls Done, too; then each server proposes in a new instance");
-            // This last Done lets the returned server forget every instance. Its Max must still count them.
+            // This last Done lets the returned server forget every instance. Max, the highest instance heard of, must still count them.
             await absent.DoneAsync(newest);
             foreach (var server in cluster.Servers)
             {
@@ -123,7 +130,7 @@ public sealed class ForgettingScenarios
             // Many short values expose a leak of a few bytes per instance, such as the instance's number.
             for (var i = 0; i < 40; i++)
                 await cluster.AgreeAsync(random, cluster.Servers);
-            // Each long value alone exceeds the limit on the saved state.
+            // Each long value alone must exceed the limit on the saved state, Rules.SavedState.
             for (var i = 0; i < 6; i++)
             {
                 last = cluster.Next();
@@ -132,7 +139,7 @@ public sealed class ForgettingScenarios
             }
 
             await cluster.ForgetAsync(last);
-            // A server may remove the instances a moment later.
+            // CheckMemory fails if a server's saved state exceeds Rules.SavedState. That rule allows a second for removing the instances.
             await cluster.PassAsync(1.Seconds());
             cluster.CheckMemory();
         }
@@ -169,6 +176,7 @@ public sealed class ForgettingScenarios
                     await server.StartAsync(sequence, cluster.NextValue(letters: 2000));
             }
 
+            // The rule's budget of calls is stated for this period.
             await cluster.PassAsync(100.Milliseconds());
             Rules.FinishedInstanceCalls.Check(
                 cluster.World, cluster.Network.Calls - callsBefore, "calls for forgotten instances", cluster.DescribeForgetting());
@@ -178,8 +186,8 @@ public sealed class ForgettingScenarios
 
     /// <summary>When servers crash around a call of Done, or around a message that reports one, Min never goes back, forgotten instances
     /// stay forgotten, and the others are still there.</summary>
-    /// <remarks>Usual bugs: a server doesn't save Done, or saves only its own, or only Min; it saves Done before the state that belongs to
-    /// it.</remarks>
+    /// <remarks>Usual bugs: a server saves no Done values, only its own Done, or only Min; a server saves Done before the state that
+    /// belongs to it.</remarks>
     [Scenario(Part = "B")]
     public async Task Forgotten_instances_stay_forgotten_after_restarts(SequenceCluster cluster)
     {
@@ -198,6 +206,7 @@ public sealed class ForgettingScenarios
                 server.CrashAt(EffectKind.Save, random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             foreach (var server in cluster.Servers)
                 await server.DoneAsync(last - random.Next(2));
+            // Spread the Done values. No check relies on these proposals (isNeeded), so shrinking a failed trial may drop them.
             foreach (var server in cluster.Servers)
                 await cluster.StartAsync([server], cluster.Next(), isNeeded: false);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 20.Milliseconds()));
@@ -208,6 +217,7 @@ public sealed class ForgettingScenarios
             cluster.World.Announce("servers that crashed around a call of Done restart, and old instances are started again");
             cluster.RestartAll();
             await cluster.PassAsync(1.Milliseconds());
+            // Propose new values in the latest instances, of which some may be forgotten. None of them may get a second value.
             for (var sequence = Math.Max(0, last - 6); sequence <= last; sequence++)
                 await cluster.StartAsync(cluster.Draw(random, 1), sequence, isNeeded: false);
             await cluster.ConvergeAllAsync();
@@ -217,6 +227,8 @@ public sealed class ForgettingScenarios
         }
 
         cluster.World.Announce("after one more instance, two servers call Done; then all restart, and the third calls Done");
+        // All servers restart before the last of them calls Done. The others don't repeat Done, so Min rises only if their calls were
+        // saved.
         await cluster.ForgetAsync(await cluster.AgreeAsync(cluster.RandomFor(4), cluster.Servers), restarts: true);
     }
 
@@ -228,6 +240,7 @@ public sealed class ForgettingScenarios
     {
         await cluster.PassAsync(10.Milliseconds());
         var random = cluster.RandomFor(0);
+        // Besides losing messages, either delay most replies by up to 2.2 s, or duplicate and delay messages with a chance of 300 in 1,000.
         cluster.Profile = random.Next(2) == 0
             ? cluster.Unreliable.WithLongReordering()
             : cluster.Unreliable.WithDuplicatesAndLateMessages(300);
@@ -271,14 +284,16 @@ public sealed class ForgettingScenarios
         var last = await cluster.AgreeAsync(random, cluster.Servers);
         await servers[0].DoneAsync(last);
         await servers[1].DoneAsync(last);
-        // The proposer decides with servers[1], while its requests to servers[2] are still in flight.
+        // The proposer decides with servers[1], in two round trips of at most 1 ms each. Its requests to servers[2] must take longer.
         cluster.Network.SetLatency(servers[0].Node, servers[2].Node, 3.Milliseconds(), 3.Milliseconds());
         var sequence = cluster.Next();
         await cluster.StartAsync([servers[0]], sequence);
         await cluster.DecidesAsync([servers[0]], sequence);
+        // The replies to those requests now carry the last Done. The wait lets them arrive.
         await servers[2].DoneAsync(last);
         await cluster.PassAsync(20.Milliseconds());
         servers[0].Crash();
+        // EndFaults restarts the proposer. The cluster's own check then fails if its Min has gone back.
         cluster.EndFaults();
         await cluster.PassAsync(5.Milliseconds());
     }

@@ -3,14 +3,21 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Every requirement and limit that the Paxos tests check, each with the sentence that students read in the README and in failure
 /// reports.</summary>
 /// <remarks>
-/// <para>The README's tables are generated from these fields, so run <c>./lab rules paxos --write</c> after a change. A rule's arguments
-/// are its id, its part of the lab, its sentence, its limit (if any), and optionally the anchor of its hints in FAILURES.md, which defaults
-/// to the id. The limit replaces <c>{}</c> in the sentence. Other numbers in a sentence, such as totals, must be updated by hand.</para>
-/// <para><c>LoosenedIn</c> is the last release that relaxed the check, so that older grades can still be verified. <c>OnlyStaged</c> says
-/// why only scripted (<i>staged</i>) scenarios check the rule, and the random searches, whose lists of steps are called <i>plans</i>,
-/// don't. Breaking a rule with <c>IsAdvice</c> costs no points by default.</para>
-/// <para>'Reference' in a comment gives the reference solution's worst value in at least 200 trials of each staged scenario, which shows
-/// how much headroom the limit leaves. 'The 2015 lab' is lab 3 of MIT's course 6.824, on which this lab is based.</para>
+/// <para>The lab has three parts. In A, servers agree on one value, in an <i>instance</i> of Paxos. In B, they decide many instances, and
+/// forget those for which each server's <i>service</i> (the code on top of Paxos) has called <c>Done</c>. In C, that service is a key/value
+/// store, which clients use through a library, the <i>clerk</i>.</para>
+/// <para>A rule checks nothing by itself: the scenarios and invariants that use its field do. Its arguments are its id, its part, its
+/// sentence, its limit (if any), and optionally the anchor of its hints in FAILURES.md, which defaults to the id. The limit replaces
+/// <c>{}</c>. Update other numbers in a sentence, such as totals or a scenario's delays, by hand. After any change, regenerate the README's
+/// tables with <c>./lab rules paxos --write</c>.</para>
+/// <list type="bullet">
+/// <item>Set <c>LoosenedIn</c> to the next release when you relax a check. Older grades can then still be verified.</item>
+/// <item><c>OnlyStaged</c> says why only scripted scenarios check the rule, and the random <i>searches</i> don't. A <i>plan</i> is a
+/// search's steps.</item>
+/// <item>Breaking a rule with <c>IsAdvice</c> costs no points by default.</item>
+/// </list>
+/// <para>'Reference' in a comment gives the reference solution's worst value in at least 200 trials of each scripted scenario, which shows
+/// the limit's headroom. 'The 2015 lab' is lab 3 of MIT's course 6.824, on which this lab is based.</para>
 /// </remarks>
 internal static class Rules
 {
@@ -225,7 +232,7 @@ internal static class Rules
         LoosenedIn = "1.15.0",
     };
 
-    // Reference: 3.4 s of the minute to complete the required operations.
+    // Reference: completes the required operations within 3.4 s. The 30 in the sentence is computed as three times the limit.
     public static readonly AmountRule WorkDuringFaults = Rule.AtLeast(
         "work-during-faults",
         "C",

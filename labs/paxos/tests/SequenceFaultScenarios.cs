@@ -3,20 +3,24 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Tests that many Paxos instances are each decided once, and independently of each other, while links and servers fail (part
 /// B).</summary>
 /// <remarks>
-/// <para>Most assertions are implicit: after every event, the cluster checks that no instance gets two values. So a typical scenario starts
-/// instances under faults, and ends with <c>ConvergeAllAsync</c>, which ends all faults, makes each server propose in the instances whose
-/// decisions it lacks, and waits until every server knows every decision. <c>DemandSaves</c> adds the check that a majority has saved
-/// something before each decision.</para>
-/// <para><c>Next</c> returns unused instance numbers. <c>StartAsync</c> makes each given server propose a new value, and
-/// <c>DecidesAsync</c> fails unless the given servers learn the decision in time. <c>AgreeAsync</c> gets a new instance decided among the
-/// given servers, and returns its number. <c>isNeeded: false</c> says that the scenario's checks still hold if shrinking a failed trial
-/// drops the proposal. <c>CrashAt(kind, n, boundary)</c> schedules a crash just before or after the server's nth <i>effect</i> of that kind
-/// (such as a save, a request or a reply), counting from now. The key of <c>RandomFor</c> selects an independent random sequence; negative
-/// keys just avoid those of the rounds.</para>
+/// <para>An <i>instance</i> is the choice of one value, and <c>sequence</c> is its number. For each instance, a proposer runs
+/// <i>ballots</i>, in which it needs the promises and then the votes of a majority. The main assertion is implicit: after every event, the
+/// cluster checks that no instance gets two values. So a typical scenario gives the servers 10 ms to boot, starts instances under faults,
+/// and then converges. After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
+/// <list type="bullet">
+/// <item><c>StartAsync</c> makes servers propose new values, and keep trying until they learn the decision or crash. <c>isNeeded: false</c>
+/// says that no check relies on the proposal, so it may be dropped to shrink a failed trial.</item>
+/// <item><c>DecidesAsync</c> fails unless the given servers learn the decision in time.</item>
+/// <item><c>Next</c> allocates instance numbers, from 0. <c>AgreeAsync</c> starts the next instance on one of the given servers, waits
+/// until these servers know the decision, and returns the instance's number.</item>
+/// <item><c>ConvergeAllAsync</c> ends all faults, makes each server propose in the instances whose decisions it lacks, and fails unless
+/// every server then learns every decision.</item>
+/// <item><c>RandomFor</c> gives an independent random sequence for each key. Negative keys just avoid those of the rounds.</item>
+/// </list>
 /// </remarks>
 public sealed class SequenceFaultScenarios
 {
-    // The kinds of effect at which a crash can be scheduled; null means any kind.
+    // The effects (actions of a server) at which a crash can be scheduled; null means any kind.
     private static readonly EffectKind?[] Kinds = [EffectKind.Reply, EffectKind.Save, EffectKind.Send, null];
 
     /// <summary>Fifty instances that are started at the same time are all decided although one message in ten is lost in each
@@ -48,7 +52,8 @@ public sealed class SequenceFaultScenarios
             var random = cluster.RandomFor(round);
             var servers = cluster.Shuffled(random);
             var unfinished = cluster.Next();
-            // The proposer, servers[0], is either in a minority or crashes after one of its next eight requests.
+            // The proposer, servers[0], is either in a minority or crashes after one of its next eight requests. Eight covers both phases
+            // of a ballot, with four other servers.
             if (random.Next(2) == 0)
                 cluster.Partition([servers[0], servers[1]], [servers[2], servers[3], servers[4]]);
             else
@@ -86,6 +91,7 @@ public sealed class SequenceFaultScenarios
 
             cluster.World.Announce("the partition changes: three servers form a majority, and the other two are each alone");
             cluster.Partition([servers[0]], [servers[1], servers[2], servers[3]], [servers[4]]);
+            // servers[2] must still be retrying its proposal, and now has a majority.
             await cluster.DecidesAsync([servers[2]], sequence);
             var later = await cluster.AgreeAsync(random, [servers[1], servers[2], servers[3]]);
             // An isolated server proposes in an instance that is already decided. It must end up with the same value.
@@ -131,6 +137,7 @@ public sealed class SequenceFaultScenarios
             var random = cluster.RandomFor(round);
             // Connect a random bare majority, crash some of its servers, and propose in one of the three instances.
             await Rotation.TurnAsync(cluster, random, open[random.Next(3)]);
+            // Now and then, replace one of the three, which may be decided by now, with a new instance.
             if (round % 8 == 7)
                 open[random.Next(3)] = cluster.Next();
         }
@@ -143,10 +150,11 @@ public sealed class SequenceFaultScenarios
     [Scenario(Part = "B", ChangedIn = "1.8.0")]
     public async Task Servers_that_crash_at_any_step_keep_every_instance(SequenceCluster cluster)
     {
+        // Also check that a majority has saved something to disk before each decision.
         cluster.DemandSaves();
         cluster.World.Announce("two proposers share an acceptor, which restarts after its second reply; their phase 2 arrives late");
-        // Random crashes hardly ever hit a promise that matters, so script such a crash first. Use instance 1, because part A has already
-        // covered instance 0.
+        // Random crashes hardly ever hit a promise that matters, so script such a crash first: an acceptor that forgets its promise lets
+        // two values be chosen. Next(2)[1] is instance 1, because part A has already covered instance 0.
         await DecreeCrashScenarios.CrashAfterAPromiseAsync(cluster, cluster.RandomFor(-1), cluster.Next(2)[1]);
         await cluster.ConvergeAllAsync();
         cluster.World.Announce("servers propose in many instances, while some crash at a random step and restart");
@@ -155,6 +163,7 @@ public sealed class SequenceFaultScenarios
             var random = cluster.RandomFor(round);
             foreach (var victim in cluster.Draw(random, random.Next(1, 3)))
             {
+                // Schedule a crash just before or after one of the victim's next eleven effects of a random kind.
                 victim.CrashAt(
                     Kinds[random.Next(Kinds.Length)], random.Next(1, 12), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             }
@@ -162,6 +171,7 @@ public sealed class SequenceFaultScenarios
             foreach (var sequence in cluster.Next(2))
                 await cluster.StartAsync(cluster.Draw(random, random.Next(1, 4)), sequence, isNeeded: false);
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 30.Milliseconds()));
+            // A victim may not have reached its effect. Its crash must not carry over into the next round.
             foreach (var server in cluster.Servers)
                 server.Node.CancelPlannedCrash();
             cluster.RestartAll();
@@ -179,6 +189,7 @@ public sealed class SequenceFaultScenarios
         for (var round = 0; round < 8; round++)
         {
             var random = cluster.RandomFor(round);
+            // After the first crash, only this majority runs. The wait below lets it boot.
             var up = cluster.Draw(random, 3);
             foreach (var server in up)
                 server.Restart();
@@ -188,6 +199,7 @@ public sealed class SequenceFaultScenarios
             // Also propose new values in random instances of this and earlier rounds, whose decisions must not change.
             for (var again = 0; again < 3; again++)
                 await cluster.StartAsync(up.Take(1), random.Next(3 * (round + 1)), isNeeded: false);
+            // An undisturbed ballot takes up to 2 ms, so the short wait often interrupts one, and the long wait usually lets it finish.
             await cluster.PassAsync(random.Between(TimeSpan.Zero, random.Next(2) == 0 ? 4.Milliseconds() : 60.Milliseconds()));
             cluster.CrashAll();
         }
@@ -200,13 +212,14 @@ public sealed class SequenceFaultScenarios
     public async Task The_sequence_survives_a_storm(SequenceCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());
+        // Faults picks this trial's kinds of fault. InjectAsync injects one fault or repair, and lets up to 400 ms pass.
         var faults = cluster.Faults();
         for (var fault = 1; fault <= 40; fault++)
         {
             await faults.InjectAsync(cluster.RandomFor(fault));
             var random = cluster.RandomFor(-fault);
-            // After every third fault, take the next instance number. Otherwise, propose in the instance that Next will return next, or in
-            // one of the two before it.
+            // After every third fault, allocate an instance, so fault / 3 is the first unallocated number. After the other faults, propose
+            // in that instance or in one of the two before it, so that proposals compete.
             var sequence = fault % 3 == 0 ? cluster.Next() : Math.Max(0, (fault / 3) - random.Next(3));
             await cluster.StartAsync(cluster.Draw(random, random.Next(1, 4)), sequence, isNeeded: false);
         }
@@ -214,9 +227,9 @@ public sealed class SequenceFaultScenarios
         await cluster.ConvergeAllAsync();
     }
 
-    // Tests that promises for earlier instances don't let a proposer overwrite a later one. One server proposes in two instances, misses
-    // the decision of the third, and then proposes there too, in a majority that includes just one voter. The last server gets this role
-    // because it has the highest ballots in nearly all designs.
+    // Tests that promises for earlier instances don't let a proposer overwrite a later one. One server proposes in two instances, and
+    // misses the decision of the third. It then proposes there too, in a majority in which only others[2] can have voted for the decided
+    // value. The proposer is the last server, because that has the highest ballots in nearly all designs.
     private static async Task ProposeInMissedInstanceAsync(SequenceCluster cluster)
     {
         var random = cluster.RandomFor(-1);
@@ -240,6 +253,7 @@ public sealed class SequenceFaultScenarios
         {
             var random = cluster.RandomFor(round);
             var sequence = cluster.Next();
+            // Of the five servers, 0 and 1 are on the left, 3 and 4 are on the right, and 2 switches between the sides.
             var (left, right) = (cluster.Servers.Take(2).ToList(), cluster.Servers.Skip(3).ToList());
             var switcher = cluster.Servers[2];
             // Both sides propose, but only the left side has a majority. A short wait tends to interrupt its ballot.

@@ -2,13 +2,11 @@ namespace Labs.PaxosLab.Tests;
 
 /// <summary>Tests that many Paxos instances are decided independently and with few calls when no server fails (part B).</summary>
 /// <remarks>
-/// <para>Most assertions are implicit. After every event, the cluster checks that each instance has at most one value, which some server
-/// proposed. It also checks Min, the lowest instance that a server still keeps: Min never decreases, it never passes an instance that a
-/// service still needs, and exactly the instances below it are forgotten.</para>
-/// <para><c>Next</c> returns unused instance numbers. <c>StartAsync</c> makes each given server propose a new value, and
-/// <c>DecidesAsync</c> fails unless the given servers learn the decision in time. <c>ConvergeAllAsync</c> ends all faults, makes each
-/// server propose in the started instances that are still pending there, and waits until none is pending. Each scenario first gives the
-/// servers 10 ms to boot.</para>
+/// <para>An <i>instance</i> is the choice of one value, and <c>sequence</c> is its number. Most assertions are implicit: after every event,
+/// the cluster checks that each instance has at most one value, which some server proposed. After changing a scenario, set its
+/// <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
+/// <para><c>StartAsync</c> makes each given server propose a new value, and <c>DecidesAsync</c> fails unless the given servers learn the
+/// decision in time. Each scenario first gives the servers 10 ms to boot.</para>
 /// </remarks>
 public sealed class SequenceScenarios
 {
@@ -40,8 +38,10 @@ public sealed class SequenceScenarios
         }
 
         cluster.World.Announce("a server proposes in two further instances, and gets no replies in the second");
-        // Max must also count an undecided instance that a server knows only from a single request.
+        // Max must also count an undecided instance that a server knows only from a single request. CheckMaxAsync uses two instances from
+        // max + 1 on, and leaves the second undecided, with the links to its proposer cut.
         await SequenceLimits.CheckMaxAsync(cluster, cluster.Draw(random, 1)[0], max + 1);
+        // Repair the links, and check that all servers learn every decision.
         await cluster.ConvergeAllAsync();
     }
 
@@ -53,6 +53,7 @@ public sealed class SequenceScenarios
     {
         await cluster.PassAsync(10.Milliseconds());
         var random = cluster.RandomFor(0);
+        // Allocate fifty instance numbers. Each instance gets one to three random proposers.
         var sequences = cluster.Next(50);
         foreach (var sequence in sequences)
             await cluster.StartAsync(cluster.Draw(random, random.Next(1, 4)), sequence);
@@ -68,6 +69,7 @@ public sealed class SequenceScenarios
     public async Task An_instance_costs_few_messages(SequenceCluster cluster)
     {
         await cluster.PassAsync(10.Milliseconds());
+        // This runs all three cases, and fails if one exceeds its budget in Rules. The budgets assume the default of three servers.
         await SequenceLimits.CheckCallsAsync(cluster);
     }
 }

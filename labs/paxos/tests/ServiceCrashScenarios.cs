@@ -3,17 +3,22 @@ namespace Labs.PaxosLab.Tests;
 /// <summary>Tests that the key/value service never executes an operation twice or loses an acknowledged one when servers and clients crash
 /// and restart (part C).</summary>
 /// <remarks>
-/// <para>A client's library, the <i>clerk</i>, retries a request whose answer is lost. So the servers must recognize duplicates, even after
-/// they have discarded old Paxos instances and restarted from a snapshot. Appends make a second execution visible. The cluster records
-/// every operation, and <c>ConcludeAsync</c> ends all faults, reads each key from each server, and checks that the history is
-/// linearizable.</para>
-/// <para><see cref="StressRun"/> keeps clients busy, with up to <c>PauseMax</c> between operations, while it calls <c>Round</c> repeatedly
-/// to inject faults. It then concludes in the same way. With <c>ForcesRetry</c>, it first drops the answer to one append, because the
-/// random faults don't always cause a retry. <c>CrashAt(kind, n, boundary)</c> schedules a crash just before or after the server's nth
-/// <i>effect</i> of that kind (such as a save, a request or a reply), counting from now. A kind of null means any effect.</para>
+/// <para>The servers order the operations by deciding each in a numbered Paxos <i>instance</i>. From time to time, a server passes a
+/// snapshot of its state to Paxos's <c>Done</c>. Once all servers are done with an instance, they forget it. A client's library, the
+/// <i>clerk</i>, retries a request whose answer is lost. So the servers must recognize duplicates even after a restart from a snapshot.
+/// Appends make a second execution visible.</para>
+/// <para>The cluster records every operation. <c>ConcludeAsync</c> ends all faults, reads each key from each server, and checks that the
+/// history is linearizable.</para>
+/// <para><see cref="StressRun"/> keeps clients busy, with up to <c>PauseMax</c> between operations. Meanwhile, it calls <c>Round</c> to
+/// inject faults: at least <c>Rounds</c> times, and until the clients have done the work that <c>Rules.WorkDuringFaults</c> demands. So the
+/// faults must leave time for progress. The run ends with <c>ConcludeAsync</c>. With <c>ForcesRetry</c>, it first drops the answer to one
+/// append, because the random faults don't always cause a retry.</para>
+/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
 /// </remarks>
 public sealed class ServiceCrashScenarios
 {
+    // When the clerks whose answers were lost get to retry. The first two cases expose a server that drops its record of a client after
+    // some time, or after many other clients.
     private enum Retry
     {
         AfterLongCut,
@@ -58,6 +63,7 @@ public sealed class ServiceCrashScenarios
             {
                 cluster.RestartAll();
                 var boundary = random.Next(2) == 0 ? Boundary.Before : Boundary.After;
+                // Schedule a crash just before or after one of a server's next 19 effects of any kind (null), such as saves and replies.
                 cluster.Draw(random, 1)[0].CrashAt(null, random.Next(1, 20), boundary);
                 return cluster.PassAsync(random.Between(10.Milliseconds(), 200.Milliseconds()));
             },
@@ -66,12 +72,13 @@ public sealed class ServiceCrashScenarios
 
     /// <summary>If the answer to an append is lost, and all servers restart from snapshots before the clerk asks again, the append is not
     /// executed twice.</summary>
-    /// <remarks>The servers crash just after a save, often that of a snapshot. Usual bugs: the snapshot contains the values, but not the
-    /// data that detects repeated requests, or not the answers to those requests; the values and that data are from different moments; the
-    /// instances are removed with one save, and the snapshot is written with the next.</remarks>
+    /// <remarks>The servers crash just after a save, often that of a snapshot. Usual bugs: the snapshot lacks the data that detects
+    /// repeated requests, or the answers to those requests; the snapshot's values and that data are from different moments; the instances
+    /// are removed with one save, and the snapshot is written with the next.</remarks>
     [Scenario(Part = "C", ChangedIn = "1.9.0")]
     public async Task A_retry_is_recognized_after_a_restart_from_snapshots(KvCluster cluster)
     {
+        // Start 25 clients. StartAsync also puts the key "greeting".
         var clients = await cluster.StartAsync(25);
         var appended = "";
         Retry[] retries = [Retry.AfterLongCut, Retry.AfterManyClients, Retry.Soon];
@@ -86,13 +93,15 @@ public sealed class ServiceCrashScenarios
                 cluster.Network.Cut(server.Node, reader.Node);
             }
 
-            // Lift the time limit for these two operations, which can't return until the faults end.
+            // Patience is the time limit of operations that begin from now on. Lift it for these two, which can't return until the faults
+            // end.
             cluster.Patience = null;
             var append = writer.AppendAsync("k", $"{round};");
             var get = reader.GetAsync("greeting");
+            // Requests still arrive, so this gives the servers time to execute both operations.
             await cluster.PassAsync(200.Milliseconds());
             cluster.World.Announce(Describe(retry));
-            // Cut both clients off from all servers, so that no retry gets through. The other clients' operations have a time limit.
+            // Cut both clients off from all servers, so that no retry gets through. PatienceRule sets a time limit again.
             writer.ReachOnly();
             reader.ReachOnly();
             cluster.PatienceRule = Rules.AnswerAfterFaults;
@@ -100,8 +109,8 @@ public sealed class ServiceCrashScenarios
                 await RestartOftenAsync(others[0]);
             for (var i = 0; i < 25; i++)
             {
-                // Pause, so that the servers can call Done. The remaining puts then spread the Done values, so that the instances of the
-                // two pending operations can be forgotten.
+                // Pause once, so that the servers can call Done. Servers hear of each other's Done only through Paxos messages, so the
+                // remaining puts are needed before the instances of the two pending operations can be forgotten.
                 if (i == 15)
                     await cluster.PassAsync(retry == Retry.AfterLongCut ? Durations.LongFault : 300.Milliseconds());
                 // Use many different clients, to catch a server that remembers only the most recent clients and drops the two that wait.
@@ -116,12 +125,15 @@ public sealed class ServiceCrashScenarios
             await cluster.PassAsync(300.Milliseconds());
             cluster.CrashAll();
             cluster.EndFaults();
-            // The clerks' retries now get through. The value must contain this round's append exactly once.
+            // EndFaults has restarted the servers, and the clerks' retries now get through. ReturnAsync fails unless both return in time.
             await cluster.ReturnAsync(append, get);
+            // Unlike GetAsync, GetsAsync also fails unless it gets this value, which contains each round's append exactly once.
             await clients[1].GetsAsync("k", appended += $"{round};");
         }
 
         cluster.World.Announce("a client puts values until each server has forgotten an instance");
+        // A solution that never forgets an instance would pass the rounds above without any snapshot. Here, its saved state grows until the
+        // trial fails.
         await ServiceLimits.ForceSnapshotsAsync(cluster, clients[0]);
         await cluster.ConcludeAsync();
     }
@@ -158,6 +170,7 @@ public sealed class ServiceCrashScenarios
             foreach (var client in cluster.Clients.Where(client => !client.Node.IsUp))
                 client.Node.Start();
             var victim = cluster.Clients[random.Next(cluster.Clients.Count)].Node;
+            // Schedule a crash just before or after one of the client's next five requests. The next round restarts the client.
             _ = victim.CrashAtEffect(EffectKind.Send, random.Next(1, 6), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             return cluster.PassAsync(random.Between(50.Milliseconds(), 200.Milliseconds()));
         },

@@ -1,19 +1,23 @@
 namespace Labs.MapReduceLab.Tests;
 
-/// <summary>The probabilities and ranges from which <see cref="JobSearch"/> generates its jobs and faults, with the bugs that each choice
-/// is meant to expose.</summary>
+/// <summary>The probabilities and ranges from which the lab's randomized test, <see cref="JobSearch"/>, generates its jobs and faults,
+/// with the bugs that each choice is meant to expose.</summary>
 /// <remarks>
-/// <para>A single number is a percentage, unless its name says otherwise. From a list, one value is picked, so a repeated value is more
-/// likely. The suffixes WithoutFaults, WithCrashes and WithAllFaults refer to the searches of parts A, B and C, and WithFaults to both B
-/// and C.</para>
-/// <para>A failed trial can be saved as a <i>plan</i>, which lists its steps and faults. The job is not in the plan, but is generated again
-/// from the seed. So changing a value that shapes the job also changes what saved plans replay.</para>
+/// <para>A trial generates a MapReduce job, and runs it in a few <i>steps</i>, each of which lets some time pass. Meanwhile, it injects
+/// faults at <i>points</i>: just before a message arrives, or just after a worker's action, such as a write or a call of the map function.
+/// An <i>attempt</i> is one worker's run of a task. A task that isn't done within the <i>task timeout</i> of 10 s is reassigned.</para>
+/// <para>A single number is a chance in percent for each trial, unless its name or comment says otherwise. From a list, one value is
+/// picked, so a repeated value is more likely. The suffixes WithoutFaults, WithCrashes and WithAllFaults refer to the lab's parts A, B and
+/// C, and WithFaults to both B and C.</para>
+/// <para>Changing a value changes the trials of existing seeds, so set <c>ChangedIn</c> in <see cref="SearchScenarios"/> to the next
+/// release. A value that shapes the job also affects saved failures, whose job is generated again from the seed.</para>
 /// </remarks>
 internal static class Odds
 {
     // ---- The usual job -------------------------------------------------------------------------------------------------------
 
-    // Twelve maps or reduces. Two-digit numbers expose a solution that selects files by prefix, so that "map-1" also matches "map-10".
+    // The size comes from TwelveFilesOrReduces. Two-digit task numbers expose a solution that selects files by prefix, so that "map-1" also
+    // matches "map-10".
     public const int TwelveTasks = 6;
 
     // Some input files are empty or identical, which exposes a solution that skips their maps.
@@ -24,81 +28,107 @@ internal static class Odds
     public const int FrequentWordWithFaults = 1;
     public const int FrequentWordCount = 2500;
 
-    // Tasks that outlast their timeout expose a coordinator that ignores late reports. SlowMap applies to each map of a slow job. Its
-    // reduces can be slow only if the job has few files.
+    // In parts B and C, some tasks may outlast the task timeout, which exposes a coordinator that ignores late reports. SlowMap is the
+    // chance for each map of such a job. With at most FilesWithSlowKeysMax input files, its reduces can be slow too.
     public const int SlowJob = 20;
     public const int SlowMap = 40;
     public const int FilesWithSlowKeysMax = 3;
 
-    // All maps take equally long, so that the workers do the same things at nearly the same time.
+    // All maps take EqualMapTime, even in a slow job, so that the workers do the same things at nearly the same time.
     public const int EqualMaps = 20;
 
-    // ---- The plan ------------------------------------------------------------------------------------------------------------
+    // ---- Special jobs, which replace the usual one ---------------------------------------------------------------------------
 
-    // Awkward keys and values expose file formats that confuse data with separators, and inconsistent sort orders. EmptyFile applies to
-    // each file of such an input.
+    // A trial gets at most one special job. The chances are tried in the order Large, UnusualInput, Busy, Middling.
+
+    // Awkward keys and values expose file formats that confuse data with separators, and inconsistent sort orders. EmptyFile is the chance
+    // for each file of such an input.
     public const int UnusualInput = 15;
     public const int EmptyFile = 15;
 
-    // An input with hundreds of keys exposes a task that is saved in batches and resumed wrongly. A fault is then considered at only a few
-    // calls of the map and reduce functions, so that some faults are left for the writes.
+    // An input with hundreds of keys exposes a task that is saved in batches and resumed wrongly.
     public const int MiddlingWithCrashes = 20;
     public const int MiddlingWithAllFaults = 3;
+
+    // With such an input, the chance that a call of the map or reduce function is considered for a fault. It is low because the hundreds of
+    // calls would otherwise use up all faults before a task writes anything.
     public const int FaultsAtOneOfManyKeys = 2;
 
-    // Stress tests expose built-in limits on the numbers of tasks, keys, values and lost messages. LargestSize is the chance that a large
-    // input has its maximum size.
+    // A stress test exposes limits that a solution has built in. It has a large input or, in part C, perhaps many lost messages or a long
+    // wait instead. LargestSize is the chance that a large input has its maximum size.
     public const int LargeWithoutFaults = 30;
     public const int LargeWithCrashes = 3;
     public const int LargeWithAllFaults = 6;
     public const int LargestSize = 35;
 
-    // Some stress tests let a long time pass between two steps, which matters only in the middle of the job. So they begin with this many
-    // steps of length ShortRun.
+    // The long wait of a stress test comes between two steps, and matters only in the middle of the job. So such a trial begins with this
+    // number of steps, each of length ShortRun.
     public const int ShortRuns = 12;
 
-    // A BusyJob exposes workers that don't run in parallel, and finished maps that are redone after a crash.
+    // A BusyJob has enough tasks to keep all workers busy for a minute. It exposes workers that don't run in parallel, and finished maps
+    // that are redone after a crash.
     public const int BusyWithoutFaults = 15;
     public const int BusyWithFaults = 3;
 
-    // Some plans stop in the middle of the job. The rest must then be done with all faults repaired, without some workers, or over a bad
-    // link. This exposes retry pauses that outlast a fault, and a coordinator that waits for a particular worker.
+    // ---- Faults --------------------------------------------------------------------------------------------------------------
+
+    // The steps stop in the middle of the job, and an ending then demands the rest of it. This exposes retry pauses that outlast a fault,
+    // and a coordinator that waits for a particular worker. It applies to parts B and C, except for stress tests and a BusyJob.
     public const int EarlyStop = 15;
+
+    // The shares of the three endings: all faults are repaired, some workers stay away, or one worker keeps a slow or lossy link (only in
+    // part C). The endings exclude each other, so their sum must not exceed 100.
     public const int QuietEnding = 35;
     public const int OneWorkerRemains = 35;
     public const int LinkStaysBad = 30;
+
+    // The length of the last step if the trial stops early or runs a BusyJob. Each order of magnitude is about equally likely.
     public const int StopMillisecondsMin = 50;
     public const int StopMillisecondsMax = 12_000;
 
-    // Several attempts in a row crash, which exposes a coordinator that gives up on a task or a worker. While the series lasts, repeated
-    // attempts always crash, and first attempts with the chance FirstAttemptFails. Rarely, the series has the maximum length.
+    // A series of attempts crash, which exposes a coordinator that gives up on a task or a worker. While the series lasts, every repeated
+    // attempt at a task crashes, and a first attempt crashes with the chance FirstAttemptFails.
     public const int FailingAttempts = 20;
     public const int FirstAttemptFails = 60;
+
+    // The chance that such a series has FailedAttemptsMax crashes, instead of a number from FailedAttempts.
     public const int ManyFailedAttempts = 3;
     public const int FailedAttemptsMax = 40;
 
-    // Attempts that crash while they write leave files behind, which a later attempt may wrongly trust.
+    // The chance that the crashes of a series come at writes, instead of at calls of the map or reduce function. They then leave files
+    // behind, which a later attempt may wrongly trust.
     public const int AttemptsFailAtWrite = 60;
 
-    // A fault at a random time, rather than right after an action, also hits idle workers. A jump of the coordinator's clock exposes
-    // timeouts that are measured by the time of day.
+    // A trial without such a series may get one fault at a random time instead of at a point, so that idle workers are hit too. That fault
+    // is a LongCut, or else a ClockJump, or else a random fault of a worker.
     public const int FaultAtAnyTime = 25;
+
+    // The coordinator's clock jumps by one of JumpSeconds, which exposes timeouts that are measured by the time of day.
     public const int ClockJump = 40;
 
-    // A worker is cut off for minutes, which exposes workers that give up, or that pause for longer and longer.
+    // In part C, a worker is cut off for LongCutTime, which exposes workers that give up, or that pause for longer and longer.
     public const int LongCut = 15;
 
-    // While a worker repeats a task, a paused worker resumes within a few points (moments at which a fault can be injected). PauseAtReturn
-    // is the chance that the node at that point is paused in exchange. PauseOfRepeater is that chance if no worker was paused and no
-    // message was delayed.
+    // An old attempt should interfere with a new one. So at most this many points after a worker has begun to repeat a task, a paused
+    // worker resumes. If no worker is paused, a delayed message is delivered instead.
     public const int PointsUntilReturnMax = 8;
+
+    // If a worker resumes, the chance that the worker at the current point is paused in exchange, so that the two attempts overlap.
     public const int PauseAtReturn = 50;
+
+    // If there is neither a paused worker nor a delayed message, the chance that the worker at the current point is paused for
+    // RepeaterPause, so that its own attempt may become late.
     public const int PauseOfRepeater = 40;
 
-    // The usual job: its numbers of files, reduces and words per file, and the times of its tasks.
+    // ---- Sizes and times -----------------------------------------------------------------------------------------------------
+
+    // The usual job: its numbers of input files, of reduces, and of words in each file.
     public static readonly int[] Files = [1, 1, 2, 2, 3, 4];
     public static readonly int[] Reduces = [1, 1, 2, 2, 3];
     public static readonly int[] Words = [3, 5, 9];
+
+    // A map takes from MapTimeMin to one of MapMillisecondsMax. A reduce takes one of KeyMilliseconds for each of its keys. Such tasks must
+    // end within the task timeout, because part A demands that no task runs twice. The Slow values are for a SlowJob.
     public static readonly int[] MapMillisecondsMax = [100, 1500];
     public static readonly int[] KeyMilliseconds = [1, 20, 200];
     public static readonly int[] SlowKeyMilliseconds = [20, 2000];
@@ -107,7 +137,7 @@ internal static class Odds
     public static readonly TimeSpan EqualMapTime = 100.Milliseconds();
     public static readonly (TimeSpan Min, TimeSpan Max) SlowMapTime = (8.Seconds(), 16.Seconds());
 
-    // The chance of a fault at an average point, and the limit on the number of such faults in a trial.
+    // The chance of a fault at a point, on average and in thousandths, and the maximum number of such faults in a trial.
     public static readonly int[] FaultsPerMille = [30, 60, 120];
     public static readonly int[] Faults = [1, 2, 3, 4, 6];
 
@@ -115,7 +145,6 @@ internal static class Odds
     public static readonly int[] FailedAttempts = [2, 3, 4, 5, 6];
     public static readonly int[] FaultsBesidesFailedAttempts = [0, 0, 1];
 
-    // How far the coordinator's clock jumps.
     public static readonly int[] JumpSeconds = [-3600, -15, 15, 3600];
 
     // The longest pause that PauseAtReturn causes.
