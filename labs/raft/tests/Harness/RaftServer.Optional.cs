@@ -1,11 +1,15 @@
 namespace Labs.RaftLab.Tests;
 
-/// <content>Calls the methods of the optional parts F (leadership transfer) and G (membership changes) on the student's server, and checks
-/// each result against the lab's rules.</content>
+/// <content>
+/// <para>Calls the methods of the lab's optional parts F (leadership transfer) and G (membership changes) on the student's server, and
+/// checks each result. A rule's <c>Check</c> fails the trial unless its condition holds.</para>
+/// <para>All servers of the cluster run, but only the <i>members</i> vote. Cast to <see cref="IRaftMembership"/> only if
+/// <see cref="HasMembers"/> is true, because a student may have done part F without part G.</para>
+/// </content>
 public sealed partial class RaftServer
 {
-    // The incarnation (which start of the node) and term in which this server last began a transfer. The tests can't see when a leader
-    // gives up a transfer, so they tolerate its refusals for the rest of that term, unless it restarts.
+    // The incarnation (the number of the node's start) and the term in which this server last began a transfer. The tests can't see when a
+    // leader gives up a transfer, so they tolerate its refusals until its term ends or it restarts.
     private (int Incarnation, int Term)? _lastTransfer;
 
     /// <summary>The ids of the members according to this server's log, in ascending order; empty while it is down.</summary>
@@ -31,7 +35,7 @@ public sealed partial class RaftServer
     /// <summary>Asks the server to hand its leadership over. If it begins a transfer, checks that it then refuses commands and membership
     /// changes.</summary>
     /// <param name="target">The id of the next leader.</param>
-    /// <param name="isNeeded">Whether the scenario depends on the transfer. If not, shrinking a failed trial may leave it out.</param>
+    /// <param name="isNeeded">Whether the scenario depends on the transfer; see <see cref="AskAsync"/>.</param>
     /// <returns>Whether the transfer has begun.</returns>
     public Task<bool> TransferAsync(int target, bool isNeeded = true) => AskAsync(
         () => $"{this} is asked to transfer its leadership to server {target}", isNeeded, (IRaftTransfer raft, Func<bool> isAlive) =>
@@ -52,7 +56,8 @@ public sealed partial class RaftServer
                 return false;
 
             _lastTransfer = (Node.Incarnation, term);
-            // A correct server refuses this command, so it isn't registered with CommittedLog as a proposal.
+            // Test both refusals, unless the server crashes meanwhile. The change would remove the target. A correct server accepts
+            // neither, so they aren't registered with CommittedLog, the record of all proposals.
             Rules.TransferAnswers.Check(
                 raft.Propose(Commands.Bytes("too late")) is null || !isAlive(),
                 $"{this} accepted a command during its transfer to server {target}");
@@ -62,9 +67,10 @@ public sealed partial class RaftServer
             return true;
         });
 
-    /// <summary>Asks the server to change the members.</summary>
+    /// <summary>Asks the server to change the members, through <see cref="MemberWatch"/>, which records the change and checks the
+    /// answer.</summary>
     /// <param name="members">The ids of all members after the change.</param>
-    /// <param name="isNeeded">Whether the scenario depends on the change. If not, shrinking a failed trial may leave it out.</param>
+    /// <param name="isNeeded">Whether the scenario depends on the change; see <see cref="AskAsync"/>.</param>
     /// <returns>The change's index and term; <see langword="null"/> if the server refuses, is paused or down, or crashes before it
     /// answers.</returns>
     public Task<Proposal?> ChangeAsync(IReadOnlyList<int> members, bool isNeeded = true) => AskAsync(
@@ -72,9 +78,11 @@ public sealed partial class RaftServer
         isNeeded,
         (IRaftMembership raft, Func<bool> isAlive) => MemberWatch!.Change(this, raft, members, isAlive));
 
-    // Runs a call on the server's node. Returns default if the server is down or paused, if it crashes, or if shrinking leaves the call
-    // out. A planned crash can strike inside the student's method, and what that method then returns must not be checked. So the call gets
-    // a function, isAlive, that says whether the server has survived.
+    // Runs a call on the student's object, in an event of the server's node. Returns default if the server is down or paused, or crashes.
+    // It also returns default if shrinking, which reruns a failed trial with fewer operations, leaves the call out (ShouldInclude). If the
+    // call isNeeded, a later failed check of the scenario then only makes that rerun inconclusive.
+    // The call's second argument, isAlive, says whether the server has survived so far. A planned crash can strike inside the student's
+    // method. That method still returns, but its result must not be checked.
     private async Task<TResult?> AskAsync<TRaft, TResult>(
         Func<string> describe, bool isNeeded, Func<TRaft, Func<bool>, TResult> call)
         where TRaft : class

@@ -4,8 +4,10 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>The handle lasts for the whole trial, while the student's object is created anew at each restart, and is never exposed to
 /// scenarios. The <i>service</i> is the tests' state machine, to which the server applies its commands.</para>
-/// <para>Every proposal must be registered with <see cref="CommittedLog"/> before the server sees it. Otherwise, applying the command would
-/// count as applying something that nobody proposed.</para>
+/// <para>The checkers keep their notes about a server in the internal properties here, and <see cref="Watch"/> runs them after each
+/// <i>event</i>, an uninterrupted run of the node's code. A node's <i>incarnation</i> is the number of its latest start.</para>
+/// <para>Every proposal must be registered with <see cref="CommittedLog.Offer"/> before the server sees it. Otherwise, applying the command
+/// would count as applying something that nobody proposed.</para>
 /// </remarks>
 public sealed partial class RaftServer : NodeHandle
 {
@@ -53,7 +55,8 @@ public sealed partial class RaftServer : NodeHandle
 
     /// <summary>Proposes a command, and checks the result. The command may equal an earlier one.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="isNeeded">Whether the scenario depends on the command. If not, shrinking a failed trial may leave it out.</param>
+    /// <param name="isNeeded">Whether the scenario depends on the command. If so, and shrinking leaves the command out, a later failed
+    /// check of the scenario only makes that run inconclusive.</param>
     /// <returns>The index and term that the server has promised; <see langword="null"/> if it doesn't lead, is paused or down, or crashes
     /// before it answers.</returns>
     public Task<Proposal?> ProposeAsync(string command, bool isNeeded = true) => ProposeTogetherAsync([command], isNeeded);
@@ -64,7 +67,7 @@ public sealed partial class RaftServer : NodeHandle
     {
         if (!IsUp || Node.IsPaused)
             return null;
-        // ShouldInclude is always true, except while a failed trial is being shrunk.
+        // ShouldInclude is always true, except during shrinking, which reruns a failed trial with fewer operations.
         var included = commands
             .Where(command => Node.World.ShouldInclude(Node.Address, () => $"{command} is proposed to {this}", isNeeded))
             .ToList();
@@ -82,7 +85,8 @@ public sealed partial class RaftServer : NodeHandle
                 foreach (string command in included)
                 {
                     proposal = raft.Propose(Commands.Bytes(command));
-                    // A planned crash can strike inside Propose. What a crashed server returns doesn't count.
+                    // Answer fails the trial if the result contradicts the server's status or its earlier results. MayRefuse excuses a
+                    // leader that is handing over or is no longer a member. Skip the check if a planned crash has struck inside Propose.
                     if (Node.IsRunning && Node.Incarnation == incarnation)
                         _committedLog.Answer(this, command, proposal, raft.Status, MayRefuse(raft));
                 }

@@ -6,12 +6,17 @@ namespace Labs.RaftLab.Tests;
 /// <para>The tests don't know a solution's election timeouts. So both candidates are paused until any allowed timeout has expired, and then
 /// resumed together. The <i>near</i> candidate's requests reach the third server, the voter, shortly before those of the <i>far</i>
 /// candidate. A server that has voted restarts in that gap.</para>
-/// <para>If it has forgotten its vote, it votes again and the term gets two leaders, which the cluster detects by itself.</para>
+/// <para>If that server has forgotten its vote, it votes again and the term gets two leaders, which the cluster's background checks detect.
+/// Nothing here verifies that the race has happened, so a wrong delay silently disarms the test.</para>
+/// <para>A solution may use <i>pre-votes</i>, a trial election that adds one round trip before the real vote. <c>PassAsync</c> lets virtual
+/// time pass, and <c>Announce</c> only names the current phase for a failure report.</para>
 /// </remarks>
 internal static class RivalCandidates
 {
-    // The delays of the candidates' messages; the voter's replies are fast. Two round trips (pre-vote and vote) must end long before the
-    // shortest election timeout, and the winner's first heartbeat must reach the voter after its rival's request.
+    // The delays of the candidates' messages; the voter's replies take under 1 ms. Keep these bounds:
+    // - Two round trips (pre-vote and vote) must end long before the shortest allowed election timeout, 150 ms.
+    // - FarDelay must be below twice NearDelay, so that the far request reaches the voter before the winner's first heartbeat.
+    // - The difference must leave time for the duplicate of the near request, which follows within 5 ms, and for the voter's reply.
     private static readonly TimeSpan NearDelay = 30.Milliseconds();
     private static readonly TimeSpan FarDelay = 40.Milliseconds();
 
@@ -24,13 +29,14 @@ internal static class RivalCandidates
     public static async Task CrashVoterAsync(RaftCluster cluster, bool withPreVote)
     {
         var (voter, _, _) = await BeginAsync(cluster);
-        using var story = cluster.World.Announce(
+        using var phase = cluster.World.Announce(
             "two paused followers resume together, and requests arrive twice; the third server may crash after a reply");
-        // Plan the crash 1 ms before the near candidate's request arrives, and restart the voter before the far candidate's request does.
+        // Wait until 1 ms before the near candidate's vote request arrives, and plan a crash right after the voter's next reply.
         var arrival = withPreVote ? NearDelay + NearDelay : NearDelay;
         await cluster.PassAsync(arrival - 1.Milliseconds());
         voter.CrashAt(EffectKind.Reply, 1, Boundary.After);
         await cluster.PassAsync(FarDelay - NearDelay);
+        // The far candidate's request is still to come. Restart does nothing if the voter hasn't replied, and so is still up.
         voter.Node.CancelPlannedCrash();
         voter.Restart();
         await EndAsync(cluster);
@@ -42,7 +48,8 @@ internal static class RivalCandidates
     public static async Task CrashWinnerAsync(RaftCluster cluster)
     {
         var (_, near, far) = await BeginAsync(cluster);
-        using var story = cluster.World.Announce("two paused followers resume together, and the one with the faster link soon restarts");
+        using var phase = cluster.World.Announce("two paused followers resume together, and the one with the faster link soon restarts");
+        // This is enough for two round trips. If the near candidate hasn't won by then, the wait just ends.
         await cluster.PassUntilAsync(FarDelay + FarDelay, () => near.Leads);
         near.Crash();
         near.Restart();
@@ -54,9 +61,11 @@ internal static class RivalCandidates
     // Returns at the instant at which both candidates resume with expired election timeouts. The current leader becomes the voter.
     private static async Task<(RaftServer Voter, RaftServer Near, RaftServer Far)> BeginAsync(RaftCluster cluster)
     {
+        // LeaderAsync fails the trial unless the servers agree on a leader within the rule's time limit.
         var voter = await cluster.LeaderAsync(Rules.Election);
         var (near, far) = (cluster.Except(voter)[0], cluster.Except(voter)[1]);
         voter.Crash();
+        // Let the last heartbeats arrive before the pause. Otherwise they would reset the election timers when the candidates resume.
         await cluster.PassAsync(2.Milliseconds());
         near.Node.Pause();
         far.Node.Pause();
@@ -73,6 +82,7 @@ internal static class RivalCandidates
         return (voter, near, far);
     }
 
+    // Lets the far candidate's request arrive, restores the reliable network, and waits for the messages that are still under way.
     private static async Task EndAsync(RaftCluster cluster)
     {
         await cluster.PassAsync(FarDelay);

@@ -1,8 +1,9 @@
 namespace Labs.RaftLab.Tests;
 
 /// <summary>Checks that snapshots keep the saved logs short, as <see cref="Rules.SavedState"/> demands.</summary>
-/// <remarks>A server need not save its shortened log at once, and new commands make the log grow again. So a single measurement would be
-/// unfair. This class polls the disks, and a server passes as soon as it is seen within the limit. No time passes if all servers already
+/// <remarks>The rule limits the bytes of a server's <i>saved state</i>: its term, vote and log, which are stored apart from its snapshot. A
+/// server need not save its shortened log at once, and new commands make the log grow again, so a single measurement would be unfair. This
+/// class polls the disks instead, and a server passes as soon as it is seen within the limit. No time passes if all servers already
 /// are.</remarks>
 internal sealed class SavedStateCheck(RaftCluster cluster)
 {
@@ -24,7 +25,7 @@ internal sealed class SavedStateCheck(RaftCluster cluster)
         var pending = among.ToList();
         while (true)
         {
-            // CheckDisk gives the final verdict, so call it only once a server is within the limit, or the time is up.
+            // CheckDisk fails the trial if the server is over the limit. So call it only once the server would pass, or the time is up.
             foreach (var server in pending.FindAll(server => Size(server) <= Rules.SavedState.Limit || cluster.World.Now >= end))
             {
                 Rules.SavedState.CheckDisk(server.Node, Count, "bytes of saved state", Advice(server));

@@ -38,7 +38,8 @@ internal static class ServiceState
         var snapshot = new byte[Math.Max(bytes, BytesMin)];
         BinaryPrimitives.WriteInt32LittleEndian(snapshot, index);
         BinaryPrimitives.WriteUInt64LittleEndian(snapshot.AsSpan(sizeof(int)), state);
-        // The padding must be reproducible, because SnapshotWatch checks a snapshot by building it again and comparing all bytes.
+        // Any padding will do if it depends only on the arguments: SnapshotWatch checks a snapshot by building it again and comparing all
+        // bytes. Here, each byte is derived from an earlier one, so the padding differs from state to state.
         for (var i = BytesMin; i < snapshot.Length; i++)
             snapshot[i] = (byte)(snapshot[i - sizeof(ulong)] + i);
         return snapshot;

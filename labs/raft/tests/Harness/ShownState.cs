@@ -4,13 +4,17 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>A student may implement <see cref="IRaftProbe"/>, an optional interface that exposes the server's fields. Without this
 /// <i>probe</i>, only the term and whether the server leads are known.</para>
+/// <para>A <see cref="StateValue"/> has a name, a text, and optionally a <see cref="StateRole"/>, which tells the protocol-independent
+/// reports what the value means: <c>Epoch</c> marks the term, and <c>Stands</c> a candidate. Scenarios refer to values by name, such as
+/// "role" or "log", so search the suites before renaming one.</para>
 /// <para>The suites of labs that build on Raft compile this file too, so it must not use any other type of this suite.</para>
 /// </remarks>
 internal static class ShownState
 {
+    // Only this many entries from the end of a log are shown.
     private const int EntriesMax = 24;
 
-    /// <summary>Reads a server's state, for <see cref="SimulatedNode.Inspect"/>.</summary>
+    /// <summary>Reads a server's state, from its probe if possible. Call it inside <see cref="SimulatedNode.Inspect"/>.</summary>
     public static List<StateValue> Of(IRaft raft) =>
         OfProbe(raft) ?? Of(raft.Status.IsLeader ? RaftRole.Leader : RaftRole.Follower, raft.Status.Term);
 
@@ -42,7 +46,7 @@ internal static class ShownState
     public static int IndexOrZero(int index) => Math.Max(0, index);
 
     // The log is formatted as StateRole.Log requires. For example, "40 2:a 3:b" means 40 omitted entries, followed by the commands a and b
-    // of terms 2 and 3.
+    // of terms 2 and 3. Entries up to LastIncludedIndex are always omitted, because a snapshot has replaced them.
     private static List<StateValue> ReadProbe(IRaftProbe probe, Func<ReadOnlyMemory<byte>, string>? textOf)
     {
         int last = IndexOrZero(probe.LastLogIndex);

@@ -5,21 +5,27 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>The leader doesn't know how far the follower has got, so it may send a snapshot that covers only a prefix of the follower's log.
 /// The follower must keep the later entries, because its delayed replies still count them towards a majority. If it drops them, a committed
-/// command can be lost, which the cluster detects by itself.</para>
+/// command can be lost, which the cluster's background checks detect. Nothing here verifies that such a snapshot was sent, so a wrong delay
+/// silently disarms the test.</para>
 /// <para>There are three servers: the leader, the <i>slow</i> follower, and the <i>absent</i> follower, which confirms enough entries for a
-/// snapshot and is then cut off. Replies that are already in flight survive that cut. The delays are chosen relative to each other, so
-/// change them together.</para>
+/// snapshot and is then cut off. Replies that are already in flight survive that cut. <c>SetLatency(from, to, least, most)</c> delays one
+/// direction only, so the leader's requests stay fast.</para>
+/// <para>Each server's <i>service</i>, the tests' state machine, makes the snapshots: at each multiple of the index given to
+/// <c>SnapshotEvery</c> (0 for never), taking the time given to <c>SnapshotWithin</c> (null for 0 and 20 ms in turn).
+/// <c>ProposeToLeadersAsync</c> proposes a number of commands, and doesn't wait for commits. <c>AgreeAsync</c> and <c>LeaderAsync</c> fail
+/// the trial unless the given servers apply a new command, or agree on a leader, in time.</para>
 /// </remarks>
 internal static class SlowFollower
 {
     /// <summary>Makes a late reply commit entries after the follower has been sent an older snapshot.</summary>
     /// <remarks>Both followers get the first commands, but only the slow follower gets the rest. The leader hears from the absent follower
     /// first, commits the first commands, and sends the slow follower a snapshot. Then the slow follower's replies arrive, and complete a
-    /// majority for the rest. The caller must have enabled snapshots.</remarks>
+    /// majority for the rest. The caller must have enabled snapshots, often enough for the first commands to cause one.</remarks>
     public static async Task AnswerLateAsync(
         RaftCluster cluster, Random random, RaftServer leader, RaftServer slow, RaftServer absent)
     {
         cluster.SnapshotWithin(null);
+        // Keep this order: the first wait < the absent follower's delay < the slow follower's delay < the last wait.
         cluster.Network.SetLatency(absent.Node, leader.Node, 200.Milliseconds(), 300.Milliseconds());
         cluster.Network.SetLatency(slow.Node, leader.Node, 500.Milliseconds(), 900.Milliseconds());
         await cluster.ProposeToLeadersAsync([leader], 8);
@@ -30,9 +36,9 @@ internal static class SlowFollower
     }
 
     /// <summary>Sends the slow follower snapshots that cover less than it has already applied.</summary>
-    /// <remarks>Services take long to create snapshots here, so a snapshot is out of date by the time it is sent. The leader doesn't know
-    /// yet that the follower is further ahead. Commands keep arriving, so this can happen at any point. The caller must have enabled
-    /// snapshots.</remarks>
+    /// <remarks>Services take long to create snapshots here, so a snapshot is out of date by the time it is sent. The absent follower's
+    /// quick replies keep committing commands, which the slow follower applies long before the leader hears from it. The caller must have
+    /// enabled snapshots.</remarks>
     public static async Task AnswerSlowlyAsync(
         RaftCluster cluster, Random random, RaftServer leader, RaftServer slow, RaftServer absent)
     {
@@ -56,8 +62,8 @@ internal static class SlowFollower
         var others = cluster.Except(slow);
         slow.Crash();
         var missed = await cluster.AgreeAsync(others);
-        // Restart the others, so that the next leader doesn't know that this command is committed. Otherwise the follower would learn that
-        // from the leader, and ignore the snapshot.
+        // Restart the others, so that the next leader doesn't know that this command is committed. Otherwise the slow follower would learn
+        // of the commit from the leader, and ignore the snapshot.
         cluster.CrashAll();
         foreach (var server in others)
             server.Restart();
@@ -72,37 +78,42 @@ internal static class SlowFollower
         cluster.SnapshotEvery(missed.Index);
         slow.Restart();
         await cluster.ProposeToLeadersAsync([leader], 1);
+        // Let this command reach the absent follower. Only the slow follower gets the next two.
         await cluster.PassAsync(Waits.FirstHeartbeat);
         cluster.Isolate(absent);
         await cluster.ProposeToLeadersAsync([leader], 2);
+        // Wait longer than those 1.4 s, so that the slow follower's confirmation commits the last commands.
         await cluster.PassAsync(1700.Milliseconds());
 
         // Without the leader, the last commands survive only if the slow follower has kept them.
         cluster.ConnectOnly(slow, absent);
         await cluster.AgreeAsync([slow, absent]);
+        // End all faults, and demand that all three servers apply a new command.
         await cluster.ConvergeAsync();
     }
 
     /// <summary>Lets a follower apply four commands while its replies are lost, and then gives only the leader a snapshot, which covers the
     /// first three.</summary>
     /// <remarks>The leader believes that the follower lacks these entries, so it may send a snapshot that is older than the follower's
-    /// state.</remarks>
+    /// state. The third server's replies commit the commands.</remarks>
     public static async Task AnswerNothingAsync(RaftCluster cluster)
     {
         cluster.SnapshotEvery(0);
         var leader = await cluster.LeaderAsync(Rules.Election);
         var follower = cluster.Except(leader)[0];
-        var covered = cluster.LastCommitted + 3;
+        var snapshotIndex = cluster.LastCommitted + 3;
         cluster.CutOneWay(follower, leader);
         await cluster.ProposeToLeadersAsync([leader], 4);
-        await cluster.PassUntilAsync(1.Seconds(), () => follower.LastApplied > covered);
-        if (leader.LastApplied >= covered)
-            cluster.TakeSnapshot(leader, covered);
+        // A timeout is no failure here. But TakeSnapshot needs an index that the leader has applied, so check that.
+        await cluster.PassUntilAsync(1.Seconds(), () => follower.LastApplied > snapshotIndex);
+        if (leader.LastApplied >= snapshotIndex)
+            cluster.TakeSnapshot(leader, snapshotIndex);
         await cluster.PassAsync(Waits.FirstHeartbeat);
         cluster.EndFaults();
         await cluster.AgreeAsync();
     }
 
+    /// <summary>Proposes commands one at a time, with a short random pause after each.</summary>
     public static async Task ProposeSlowlyAsync(RaftCluster cluster, RaftServer leader, Random random, int commands)
     {
         for (var i = 0; i < commands; i++)

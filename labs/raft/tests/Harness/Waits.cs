@@ -9,11 +9,11 @@ internal static class Waits
     /// request and its reply take at most half a millisecond each.</summary>
     public static readonly TimeSpan InFlight = 50.Milliseconds();
 
-    /// <summary>Long enough for a new leader to send its first heartbeats, even if it waits for the next tick of its heartbeat
-    /// timer.</summary>
+    /// <summary>Long enough for a new leader to send its first heartbeats, even if it waits for the next tick of its heartbeat timer. The
+    /// README allows up to 200 ms between heartbeats.</summary>
     public static readonly TimeSpan FirstHeartbeat = 300.Milliseconds();
 
-    /// <summary>The shortest election timeout that the README allows.</summary>
+    /// <summary>The shortest election timeout that the README allows: three heartbeat intervals of 50 ms.</summary>
     public static readonly TimeSpan ElectionTimeoutMin = 150.Milliseconds();
 
     /// <summary>The longest election timeout that the README allows.</summary>

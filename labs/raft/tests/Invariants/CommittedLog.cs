@@ -9,8 +9,9 @@ namespace Labs.RaftLab.Tests;
 /// result. The index and term in that result are a <i>promise</i>. A command may be proposed several times and applied as often, but only
 /// at promised positions. While the result of one of its proposals is unknown, for example because the server has crashed, any position is
 /// accepted.</para>
-/// <para>A rule's <c>Check</c> formats its message only on failure. Several messages rely on that, and use indexes that are otherwise out
-/// of range.</para>
+/// <para>A rule's <c>Check</c> fails the trial unless its condition holds. It formats its message only on failure, so a message may use an
+/// index that is otherwise out of range. <c>Cite</c>, called just before a failure, adds an event to the report as evidence.
+/// <c>Commands.Show</c> and <c>Contrast</c> only format a command, the latter so that its difference from another is visible.</para>
 /// </remarks>
 internal sealed class CommittedLog
 {
@@ -18,7 +19,7 @@ internal sealed class CommittedLog
     private readonly Dictionary<string, CommandHistory> _histories = new(StringComparer.Ordinal);
     // The command to which each position was promised.
     private readonly Dictionary<(int Index, int Term), string> _promised = [];
-    // The last index that each leader has promised in a term, recorded separately for each start of its node.
+    // The last index that each leader has promised in a term, recorded separately for each incarnation (start of its node).
     private readonly Dictionary<(RaftServer Server, int Incarnation, int Term), int> _lastPromised = [];
     // The check that AnswerLater has postponed; null if there is none.
     private (RaftServer Server, int Incarnation, Action Check)? _deferredAnswer;
@@ -26,15 +27,15 @@ internal sealed class CommittedLog
     /// <summary>The last index that any server has applied.</summary>
     public int Count => _entries.Count;
 
-    /// <summary>The number of entries, from the start of the log, for which <see cref="Date"/> has set
-    /// <see cref="Entry.CommittedBy"/>.</summary>
+    /// <summary>The number of entries, from the start of the log, that <see cref="Date"/> has stamped with a term
+    /// (<see cref="Entry.CommittedBy"/>).</summary>
     public int Dated { get; private set; }
 
     /// <summary>The number of proposals so far. No log can be longer.</summary>
     public int Offers { get; private set; }
 
-    /// <summary>The check that a majority can have each command when it is first applied; null if the scenario changes the
-    /// members.</summary>
+    /// <summary>Fails the trial if a command is applied before a majority can have a copy of it; null if the scenario changes the members,
+    /// because the majority is then unknown.</summary>
     public CopyWatch? Copies { get; set; }
 
     /// <summary>The entry at a log index, counted from 1.</summary>
@@ -64,7 +65,7 @@ internal sealed class CommittedLog
     /// <param name="command">The command.</param>
     /// <param name="answer">The promised position, or null for a refusal.</param>
     /// <param name="status">The server's status after the call.</param>
-    /// <param name="mayRefuse">Whether an optional part allows even a leader to refuse, as during a leadership transfer.</param>
+    /// <param name="mayRefuse">Whether even a leader may refuse, as during a leadership transfer.</param>
     public void Answer(RaftServer server, string command, Proposal? answer, RaftStatus status, bool mayRefuse = false)
     {
         if (answer is not { } promise)
@@ -88,10 +89,10 @@ internal sealed class CommittedLog
         CheckAppliedPositions(command);
     }
 
-    /// <summary>Like <see cref="Answer"/> for a proposal from inside Apply, but postpones the check until
-    /// <see cref="CheckInnerAnswer"/>.</summary>
-    /// <remarks>Apply may itself run inside an earlier <c>Propose</c>, which has the lower index but returns later. That result must be
-    /// checked first, or the indexes would seem to be out of order. Only one check can be pending.</remarks>
+    /// <summary>Like <see cref="Answer"/>, but for a proposal that the server's state machine makes from inside its Apply method.</summary>
+    /// <remarks>Apply may itself run inside an outer <c>Propose</c>, which gets the lower index but returns later. The outer result must be
+    /// checked first, or the indexes would seem to be out of order. So this inner result waits for <see cref="CheckInnerAnswer"/>. Only one
+    /// result can wait at a time.</remarks>
     public void AnswerLater(RaftServer server, string command, Proposal? answer, RaftStatus status, bool mayRefuse) =>
         _deferredAnswer = (server, server.Node.Incarnation, () => Answer(server, command, answer, status, mayRefuse));
 
@@ -125,6 +126,7 @@ internal sealed class CommittedLog
     // those entries. A deposed leader may rightly lack entries that were committed in a later term.
     private void CheckLeaderCompleteness(RaftServer leader, Proposal promise)
     {
+        // Skip the entries at the end that may have been committed only in this term or a later one.
         var lastRequired = Count;
         while (lastRequired > 0 && this[lastRequired].CommittedBy >= promise.Term)
             lastRequired--;
@@ -162,11 +164,12 @@ internal sealed class CommittedLog
             return;
         }
 
+        // Tell only adds a milestone to the account of the run.
         server.Node.World.Tell($"{server} is the first to apply index {index}: {Commands.Show(command)} (term {term})");
         CheckWasProposed(server, command, index, term);
         Copies?.Check(server, command, index);
-        var before = Count == 0 ? 0 : this[Count].State;
-        _entries.Add(new Entry(term, command, server, ServiceState.After(before, term, command)));
+        var stateBefore = Count == 0 ? 0 : this[Count].State;
+        _entries.Add(new Entry(term, command, server, ServiceState.After(stateBefore, term, command)));
     }
 
     /// <summary>Checks that a snapshot ends with an applied entry.</summary>
@@ -214,6 +217,7 @@ internal sealed class CommittedLog
             CheckPosition(this[index].By, command, index, this[index].Term);
     }
 
+    // Fails the trial if a command was applied at a position that was not promised to it, and all its proposals have a known result.
     private void CheckPosition(RaftServer server, string command, int index, int term)
     {
         var history = _histories[command];
@@ -228,10 +232,10 @@ internal sealed class CommittedLog
     /// <param name="Term">The entry's term.</param>
     /// <param name="Command">The entry's command.</param>
     /// <param name="By">The server that applied it first.</param>
-    /// <param name="State">The service's state after the command.</param>
+    /// <param name="State">The hash of all entries up to this one, which is the whole state of the tests' state machine.</param>
     public sealed record Entry(int Term, string Command, RaftServer By, ulong State)
     {
-        /// <summary>The term by which the entry was known to be committed, so that the leaders of all later terms must have it;
+        /// <summary>An upper bound on the term in which the entry was committed, so the leaders of all later terms must have the entry;
         /// <see cref="int.MaxValue"/> if unknown.</summary>
         public int CommittedBy { get; set; } = int.MaxValue;
 

@@ -2,9 +2,12 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>Checks that a server's term never goes back while it stays up, that each term has at most one leader ('election safety' in
 /// figure 3 of the Raft paper), and that each leader can have been elected.</summary>
-/// <remarks>It sees only each server's status after every event, and no votes. So it tests conditions that any real election must meet,
-/// such as a majority having reached the leader's term. These conditions must hold for every correct solution, however it is designed. An
-/// <i>incarnation</i> is a node's life from one start to the next crash, numbered from 1.</remarks>
+/// <remarks>
+/// <para>It sees only each server's status after every event, and no votes. So it tests conditions that any real election must meet, such
+/// as a majority having reached the leader's term. These conditions must hold for every correct solution, however it is designed.</para>
+/// <para>An <i>incarnation</i> is a node's life from one start to the next crash, numbered from 1. A rule's <c>Check</c> fails the trial
+/// unless its condition holds. <c>Tell</c> and <c>Cite</c> only add a milestone or an earlier event to the failure report.</para>
+/// </remarks>
 internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
 {
     private readonly Dictionary<int, (RaftServer Server, int Incarnation)> _leadersByTerm = [];
@@ -17,7 +20,7 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
     private readonly int[] _termAtStart = new int[servers.Count];
     private readonly long[] _callsAtLastWin = new long[servers.Count];
 
-    /// <summary>The servers that can't reach a majority, so none of them may be elected.</summary>
+    /// <summary>The servers that the scenario has cut off from any majority, so none of them may be elected.</summary>
     public IReadOnlyList<RaftServer> Barred { get; set; } = [];
 
     /// <summary>The last term in which the <see cref="Barred"/> servers could still reach a majority. They may still win terms up to this
@@ -88,16 +91,18 @@ internal sealed class ElectionWatch(IReadOnlyList<RaftServer> servers)
         _leadersByTerm[term] = (server, server.Node.Incarnation);
     }
 
+    // Checks the first leader of a term: it must have sent enough requests, must not be barred, and a majority must have reached its term.
     private void CheckElection(RaftServer server, int term)
     {
-        // Besides its own vote, a winner needs those of half the voters, rounded down, and each of them takes a request.
+        // Besides its own vote, a winner needs those of half the voters, rounded down, and each of them takes a request. Node.Calls counts
+        // all requests that the node has ever sent. The voters are all servers, unless the scenario changes the members.
         var calls = server.Node.Calls - _callsAtLastWin[server.Id];
         _callsAtLastWin[server.Id] = server.Node.Calls;
         var voters = server.Voters(servers);
         Rules.Elected.Check(
             calls >= voters.Count / 2,
             $"{server} leads in term {term}, but sent only {calls} requests before, too few for a majority of votes");
-        // If shrinking has suppressed a fault, a barred server may have reached a majority after all.
+        // Shrinking reruns a failed trial with some faults suppressed. A barred server may then have reached a majority after all.
         Rules.Elected.Check(
             term <= BarredAfter || !Barred.Contains(server) || server.Node.World.IsFaultSuppressed,
             $"{server} became leader in term {term} while it could not reach a majority");

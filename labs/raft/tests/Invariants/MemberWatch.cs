@@ -2,12 +2,16 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>Checks Raft's membership changes: that leaders accept only safe changes, and that each server reports a member set that its log
 /// can justify (section 4.1 of Ongaro's dissertation).</summary>
-/// <remarks>A change takes effect on a server as soon as it is in that server's log, committed or not, but this class can't see the logs.
-/// So it records every change that may be in some log, and accepts any member set that could result. A change is encoded as a command text,
-/// so that <see cref="CommittedLog"/>, the record of all proposed and applied commands, checks it like any other command.</remarks>
+/// <remarks>
+/// <para>A change takes effect on a server as soon as it is in that server's log, committed or not, but this class can't see the logs. So
+/// it records every change that may be in some log, and accepts any member set that could result.</para>
+/// <para>A change is encoded as a command text (<c>Commands.OfChange</c>), so that <see cref="CommittedLog"/> checks it like any other
+/// proposal: <c>Offer</c> registers it, and then <c>Answer</c> or <c>Refuse</c> checks the server's result. A rule's <c>Check</c> fails the
+/// trial unless its condition holds.</para>
+/// </remarks>
 /// <param name="firstMembers">The ids of the initial members, in ascending order like all member lists that this class stores.</param>
 /// <param name="machines">The number of servers, members or not.</param>
-/// <param name="committedLog">The record that all servers share.</param>
+/// <param name="committedLog">The record of all proposals, and of the entries that any server has applied, by 1-based index.</param>
 internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines, CommittedLog committedLog)
 {
     // The changes that may be in some server's log. Index is null until the leader answers, and stays null if it crashes first.
@@ -35,9 +39,9 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
     public Proposal? Change(RaftServer server, IRaftMembership raft, IReadOnlyList<int> members, Func<bool> isAlive)
     {
         var (oldMembers, term, command) = (raft.Members.ToList(), raft.Status.Term, Commands.OfChange(members));
-        // A leader may accept a change only after committing an entry of its own term. Only the certain violation is detected here, in
-        // which the term has no earlier entry at all. Applied entries count as well as accepted proposals, because a leader that resumes
-        // its term after a restart may have committed an entry for which it never returned an index.
+        // A leader may accept a change only after committing an entry of its own term. Commits are invisible here, so only the certain
+        // violation is detected: the term has no earlier entry at all. An earlier entry is either a proposal that the leader has accepted,
+        // or an applied entry whose index it never returned, because it crashed first and then resumed its term.
         var hasEntryInTerm = committedLog.HasAccepted(term)
             || (committedLog.Count > 0 && committedLog[committedLog.Count].Term == term);
         // Record the change before the call, during which the server may already apply it, or save it and crash.
@@ -69,9 +73,10 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
     }
 
     /// <summary>Checks that a server reports the members of the last change that it has applied, or of a change that may come later in its
-    /// log.</summary>
+    /// log. Call it after every event in which the server's code ran.</summary>
     public void Check(RaftServer server)
     {
+        // A server that is down has no status.
         if (server.Status is null)
             return;
 
@@ -94,6 +99,7 @@ internal sealed class MemberWatch(IReadOnlyList<int> firstMembers, int machines,
             throw Rules.SafeChange.Broken(EarlyChange);
     }
 
+    // Returns the members in effect at an applied index. MembersIn returns null for an ordinary command, which changes nothing.
     private IReadOnlyList<int> At(int index)
     {
         while (_membersAtIndex.Count <= index)

@@ -6,8 +6,8 @@ namespace Labs.RaftLab.Tests;
 /// <para>The service is the tests' state machine on top of each server. A snapshot's bytes depend only on its index, its length, and the
 /// service's state at that index, which <see cref="CommittedLog"/> knows. So only index and length are stored, and the bytes are computed
 /// again for comparison.</para>
-/// <para>The class also records whether compaction, restoring and installing have been seen in this trial, so that a scenario can go on to
-/// force whichever has not.</para>
+/// <para>The class also records whether this trial has seen a log shortened, a snapshot restored from the disk, and a snapshot installed
+/// from a leader. A scenario can then go on to force whichever is missing.</para>
 /// </remarks>
 internal sealed class SnapshotWatch(CommittedLog committedLog)
 {
@@ -51,11 +51,12 @@ internal sealed class SnapshotWatch(CommittedLog committedLog)
     public void Check(RaftServer server, SnapshotMessage message)
     {
         var (index, term, snapshot) = message;
+        // Both checks fail the trial. The first demands that some server has applied this index, with this term.
         committedLog.CheckSnapshotEnd(server, index, term);
         Rules.Snapshots.Check(
             WasMade(index, snapshot),
             $"{server} applied a snapshot up to index {index}, but no service has made these {snapshot.Length} bytes at that index");
-        // HighestApplied survives restarts, whereas LastApplied begins at 0 after each restart.
+        // Both are indexes that this server's service has applied. HighestApplied survives restarts, whereas LastApplied begins again at 0.
         if (index > server.HighestApplied)
             WasInstalled = true;
         else if (server.LastApplied == 0)
