@@ -6,8 +6,9 @@ namespace Labs.RaftLab.Tests;
 /// <para>Each scenario crashes a server right after such a change, and then connects it only to servers that know just the older state. If
 /// the change was not saved, this majority overwrites a committed command, which the cluster's check of all applied commands
 /// detects.</para>
-/// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and fails the trial if that takes too
-/// long. Numbers such as 5.3 are sections of the Raft paper.</para>
+/// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and <c>LeaderAsync</c> waits until
+/// they agree on a leader. Both fail the trial if that takes too long, whereas <c>PassUntilAsync</c> just gives up. <c>ConnectOnly</c>
+/// replaces all earlier cuts, and <c>EndFaults</c> repairs all links and clocks. Numbers such as 5.3 are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class CrashOrderScenarios
 {
@@ -30,8 +31,8 @@ public sealed class CrashOrderScenarios
             // The old leader gets commands that reach nobody, and is paused while it still believes that it leads. The follower is cut off
             // too, so it takes no part in the next election.
             cluster.Isolate(oldLeader, follower);
-            await cluster.PassAsync(2.Milliseconds());
-            await cluster.ProposeToLeadersAsync([oldLeader], random.Next(1, 4));
+            await cluster.PassAsync(2.Milliseconds()); // Messages in flight still arrive, within half a millisecond.
+            await cluster.ProposeToLeadersAsync([oldLeader], random.Next(1, 4)); // One to three commands, if it still leads.
             oldLeader.Node.Pause();
             // A clock at a tenth of its speed (the drift is in parts per million) keeps the follower from starting an election.
             follower.ClockDrift = -900_000;
@@ -76,6 +77,7 @@ public sealed class CrashOrderScenarios
             // fewer than the entries that they replace, as many, or more.
             var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader));
             cluster.Isolate(leader);
+            // ProposeAsync returns the position of the last of these commands.
             var proposal = await cluster.ProposeAsync(leader, random.Next(1, 4));
             cluster.ConnectOnly(oldLeader, leader);
             await cluster.PassUntilAsync(1.Seconds(), () => leader.LastApplied >= proposal.Index);

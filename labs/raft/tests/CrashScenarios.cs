@@ -4,11 +4,14 @@ namespace Labs.RaftLab.Tests;
 /// saves, sends, replies or applies (part C; 'persistent state' in the paper's figure 2).</summary>
 /// <remarks>
 /// <para>Most assertions are implicit. The cluster checks every command that a server applies: after each start, indexes rise one by one,
-/// and all servers apply the same command at an index, also across restarts. If the submission implements <c>IRaftProbe</c>, a failure
-/// report also shows which invariant of the paper's figure 3 broke first.</para>
+/// and all servers apply the same command at an index, also across restarts. So if a committed command is lost, the trial fails as soon as
+/// a new command is applied at its index.</para>
 /// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and <c>ConvergeAsync</c> ends all
-/// faults and then does the same. Both fail the trial if that takes too long, whereas <c>PassAsync</c> and <c>PassUntilAsync</c> only let
-/// virtual time pass. Numbers such as 5.3 are sections of the Raft paper.</para>
+/// faults and then does the same. Both fail the trial if that takes too long, whereas <c>PassUntilAsync</c> just gives up.
+/// <c>ProposeToLeadersAsync</c> gives a number of commands to each server that believes it leads, and doesn't wait for their commit.
+/// <c>Announce</c> names the current phase for failure reports.</para>
+/// <para>Numbers such as 5.3 are sections of the Raft paper. If you change a scenario's steps, old seeds give other runs, so set its
+/// <c>ChangedIn</c> to the next release.</para>
 /// </remarks>
 public sealed class CrashScenarios
 {
@@ -23,8 +26,8 @@ public sealed class CrashScenarios
         // The same, while every request arrives twice.
         AnywhereWithCopies,
 
-        // Every request arrives twice, and the follower crashes right after its second save. That save may be for the duplicate, and
-        // catches a follower that has removed the entries in order to append them again.
+        // Every request arrives twice, and the follower crashes right after its second save. A faulty follower handles the duplicate by
+        // removing the entries, saving, and appending them again. The crash then leaves it without entries that it has confirmed.
         AtSecondSave,
     }
 
@@ -49,9 +52,10 @@ public sealed class CrashScenarios
             cluster.Isolate(absent);
             await cluster.PassAsync(Waits.InFlight);
             if (mode != Crash.Anywhere)
-                cluster.Profile = Networks.TwiceAtOnce;
+                cluster.Profile = Networks.TwiceAtOnce; // The duplicate comes within 5 ms, possibly while the original is being saved.
 
-            // Plan the crash for the victim's n-th action of some kind from now on. That action may never happen.
+            // CrashAt(kind, n, boundary) plans a crash just before or after the victim's n-th action of that kind from now on. That action
+            // may never happen.
             var victim = mode != Crash.AtSecondSave && random.Next(3) == 0 ? leader : follower;
             if (mode == Crash.AtSecondSave)
                 victim.CrashAt(EffectKind.Save, 2, Boundary.After);
@@ -59,11 +63,13 @@ public sealed class CrashScenarios
                 victim.CrashAt(
                     CrashKinds[random.Next(CrashKinds.Length)], random.Next(1, 4), random.Next(3) == 0 ? Boundary.Before : Boundary.After);
             await cluster.ProposeToLeadersAsync([leader], random.Next(1, 3));
+            // A leader may send the commands only with its next heartbeat, which the README allows to be 200 ms away.
             await cluster.PassUntilAsync(300.Milliseconds(), () => !victim.IsUp);
             // Messages that the victim sent just before its crash still arrive, and may make the leader commit the command.
             await cluster.PassAsync(2.Milliseconds());
 
-            // The absent server never got the command. So if the command was committed, the victim must still have it.
+            // The absent server never got the command. So if the command was committed, the victim must still have it. If the victim has
+            // not crashed, Restart does nothing. ConnectOnly also ends the absent server's isolation.
             victim.Node.CancelPlannedCrash();
             victim.Restart();
             cluster.ConnectOnly([victim, absent]);
@@ -85,14 +91,17 @@ public sealed class CrashScenarios
         for (var round = 0; round < 15; round++)
         {
             var random = cluster.RandomFor(round);
+            // Either require a commit, or just wait for a time in which an election may or may not finish.
             if (random.Next(3) == 0)
                 await cluster.AgreeAsync([.. cluster.Servers.Where(server => server.IsUp)]);
             else
                 await cluster.PassAsync(random.Between(300.Milliseconds(), 900.Milliseconds()));
             await cluster.ProposeToLeadersAsync(random.Next(1, 4));
+            // The short wait aims the crash at the middle of the replication. The long wait often lets the commands commit first.
             await cluster.PassAsync(random.Between(TimeSpan.Zero, random.Next(2) == 0 ? 3.Milliseconds() : 150.Milliseconds()));
             cluster.CrashAll();
             await cluster.PassAsync(random.Between(1.Milliseconds(), 100.Milliseconds()));
+            // Restart three to five randomly chosen servers.
             foreach (var server in cluster.Draw(random, random.Next(cluster.Majority, 6)))
                 server.Restart();
         }
@@ -139,6 +148,7 @@ public sealed class CrashScenarios
     public async Task Alternating_majorities_that_crash_agree_on_one_log(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
+        // Each turn connects another set of servers, may crash or restart some, proposes commands, and waits for up to 1.5 s.
         var rotation = new Rotation(cluster, withCrashes: true);
         for (var round = 0; round < 50; round++)
             await rotation.TurnAsync(round);
@@ -155,8 +165,9 @@ public sealed class CrashScenarios
         var faults = cluster.Faults();
         for (var round = 1; round <= 40; round++)
         {
-            await faults.InjectAsync(cluster.RandomFor(round));
-            // The negative key gives the number of commands a random sequence that is separate from that of the fault.
+            await faults.InjectAsync(cluster.RandomFor(round)); // Injects or repairs a fault, and then lets time pass.
+            // RandomFor has one sequence for each key. Key 0 has chosen the mix of faults, and the negative keys keep the number of
+            // commands independent of the fault.
             await cluster.ProposeToLeadersAsync(cluster.RandomFor(-round).Next(3));
         }
 
@@ -164,9 +175,10 @@ public sealed class CrashScenarios
         cluster.EndFaults();
         await cluster.PassAsync(Waits.LateMessages);
         await cluster.ConvergeAsync();
-        await Demand.PersistenceAsync(cluster);
+        await Demand.PersistenceAsync(cluster); // Restarts all servers, and requires agreement again.
     }
 
+    // The first twelve rounds alternate between the two random modes, and the remaining rounds aim at the second save.
     private static Crash CrashModeOf(int round)
     {
         if (round >= 12)

@@ -4,14 +4,20 @@ namespace Labs.RaftLab.Tests;
 /// around a vote (part A).</summary>
 /// <remarks>
 /// <para>The safety checks are implicit. After every event, the cluster checks that no term has two leaders, that each leader was elected,
-/// and that no server's term goes back while that server stays up. That is why many helpers assert nothing: they set up a situation in
-/// which a faulty server would elect a second leader, and then let time pass.</para>
-/// <para><c>LeaderAsync</c> waits until the given servers (by default, all) agree on a leader, and fails the trial if that takes longer
-/// than the rule allows. <c>PassUntilAsync</c> gives up without failing the trial, because a correct server may never reach the staged
-/// situation. <c>Demand.FailoverAsync</c> forces a change of leader if there has been none, so that a fixed leader can't pass.</para>
+/// and that no server's term goes back while it stays up. So many helpers assert nothing: they set up a situation in which a faulty server
+/// would elect a second leader, and let time pass. Their short waits suit the README's suggested timings: a heartbeat every 100 ms, and
+/// election timeouts of 300 to 600 ms. A wrong wait silently disarms a test, so after a change, check that a faulty server still fails
+/// (instructors: <c>./lab mutants raft</c>). Old seeds then give other runs, so also set <c>ChangedIn</c> to the next release.</para>
+/// <para><c>LeaderAsync</c> waits until the given servers (by default, all; three unless <c>Servers</c> is set) agree on a leader. It and
+/// <c>StepsDownAsync</c> fail the trial at a time limit, whereas <c>PassUntilAsync</c> just gives up, because a correct server may never
+/// reach the staged situation. <c>Demand.FailoverAsync</c> forces a change of leader if there has been none, so that a fixed leader can't
+/// pass. <c>Announce</c> names a phase for failure reports, until the next phase or the end of its <c>using</c>.</para>
+/// <para><c>Network.Cut</c>, <c>CutOneWay</c> and <c>Join</c> affect only messages from the first server to the second. <c>Separate</c>
+/// cuts both directions, and <c>Isolate</c> all links of a server. Messages in flight still arrive, normally within <c>Waits.InFlight</c>
+/// (50 ms). <c>ConnectOnly</c> first resets all cuts and delays. <c>EndFaults</c> does too, and also resets clocks and restarts crashed
+/// servers.</para>
 /// <para>Clock speeds decide who times out first. <c>ClockDrift</c> is in parts per million: -900,000 is a tenth of the normal speed.
-/// <c>Network.Cut</c> and <c>Join</c> affect only the direction from the first node to the second, and messages that were already sent
-/// still arrive. <c>ConnectOnly</c> also resets earlier cuts and link delays. Numbers such as 5.2 are sections of the Raft paper.</para>
+/// Timers that are already set ignore a new speed, but a crash discards them. Numbers such as 5.2 are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class ElectionFaultScenarios
 {
@@ -25,7 +31,7 @@ public sealed class ElectionFaultScenarios
         {
             var mute = await cluster.LeaderAsync(Rules.Election);
             var term = mute.Term;
-            using var story = cluster.World.Announce("the leader receives messages, but can't send any");
+            using var phase = cluster.World.Announce("the leader receives messages, but can't send any");
             foreach (var other in cluster.Except(mute))
                 cluster.Network.Cut(mute.Node, other.Node);
 
@@ -51,12 +57,12 @@ public sealed class ElectionFaultScenarios
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var deaf = cluster.Except(leader)[cluster.RandomFor(round).Next(4)];
-            using var story = cluster.World.Announce("a follower sends messages, but can't receive any");
+            using var phase = cluster.World.Announce("a follower sends messages, but can't receive any");
             foreach (var other in cluster.Except(deaf))
                 cluster.Network.Cut(other.Node, deaf.Node);
 
             await cluster.PassAsync(Waits.InFlight);
-            await cluster.HasNoLeaderAsync(5.Seconds(), [deaf]);
+            await cluster.HasNoLeaderAsync(5.Seconds(), [deaf]); // Fails only if the deaf server is elected in that time.
             cluster.EndFaults();
         }
 
@@ -122,13 +128,13 @@ public sealed class ElectionFaultScenarios
         for (var round = 0; round < 3; round++)
         {
             var random = cluster.RandomFor(round);
-            using var story = cluster.World.Announce("clocks run up to 10 % fast or slow");
+            using var phase = cluster.World.Announce("clocks run up to 10 % fast or slow");
             foreach (var server in cluster.Servers)
                 server.ClockDrift = random.Next(-100_000, 100_001);
 
             var leader = await cluster.LeaderAsync(Rules.Election);
             var term = leader.Term;
-            await cluster.KeepsLeadingAsync(leader, 3.Seconds(), cluster.Servers);
+            await cluster.KeepsLeadingAsync(leader, 3.Seconds(), cluster.Servers); // Fails if any of them leaves the leader's term.
             cluster.World.Announce("the leader is paused until it has a successor, while clocks drift and are set back an hour");
             leader.Node.Pause();
             // Setting the clocks back changes the time of day, but not how long the leader has been silent.
@@ -147,7 +153,7 @@ public sealed class ElectionFaultScenarios
 
     /// <summary>A server that crashes just before or after it votes gives only one vote in a term (5.2, figure 2 'updated on stable storage
     /// before responding to RPCs').</summary>
-    /// <remarks>Each phase restarts a server that may have voted, and lets a second candidate ask for its vote in the same term. Usual
+    /// <remarks>Each step restarts a server that may have voted, and lets a second candidate ask for its vote in the same term. Usual
     /// bugs: a server doesn't save its vote or term, or saves it only after the reply; a candidate doesn't save its vote for itself; a
     /// voter replies to a duplicated request before it has saved its vote.</remarks>
     [Scenario(Part = "A", ChangedIn = "1.13.0")]
@@ -158,6 +164,7 @@ public sealed class ElectionFaultScenarios
             var random = cluster.RandomFor(round);
             await cluster.LeaderAsync(Rules.Election);
             cluster.CrashAll();
+            // Give the three servers random roles. Draw returns them sorted by id, hence the shuffle.
             var servers = cluster.Draw(random, 3).ToArray();
             random.Shuffle(servers);
             if (round % 2 == 0)
@@ -188,7 +195,7 @@ public sealed class ElectionFaultScenarios
         {
             var random = cluster.RandomFor(round);
             var termBefore = (await cluster.LeaderAsync(Rules.Election)).Term;
-            using var story = cluster.World.Announce(
+            using var phase = cluster.World.Announce(
                 "one server's requests are over a second late, while the other two hold elections and one of them restarts");
             cluster.CrashAll();
             var servers = cluster.Draw(random, 3).ToArray();
@@ -238,29 +245,32 @@ public sealed class ElectionFaultScenarios
         await Demand.FailoverAsync(cluster);
     }
 
-    // A leader that can't send receives a candidate's vote request, and is cut off before any candidate can have won, so it gets no
-    // heartbeat of the newer term. The leader may ignore the request (section 6 allows that), but must then step down as soon as its links
-    // work again.
+    // Tests that a vote request alone can depose a leader that can't send. The leader is cut off while that request is in flight, so it
+    // receives the request, but no heartbeat from the winner. The leader may ignore the request (section 6 allows that). It must then step
+    // down once its links work again.
     private static async Task DeposeByVoteRequestAsync(RaftCluster cluster)
     {
         var mute = await cluster.LeaderAsync(Rules.Election);
         var (term, others) = (mute.Term, cluster.Except(mute));
-        using var story = cluster.World.Announce(
+        using var phase = cluster.World.Announce(
             "the leader can't send, and is briefly cut off when an election begins; then all faults end");
         // Slow messages leave time to cut the leader off while the vote request is in flight.
         cluster.SlowDown(20.Milliseconds(), 30.Milliseconds());
         foreach (var other in others)
             cluster.CutOneWay(mute, other);
         await cluster.PassUntilAsync(Rules.Election.Limit, () => others.Any(server => server.Term > term));
+        // Let the candidate send its requests. This must stay below a round trip (40 ms), after which the candidate could have won.
         await cluster.PassAsync(5.Milliseconds());
         cluster.Isolate(mute);
-        await LetRequestArriveAsync(cluster, mute, term);
+        await PassWhileLeadingAsync(cluster, mute, term);
         cluster.EndFaults();
         if (mute.LeadsIn(term))
             await cluster.StepsDownAsync(mute, term);
     }
 
-    private static async Task LetRequestArriveAsync(RaftCluster cluster, RaftServer leader, int term)
+    // Gives a request in flight time to arrive, but returns early if the leader steps down. PassUntilAsync polls more often, so using it
+    // for such a loop would change the trials.
+    private static async Task PassWhileLeadingAsync(RaftCluster cluster, RaftServer leader, int term)
     {
         var end = cluster.World.Now + Waits.InFlight;
         while (leader.LeadsIn(term) && cluster.World.Now < end)
@@ -272,7 +282,7 @@ public sealed class ElectionFaultScenarios
     {
         var mute = await cluster.LeaderAsync(Rules.Election);
         var (term, others) = (mute.Term, cluster.Except(mute));
-        using var story = cluster.World.Announce("the leader is cut off until it has a successor; then it can receive, but not send");
+        using var phase = cluster.World.Announce("the leader is cut off until it has a successor; then it can receive, but not send");
         cluster.Isolate(mute);
         await cluster.LeaderAsync(Rules.Election, others);
         foreach (var other in others)
@@ -287,7 +297,7 @@ public sealed class ElectionFaultScenarios
     {
         cluster.EndFaults();
         var oldLeader = await cluster.LeaderAsync(Rules.Election);
-        using var story = cluster.World.Announce("the leader is cut off and paused, and returns a second after the next election");
+        using var phase = cluster.World.Announce("the leader is cut off and paused, and returns a second after the next election");
         cluster.Isolate(oldLeader);
         oldLeader.Node.Pause();
         var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader));
@@ -302,7 +312,7 @@ public sealed class ElectionFaultScenarios
     private static async Task AskRestartedVoterAsync(
         RaftCluster cluster, Random random, RaftServer one, RaftServer other, RaftServer outsider)
     {
-        using var story = cluster.World.Announce(
+        using var phase = cluster.World.Announce(
             "all servers restart, and two can hold an election; one of them crashes, and then meets only the third");
         // The outsider's clock is slower, so that it tends to time out only after the other two have voted.
         const int driftPpm = 100_000;
@@ -312,8 +322,8 @@ public sealed class ElectionFaultScenarios
         var victim = random.Next(2) == 0 ? one : other;
         if (random.Next(2) == 0)
         {
-            // Either server may become the voter, so plan a crash for both, right after the first reply. Every request arrives twice, so
-            // that reply may answer the duplicate while the vote is still being saved.
+            // Either server may become the voter, so plan a crash for both, right after the first reply that it sends. Every request
+            // arrives twice. A faulty voter answers the duplicate while it is still saving its vote, and so loses the vote in the crash.
             cluster.Profile = Networks.TwiceAtOnce;
             one.CrashAt(EffectKind.Reply, 1, Boundary.After);
             other.CrashAt(EffectKind.Reply, 1, Boundary.After);
@@ -329,7 +339,7 @@ public sealed class ElectionFaultScenarios
         victim.Crash();
         cluster.ConnectOnly([victim, outsider]);
         victim.Restart();
-        await cluster.PassAsync(800.Milliseconds());
+        await cluster.PassAsync(800.Milliseconds()); // Longer than an election timeout on the outsider's slow clock.
     }
 
     // Two candidates can't reach each other, so both depend on the same voter. The voter, or sometimes a candidate, crashes up to twice,
@@ -337,9 +347,10 @@ public sealed class ElectionFaultScenarios
     private static async Task AskCrashingVoterAsync(
         RaftCluster cluster, Random random, RaftServer voter, RaftServer candidate, RaftServer rival)
     {
-        using var story = cluster.World.Announce(
+        using var phase = cluster.World.Announce(
             "all servers restart; two of them reach only the third, and a server may crash around a vote");
         cluster.Separate(candidate, rival);
+        // Sometimes delay the vote, so that it can still be in flight when the restarted voter is asked by the rival.
         if (random.Next(2) == 0)
             cluster.Network.SetLatency(voter.Node, candidate.Node, 100.Milliseconds(), 400.Milliseconds());
 
@@ -355,15 +366,18 @@ public sealed class ElectionFaultScenarios
             victim.Restart();
         }
 
-        await cluster.PassAsync(400.Milliseconds());
+        await cluster.PassAsync(400.Milliseconds()); // The longest delay of a vote.
     }
 
-    // While a candidate's vote requests are delayed, the other two servers elect a leader in the same term. That leader then moves to a
-    // newer term without voting in it, gets the old request, and must refuse. All servers must be down at the start. A clock is slowed only
-    // while its server is down, because pending timers would otherwise fire early by that clock.
+    // Tests that a server refuses a vote request of an old term. All servers must be down at the start, and termBefore is their term.
+    // 1. The candidate starts an election, but its requests are delayed.
+    // 2. The other two servers elect a leader in the same term.
+    // 3. That leader enters the next term without voting in it. It then gets the delayed request, and must refuse.
     private static async Task DeliverOldVoteRequestAsync(
         RaftCluster cluster, int termBefore, RaftServer candidate, RaftServer one, RaftServer other)
     {
+        // The delay must leave time for steps 2 and 3, but stay below the shortest allowed election timeout on the candidate's slow clock
+        // (10 x 150 ms).
         foreach (var voter in cluster.Except(candidate))
         {
             cluster.Network.Cut(voter.Node, candidate.Node);
@@ -378,14 +392,15 @@ public sealed class ElectionFaultScenarios
         while (candidate.Term <= termBefore && cluster.World.Now < end)
             await cluster.PassAsync(50.Milliseconds());
 
-        // The other two have not heard from the candidate yet, so they hold their own election.
+        // The other two have not heard from the candidate yet, so they hold their own election. If neither wins in time, the remaining
+        // steps are harmless, but may test nothing.
         cluster.RestartAll();
         await cluster.PassUntilAsync(1.Seconds(), () => one.Leads || other.Leads);
         var (leader, follower) = one.Leads ? (one, other) : (other, one);
         var term = leader.Term;
 
-        // The follower times out and starts the next term, but its vote request is lost. When the link is back, the leader learns that term
-        // from the reply to a heartbeat.
+        // The follower times out (at double speed) and starts the next term, but its vote request is lost. When the link is back, the
+        // leader learns that term from the reply to its next heartbeat.
         cluster.Separate(leader, follower);
         follower.ClockDrift = 1_000_000;
         await cluster.PassUntilAsync(1.Seconds(), () => follower.Term > term);
@@ -398,8 +413,8 @@ public sealed class ElectionFaultScenarios
         leader.ClockDrift = -900_000;
         leader.Restart();
         cluster.ConnectOnly([leader, candidate]);
-        await cluster.PassAsync(1500.Milliseconds());
-        cluster.CrashAll();
+        await cluster.PassAsync(1500.Milliseconds()); // Longer than the request's delay.
+        cluster.CrashAll(); // Discards the timers that were set on slow clocks.
     }
 
     // One server misses a term in which the others elect a leader. After a restart of all servers, it must not win that same term.
@@ -408,7 +423,7 @@ public sealed class ElectionFaultScenarios
         var leader = await cluster.LeaderAsync(Rules.Election);
         var (term, stale) = (leader.Term, cluster.Except(leader)[0]);
         var voters = cluster.Except(stale);
-        using var story = cluster.World.Announce("one server is down while the others restart and elect a leader; then all restart");
+        using var phase = cluster.World.Announce("one server is down while the others restart and elect a leader; then all restart");
         cluster.CrashAll();
         foreach (var voter in voters)
             voter.Restart();
@@ -416,23 +431,25 @@ public sealed class ElectionFaultScenarios
         await LetStaleServerRunForElectionAsync(cluster, stale, term, voters);
     }
 
-    // A leader learns of the next term from a candidate's reply, which overtakes the candidate's vote request. So it votes in a term that
-    // it has already saved, which catches a server that saves only when its term changes. The third server is down and misses this term,
-    // and later asks for a vote in it.
+    // Catches a server that saves its vote only together with a new term. The old leader first learns (and saves) the next term from a
+    // follower that has become a candidate, and only later gets that candidate's vote request. The third server is down during this term.
+    // After a restart of all servers, it asks the old leader for a second vote in the same term.
     private static async Task VoteInKnownTermAsync(RaftCluster cluster)
     {
-        var voter = await cluster.LeaderAsync(Rules.Election);
-        var (term, candidate, stale) = (voter.Term, cluster.Except(voter)[0], cluster.Except(voter)[1]);
+        var oldLeader = await cluster.LeaderAsync(Rules.Election);
+        var (term, candidate, stale) = (oldLeader.Term, cluster.Except(oldLeader)[0], cluster.Except(oldLeader)[1]);
         stale.Crash();
-        cluster.CutOneWay(voter, candidate);
+        // The candidate hears no heartbeats, and times out. Its vote request is delayed by the longest allowed interval between heartbeats.
+        cluster.CutOneWay(oldLeader, candidate);
         cluster.SlowDown(candidate, 200.Milliseconds(), 200.Milliseconds());
         await cluster.PassUntilAsync(2.Seconds(), () => candidate.Term > term);
-        // This also ends the delay, so the candidate's next reply is faster than the request that is already in flight.
-        cluster.ConnectOnly(voter, candidate);
+        // This also ends the delay, so the candidate's reply to the next heartbeat overtakes the vote request, which is still in flight.
+        cluster.ConnectOnly(oldLeader, candidate);
         await cluster.PassUntilAsync(1.Seconds(), () => candidate.Leads);
-        // The phase is announced only here, because a delayed vote from the previous round may still arrive during the steps above.
-        using var story = cluster.World.Announce("all servers restart, and a follower that has been down meets only its old leader");
-        await LetStaleServerRunForElectionAsync(cluster, stale, term, [voter]);
+        // Don't announce this earlier. A delayed vote from the caller's last round can still fail the trial during the steps above, and the
+        // report would then name the wrong phase.
+        using var phase = cluster.World.Announce("all servers restart, and a follower that has been down meets only its old leader");
+        await LetStaleServerRunForElectionAsync(cluster, stale, term, [oldLeader]);
     }
 
     // Restarts all servers, and lets the stale server, which is still in oldTerm, ask the voters for their votes in the term after it. The

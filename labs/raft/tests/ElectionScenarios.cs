@@ -6,9 +6,12 @@ namespace Labs.RaftLab.Tests;
 /// <para>The safety checks are implicit. After every event, the cluster checks that no term has two leaders, that each leader was elected,
 /// and that no server's term goes back while that server stays up.</para>
 /// <para><c>LeaderAsync</c> waits until the given servers (by default, all) agree on a leader, and fails the trial if that takes longer
-/// than the rule allows. <c>KeepsLeadingAsync</c> and <c>HasNoLeaderAsync</c> check a condition for the whole given time. Cutting a link
-/// doesn't stop messages that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them arrive. Numbers such as 5.2 are
-/// sections of the Raft paper, and "6.5840" is MIT's course, whose Raft tests are the model for these.</para>
+/// than the rule allows. For the whole given time, <c>KeepsLeadingAsync</c> checks that the given servers stay in the leader's term, and
+/// <c>HasNoLeaderAsync</c> that none of them is newly elected. Cutting a link doesn't stop messages that were already sent, so scenarios
+/// wait for <c>Waits.InFlight</c> to let them arrive. <c>Announce</c> names the current phase for failure reports.</para>
+/// <para>A scenario has three servers unless it sets <c>Servers</c>. If you change its steps, old seeds give other runs, so set its
+/// <c>ChangedIn</c> to the next release. Numbers such as 5.2 are sections of the Raft paper, and "6.5840" is MIT's course, whose Raft tests
+/// are the model for these.</para>
 /// </remarks>
 public sealed class ElectionScenarios
 {
@@ -42,10 +45,10 @@ public sealed class ElectionScenarios
 
         var other = cluster.Except(second)[0];
         cluster.World.Announce("no server reaches another for 40 s");
-        cluster.Isolate(second, other);
+        cluster.Isolate(second, other); // Also from each other, so all three servers are alone.
         await cluster.PassAsync(Waits.InFlight);
-        // The old leader may go on believing that it leads, but nobody may be newly elected. The outage is long enough for timeouts that
-        // grow with each failed election to exceed the limit of the next phase.
+        // The old leader may go on believing that it leads, but nobody may be newly elected. The outage is this long to catch a server that
+        // lengthens its timeout after each failed election. Such a server then misses the time limit for the election below.
         await cluster.HasNoLeaderAsync(40.Seconds(), cluster.Servers);
 
         cluster.World.Announce("after 40 s without a majority, two servers are connected again, and then the third");
@@ -64,7 +67,7 @@ public sealed class ElectionScenarios
         await cluster.LeaderAsync(Rules.Election);
         for (var round = 0; round < 10; round++)
         {
-            var cutOff = cluster.Draw(cluster.RandomFor(round), 3);
+            var cutOff = cluster.Draw(cluster.RandomFor(round), 3); // Three random servers.
             cluster.Isolate(cutOff);
             await cluster.LeaderAsync(Rules.Election, cluster.Except(cutOff));
             cluster.Reconnect(cutOff);
@@ -85,7 +88,7 @@ public sealed class ElectionScenarios
         {
             var random = cluster.RandomFor(round);
             var majority = cluster.Draw(random, cluster.Majority);
-            cluster.ConnectOnly(majority);
+            cluster.ConnectOnly(majority); // Replaces the cuts of the previous round.
             // Either require a leader, or move on after a random time, possibly in the middle of an election.
             if (random.Next(3) == 0)
                 await cluster.LeaderAsync(Rules.Election, majority);
@@ -109,7 +112,7 @@ public sealed class ElectionScenarios
             var other = cluster.Except(leader)[cluster.RandomFor(round).Next(4)];
             IReadOnlyList<RaftServer> minority = [leader, other];
             var majority = cluster.Except(minority);
-            using var story = cluster.World.Announce("the leader and one follower are separated from the other three servers");
+            using var phase = cluster.World.Announce("the leader and one follower are separated from the other three servers");
             cluster.Partition(minority, majority);
             await cluster.PassAsync(Waits.InFlight);
             await cluster.HasNoLeaderAsync(3.Seconds(), minority);
@@ -139,7 +142,7 @@ public sealed class ElectionScenarios
         for (var round = 0; round < 3; round++)
         {
             var dead = cluster.Draw(cluster.RandomFor(round), 2);
-            using var story = cluster.World.Announce("two of the five servers are down");
+            using var phase = cluster.World.Announce("two of the five servers are down");
             foreach (var server in dead)
                 server.Crash();
             var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(dead));
@@ -160,10 +163,12 @@ public sealed class ElectionScenarios
     {
         cluster.World.Announce("the servers start without faults, and the requests of the first election are counted");
         var leader = await cluster.LeaderAsync(Rules.Election);
-        // An election can fail by bad luck, such as a split vote, so the budget applies to each attempt.
+        // An election can fail by bad luck, such as a split vote, so Times multiplies the budget by the number of attempts. Network.Calls
+        // counts all requests since the start of the trial, and Check fails the trial if they exceed the budget.
         var attempts = 1 + cluster.CountRepeatedElections(since: TimeSpan.Zero);
         Rules.FirstElection.Times(attempts).Check(cluster.World, cluster.Network.Calls, "requests for the first election");
         cluster.World.Announce("one leader after the other is cut off, and returns when it has a successor");
+        // Change the leader often, so that any heartbeat loops that outlive a leadership add up.
         for (var round = 0; round < 16; round++)
         {
             cluster.Isolate(leader);
@@ -175,7 +180,7 @@ public sealed class ElectionScenarios
         cluster.World.Announce("after 16 changes of the leader, requests are counted for 10 s without faults");
         var callsBefore = cluster.Network.Calls;
         await cluster.KeepsLeadingAsync(leader, 10.Seconds(), cluster.Servers);
-        // The budget is per server and second.
+        // The budget is per server and second: 3 servers, 10 s.
         Rules.IdleRequests.Times(3 * 10).Check(cluster.World, cluster.Network.Calls - callsBefore, "requests in 10 s without faults");
     }
 
@@ -209,7 +214,7 @@ public sealed class ElectionScenarios
     private static async Task RestartFollowerAfterLongOutageAsync(RaftCluster cluster)
     {
         var follower = cluster.Except(await cluster.LeaderAsync(Rules.Election))[0];
-        using var story = cluster.World.Announce("a follower is down for 30 s, and then restarts");
+        using var phase = cluster.World.Announce("a follower is down for 30 s, and then restarts");
         follower.Crash();
         await cluster.PassAsync(30.Seconds());
         var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(follower));

@@ -6,8 +6,12 @@ namespace Labs.RaftLab.Tests;
 /// <para>The safety checks are implicit. After every event, the cluster checks that no term has two leaders, that each leader was elected,
 /// and that no server's term goes back while that server stays up.</para>
 /// <para><c>LeaderAsync</c> waits until the given servers (by default, all) agree on a leader, and fails the trial if that takes longer
-/// than the rule allows. <c>PassUntilAsync</c> gives up at its time limit without failing the trial. <c>Demand.FailoverAsync</c> forces a
-/// change of leader if there has been none, so that a fixed leader can't pass. Numbers such as 5.2 are sections of the Raft paper.</para>
+/// than the rule allows. <c>PassUntilAsync</c> just gives up at its time limit. <c>HasNoLeaderAsync</c> fails the trial if, during the
+/// given time, one of the given servers wins a term after <c>afterTerm</c>. <c>Demand.FailoverAsync</c> forces a change of leader if there
+/// has been none, so that a fixed leader can't pass. <c>Announce</c> names the current phase for failure reports.</para>
+/// <para>The README allows a heartbeat every 50 to 200 ms, and election timeouts from three heartbeat intervals to 2 s. It suggests 100 ms,
+/// and 300 to 600 ms. Numbers such as 5.2 are sections of the Raft paper. If you change a scenario's steps, old seeds give other runs, so
+/// set its <c>ChangedIn</c> to the next release.</para>
 /// </remarks>
 public sealed class ElectionStormScenarios
 {
@@ -40,15 +44,16 @@ public sealed class ElectionStormScenarios
     [Scenario(Part = "A", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Duplicated_and_late_votes_count_once_and_in_their_own_term(RaftCluster cluster)
     {
-        // The negative keys give these rounds other random numbers than the rounds below.
+        // RandomFor has one sequence for each key, so negative keys give these rounds other random numbers than the rounds below.
         for (var round = 0; round < 6; round++)
             await DeliverVotesInNextElectionAsync(cluster, cluster.RandomFor(-1 - round));
         for (var round = 0; round < 15; round++)
         {
             var random = cluster.RandomFor(round);
-            using var story = cluster.World.Announce("messages arrive twice or late, while leaders and other servers are cut off");
+            using var phase = cluster.World.Announce("messages arrive twice or late, while leaders and other servers are cut off");
             // The argument is the chance, per thousand messages, of a duplicate and of a long delay.
             cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(200, 600));
+            // Connect three to five random servers, and cut off the rest. This replaces the cuts of the previous round.
             cluster.ConnectOnly(cluster.Draw(random, random.Next(cluster.Majority, cluster.Servers.Count + 1)));
             await cluster.PassAsync(random.Between(200.Milliseconds(), 1500.Milliseconds()));
             foreach (var leader in cluster.Servers.Where(server => server.Leads))
@@ -71,21 +76,22 @@ public sealed class ElectionStormScenarios
         cluster.World.Announce("the servers go through a random mix of faults");
         var faults = cluster.Faults();
         for (var round = 1; round <= 60; round++)
-            await faults.InjectAsync(cluster.RandomFor(round));
+            await faults.InjectAsync(cluster.RandomFor(round)); // Injects or repairs a fault, and then lets time pass.
 
         cluster.World.Announce("all faults end, and the servers must elect a leader and keep it");
         cluster.EndFaults();
         // Messages that were sent late in the storm may still arrive and raise a term.
         await cluster.PassAsync(Waits.LateMessages);
         var leader = await cluster.LeaderAsync(Rules.Election);
-        await cluster.KeepsLeadingAsync(leader, 3.Seconds(), cluster.Servers);
+        await cluster.KeepsLeadingAsync(leader, 3.Seconds(), cluster.Servers); // Fails if any server leaves the leader's term.
         await Demand.FailoverAsync(cluster);
     }
 
-    // Checks that a lost heartbeat rarely causes an election, by cutting the leader off briefly and counting how often it keeps its term.
-    // The long cut can lose two heartbeats of a leader that sends one every 50 ms. A correct follower with a timeout of three heartbeats
-    // may then start an election, in up to half of the cuts if it picks its timeouts in coarse steps. No threshold can tell that from a
-    // bug. So a submission that fails gets a second try with the short cut, which loses at most one heartbeat at any allowed rate.
+    // Checks that a lost heartbeat rarely causes an election. It cuts the leader off briefly, again and again, and the leader must keep its
+    // term at least Rules.ShortCuts.Limit times. That rule's sentence and the strings here repeat the three constants below.
+    // A correct submission can fail with the long cut. If it sends a heartbeat every 50 ms, the cut can lose two of them, and a follower
+    // may time out just as the third is due. So a submission that fails gets a second try with the short cut, which loses at most one
+    // heartbeat at any allowed rate.
     private static async Task LoseHeartbeatsAsync(RaftCluster cluster)
     {
         const int cuts = 20, longCutMs = 90, shortCutMs = 45;
@@ -100,11 +106,13 @@ public sealed class ElectionStormScenarios
                 cluster.Isolate(leader);
                 await cluster.PassAsync(cutMs.Milliseconds());
                 cluster.Reconnect(leader);
+                // Leave time for an election that the cut has caused to depose the leader.
                 await cluster.PassAsync(cluster.RandomFor(i).Between(600.Milliseconds(), 800.Milliseconds()));
                 if (leader.LeadsIn(term))
                     cutsSurvived++;
             }
 
+            // Give the verdict if the submission has passed, or has had its second try.
             if (cutsSurvived >= Rules.ShortCuts.Limit || cutMs == shortCutMs)
             {
                 var what = $"of 20 brief partitions ({cutMs} ms) passed without an election";
@@ -122,16 +130,19 @@ public sealed class ElectionStormScenarios
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var candidate = cluster.Except(leader)[random.Next(4)];
-        using var story = cluster.World.Announce(
+        using var phase = cluster.World.Announce(
             "the leader is cut off; a follower gets late replies, and is cut off, too, unless it wins");
-        // The candidate's clock runs 30 % fast and the others 30 % slow, so that the candidate tends to time out first.
+        // The candidate's clock runs 30 % fast and the others 30 % slow (ClockDrift is in parts per million), so that the candidate tends
+        // to time out first.
         foreach (var other in cluster.Except(candidate))
             other.ClockDrift = -300_000;
         candidate.ClockDrift = 300_000;
-        // The scenario polls for a new term every millisecond. Slower requests leave it time to delay the replies before they are sent.
+        // PassUntilAsync notices the candidate's new term up to 1 ms late. Slow its requests down, so that they are still in flight then,
+        // and the replies can still be delayed.
         cluster.SlowDown(candidate, 4.Milliseconds(), 5.Milliseconds());
         cluster.Isolate(leader);
         await PassUntilNextTermAsync();
+        // Delay the votes beyond a typical election timeout. Then wait just long enough for the requests (up to 5 ms) to be answered.
         SetReplyLatency(600.Milliseconds(), 1500.Milliseconds());
         await cluster.PassAsync(6.Milliseconds());
         // The delayed votes are in flight. Make later replies fast again, because a submission may hold a pre-vote (a trial election), and
@@ -161,12 +172,13 @@ public sealed class ElectionStormScenarios
     }
 
     // Two of five servers reach only each other, over a link so slow that a candidate may repeat its request and get the same vote twice.
-    // With its own vote, that would look like a majority.
+    // With its own vote, that would look like a majority. A round trip stays below the shortest allowed election timeout (150 ms), so that
+    // the votes can arrive in the same election.
     private static async Task AskOneSlowVoterAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var pair = cluster.Except(leader).Take(2).ToList();
-        using var story = cluster.World.Announce("two of the five servers reach only each other, over a slow link");
+        using var phase = cluster.World.Announce("two of the five servers reach only each other, over a slow link");
         cluster.ConnectOnly(pair);
         cluster.SlowDown(60.Milliseconds(), 70.Milliseconds());
         await cluster.HasNoLeaderAsync(2.Seconds(), pair, afterTerm: leader.Term);

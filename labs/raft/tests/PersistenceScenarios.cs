@@ -4,14 +4,17 @@ namespace Labs.RaftLab.Tests;
 /// state' in the paper's figure 2).</summary>
 /// <remarks>
 /// <para>Most assertions are implicit. The cluster checks every command that a server applies: after each start, indexes rise one by one,
-/// and all servers apply the same command at an index, also across restarts. If the submission implements <c>IRaftProbe</c>, a failure
-/// report also shows which invariant of the paper's figure 3 broke first. <c>DemandCopies(onDisk: true)</c> adds the check that a majority
-/// has saved something between a command's proposal and its first application.</para>
-/// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and <c>ConvergeAsync</c> ends all
-/// faults and then does the same. Both fail the trial if that takes too long, whereas <c>PassAsync</c> and <c>PassUntilAsync</c> only let
-/// virtual time pass. In a scenario with random faults, a server that saves nothing could pass by luck, so such scenarios also call
-/// <c>Demand.PersistenceAsync</c>, which crashes all servers and requires agreement afterwards.</para>
-/// <para>Numbers such as 5.3 are sections of the Raft paper, and "6.5840" is MIT's course, whose Raft tests are the model for these.</para>
+/// and all servers apply the same command at an index, also across restarts. So if a committed command is lost, the trial fails as soon as
+/// a new command is applied at its index.</para>
+/// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and returns its position.
+/// <c>ConvergeAsync</c> first ends all faults, and then does the same. <c>ProposeAsync</c> gives commands to a leader that must accept
+/// them, and returns the position of the last. <c>CommittedAsync</c> waits until the given servers have applied such a position, and
+/// proposes nothing. These waits and <c>LeaderAsync</c> fail the trial if they take too long. Under random faults, a server that saves
+/// nothing could pass by luck, so such scenarios also call <c>Demand.PersistenceAsync</c>, which restarts all servers and requires
+/// agreement.</para>
+/// <para>Numbers such as 5.3 are sections of the Raft paper, and "6.5840" is MIT's course, whose Raft tests are the model for these.
+/// <c>Announce</c> names the current phase for failure reports. If you change a scenario's steps, old seeds give other runs, so set its
+/// <c>ChangedIn</c> to the next release.</para>
 /// </remarks>
 public sealed class PersistenceScenarios
 {
@@ -24,7 +27,7 @@ public sealed class PersistenceScenarios
         await cluster.AgreeAsync();
         for (var round = 0; round < 2; round++)
         {
-            using var story = cluster.World.Announce("all servers crash and restart");
+            using var phase = cluster.World.Announce("all servers crash and restart");
             cluster.CrashAll();
             cluster.RestartAll();
             await cluster.AgreeAsync();
@@ -62,11 +65,13 @@ public sealed class PersistenceScenarios
 
     /// <summary>A follower that lacks one command is not sent the whole log, even after all servers have restarted and so have forgotten
     /// what is committed.</summary>
-    /// <remarks>Usual bug: after a mismatch, the leader goes back to a commit index.</remarks>
+    /// <remarks>Usual bug: when a follower's log doesn't match, the leader resends everything after the commit index, which is 0 after a
+    /// restart.</remarks>
     [Scenario(Part = "C", AddedIn = "1.5.0")]
     public async Task After_restarts_a_follower_gets_only_the_entries_that_it_lacks(RaftCluster cluster)
     {
-        // Together, these commands exceed the byte budget, so resending the whole log fails the check.
+        // The size of a command in bytes. Six such commands must exceed Rules.CatchUpBytes, so that resending the whole log fails the
+        // check.
         const int size = 3000;
         await cluster.AgreeAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
@@ -94,6 +99,7 @@ public sealed class PersistenceScenarios
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             await cluster.CommittedAsync(await cluster.ProposeAsync(leader, 3), Rules.Commit, cluster.Servers);
+            // Has the service propose a second command from inside the Apply of a first, and waits until both are applied.
             await cluster.ProposeInsideApplyAsync(leader);
             leader.Crash();
             leader.Restart();
@@ -171,19 +177,22 @@ public sealed class PersistenceScenarios
     [Scenario(Part = "C", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Leaders_that_crash_during_a_command_leave_one_log(RaftCluster cluster)
     {
+        // Adds the check that a majority has saved something between a command's proposal and its first application. This call must come
+        // before the first proposal.
         cluster.DemandCopies(onDisk: true);
         await cluster.AgreeAsync();
         cluster.World.Announce("leaders get commands, and often crash within milliseconds");
         for (var round = 0; round < 250; round++)
         {
             var random = cluster.RandomFor(round);
-            await cluster.ProposeToLeadersAsync();
+            await cluster.ProposeToLeadersAsync(); // One command for each server that believes it leads, if any does.
             // Most waits are so short that the crash interrupts the replication. The occasional long wait leaves time for an election.
             await cluster.PassAsync(random.Next(10) == 0
                 ? random.Between(TimeSpan.Zero, 500.Milliseconds())
                 : random.Between(TimeSpan.Zero, 13.Milliseconds()));
             foreach (var leader in cluster.Servers.Where(server => server.Leads && random.Next(4) > 0))
                 leader.Crash();
+            // If a majority is down, restart one server.
             var down = cluster.Servers.Where(server => !server.IsUp).ToList();
             if (down.Count > 2)
                 down[random.Next(down.Count)].Restart();
@@ -235,10 +244,11 @@ public sealed class PersistenceScenarios
             if (round == 50)
             {
                 cluster.World.Announce("leaders get commands and are often cut off, while messages are lost and replies are seconds late");
-                cluster.Profile = cluster.Unreliable.WithLongReordering();
+                cluster.Profile = cluster.Unreliable.WithLongReordering(); // Two replies in three are up to 2.2 s late.
             }
 
             await cluster.ProposeToLeadersAsync();
+            // Most waits are so short that the cut interrupts the replication.
             await cluster.PassAsync(random.Next(10) == 0
                 ? random.Between(TimeSpan.Zero, 500.Milliseconds())
                 : random.Between(TimeSpan.Zero, 13.Milliseconds()));
@@ -265,7 +275,7 @@ public sealed class PersistenceScenarios
         cluster.DemandCopies(onDisk: true);
         await cluster.AgreeAsync();
         cluster.World.Announce("three clients propose commands, while random servers are cut off, crash and return");
-        await new Churn(cluster).RunAsync(rounds: 20);
+        await new Churn(cluster).RunAsync(rounds: 20); // Runs the clients and the faults, but checks nothing itself.
         await cluster.ConvergeAsync();
         await Demand.PersistenceAsync(cluster);
     }
@@ -290,10 +300,11 @@ public sealed class PersistenceScenarios
     // starting an election.
     private static async Task RestartLaggingFollowerAsync(RaftCluster cluster)
     {
+        // Crashes a follower, commits a command without it, and forces a new election. The follower is still down afterwards.
         var (leader, lagging) = await cluster.LeaveBehindAsync();
         cluster.Network.SetLatency(lagging.Node, leader.Node, 700.Milliseconds(), 900.Milliseconds());
         lagging.Restart();
-        await cluster.KeepsLeadingAsync(leader, 2.Seconds(), cluster.Except(lagging));
+        await cluster.KeepsLeadingAsync(leader, 2.Seconds(), cluster.Except(lagging)); // Fails if the leader loses its term in that time.
         cluster.EndFaults();
         await cluster.AgreeAsync();
     }
@@ -320,7 +331,7 @@ public sealed class PersistenceScenarios
     private static async Task LoseRepliesAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
-        cluster.CutOneWay(cluster.Except(leader)[0], leader);
+        cluster.CutOneWay(cluster.Except(leader)[0], leader); // From the follower to the leader.
         var proposal = await cluster.ProposeAsync(leader);
         await cluster.PassAsync(150.Milliseconds());
         cluster.EndFaults();

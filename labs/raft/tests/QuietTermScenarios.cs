@@ -2,9 +2,18 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>Part B: what happens to the entries of older terms when a new leader has not yet committed a command of its own (section 5.4 of
 /// the Raft paper).</summary>
-/// <remarks>Numbers in parentheses are sections of the paper. Besides a scenario's own checks, the cluster checks throughout that all
-/// servers apply the same commands. So a scenario often just ends with <c>AgreeAsync</c>, which proposes a new command and waits until it
-/// is applied: if a committed command was lost, the new command takes its index, and the trial fails.</remarks>
+/// <remarks>
+/// <para>Raft elects only a server whose log is at least as up to date as a majority's, judged by the last entry's term and then its index.
+/// A term without commands adds no entries, so a server's current term says nothing about its log.</para>
+/// <para>The cluster checks throughout that all servers apply the same commands. So a round often just ends with <c>AgreeAsync</c>, which
+/// proposes a new command and waits until the given servers (by default, all) apply it. If a committed command was lost, the new command
+/// takes its index, and the trial fails. <c>ProposeAsync</c> only hands commands to a leader (one, or the given number). <c>LeaderAsync</c>
+/// and <c>AgreeAsync</c> fail the trial if they take too long, whereas <c>PassUntilAsync</c> just gives up. <c>ConnectOnly</c> first resets
+/// all earlier cuts and delays. Messages in flight still arrive after a cut.</para>
+/// <para>The short waits suit the README's suggested timings: a heartbeat every 100 ms, and election timeouts of 300 to 600 ms. With other
+/// timings, a round may miss its situation and test less. Numbers in parentheses are sections of the Raft paper. If you change a scenario's
+/// steps, old seeds give other runs, so set its <c>ChangedIn</c> to the next release.</para>
+/// </remarks>
 public sealed class QuietTermScenarios
 {
     /// <summary>Three connected servers elect a leader, although the only one whose log can win is in an older term than the other two
@@ -22,12 +31,12 @@ public sealed class QuietTermScenarios
             var others = cluster.Except(leader).ToArray();
             cluster.RandomFor(round).Shuffle(others);
             var (bestFollower, rest) = (others[0], others[1..]);
-            using var story = cluster.World.Announce(
+            using var phase = cluster.World.Announce(
                 "a command reaches only one follower, which later meets two servers that are in a newer term");
             // Only two of the five servers get the command, so it is not committed.
             cluster.ConnectOnly(leader, bestFollower);
             await cluster.ProposeAsync(leader);
-            await cluster.PassAsync(150.Milliseconds());
+            await cluster.PassAsync(150.Milliseconds()); // The leader may send the command only with its next heartbeat.
             // The other three enter a newer term, but their logs don't grow.
             cluster.ConnectOnly(rest);
             var newerLeader = await cluster.LeaderAsync(Rules.Election, rest);
@@ -55,12 +64,14 @@ public sealed class QuietTermScenarios
             var first = await cluster.LeaderAsync(Rules.Election);
             var (second, third) = (cluster.Except(first)[round % 2], cluster.Except(first)[1 - (round % 2)]);
             await cluster.PassAsync(Waits.InFlight);
-            // The first leader commits a command with the second server alone, and is cut off as soon as it has applied the command.
+            // The first leader commits a command with the second server alone. It is cut off as soon as it has applied the command, usually
+            // before it has told the second server of the commit.
             cluster.Isolate(third);
             var proposal = await cluster.ProposeAsync(first);
             await cluster.PassUntilAsync(300.Milliseconds(), () => first.LastApplied >= proposal.Index);
             cluster.ConnectOnly(second, third);
-            // Only the second server can win. The slow link gives the test time to cut it off while its first messages are in flight.
+            // Only the second server can win, because the third lacks the command. The slow link leaves time to cut the winner off while
+            // its first heartbeat is in flight, before it can learn that the third server needs the command.
             cluster.Network.SetLatency(second.Node, third.Node, 5.Milliseconds(), 5.Milliseconds());
             await cluster.PassUntilAsync(2.Seconds(), () => second.Leads);
             var term = second.Term;
@@ -87,7 +98,8 @@ public sealed class QuietTermScenarios
             await cluster.AgreeAsync();
             var former = await cluster.LeaderAsync(Rules.Election);
             await cluster.PassAsync(150.Milliseconds());
-            // The leader is cut off, and its log fills with entries that it can't commit.
+            // The leader is cut off, and its log fills with entries that it can't commit. They must cover the indexes of the three commands
+            // that its successor gets below.
             cluster.Isolate(former);
             await cluster.ProposeAsync(former, cluster.RandomFor(round).Next(4, 10));
             var leader = await cluster.LeaderAsync(Rules.Election, cluster.Except(former));
@@ -95,10 +107,11 @@ public sealed class QuietTermScenarios
             await cluster.PassAsync(90.Milliseconds());
             cluster.ConnectOnly(former, leader);
             cluster.Network.SetLatency(former.Node, leader.Node, 30.Milliseconds(), 30.Milliseconds());
+            // The former leader steps down when the heartbeat arrives, so its slow reply is then in flight.
             await cluster.PassUntilAsync(300.Milliseconds(), () => !former.Leads);
             await cluster.ProposeToLeadersAsync([leader], 3);
             // Let the slow reply arrive, and then cut the new leader off. Whatever it has applied must survive without it.
-            await cluster.PassAsync(35.Milliseconds());
+            await cluster.PassAsync(35.Milliseconds()); // Just over the reply's delay.
             cluster.ConnectOnly(cluster.Except(leader));
             await cluster.AgreeAsync(cluster.Except(leader));
             cluster.EndFaults();
@@ -115,12 +128,13 @@ public sealed class QuietTermScenarios
         var followers = cluster.Except(leader);
         RaftServer[] behind = [followers[0], followers[1]];
         RaftServer[] majority = [.. behind, followers[2]];
-        using var story = cluster.World.Announce("two servers are cut off and miss a command; then they meet only one server that has it");
+        using var phase = cluster.World.Announce("two servers are cut off and miss a command; then they meet only one server that has it");
         cluster.Isolate(behind);
         await cluster.AgreeAsync(cluster.Except(behind));
+        // Wait until one of the two has entered a newer term. A submission with a pre-vote never does, so this gives up without failing.
         await cluster.PassUntilElectionAsync(behind, leader.Term);
         cluster.ConnectOnly(majority);
         await cluster.AgreeAsync(majority);
-        await cluster.ConvergeAsync();
+        await cluster.ConvergeAsync(); // Ends all faults, and requires all five servers to apply a new command.
     }
 }
