@@ -2,21 +2,31 @@ namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>Part B: checks that no answered operation is lost or repeated when servers crash and others take their place.</summary>
 /// <remarks>
+/// <para>Servers ping a view service, which names the primary and the backup in numbered <i>views</i>, and replaces a server after 500 ms
+/// of silence. A client's <i>clerk</i> (client library) asks it for the primary, remembers the answer, and retries each operation until it
+/// returns.</para>
 /// <para>A server has no disk, so it is empty after a restart. Even a correct service therefore stops forever if the primary crashes before
 /// it has acknowledged that its backup has the data. To avoid that, a round begins with <see cref="Service.SettleAsync"/>, which waits for
 /// a stable view whose primary and backup both have the data.</para>
-/// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>EndFaults</c> repairs the network and restarts
-/// crashed nodes. <c>PatienceRule</c> sets the time limit for operations that begin from then on, and <c>Patience = null</c> removes the
-/// limit. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that all
-/// operations were linearizable.</para>
+/// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>EndFaults</c> repairs the network, restarts
+/// crashed nodes, and cancels planned crashes. An operation fails the trial if it exceeds the limit of the <c>PatienceRule</c> under which
+/// it began, at first <c>Rules.Operation</c>. <c>Patience = null</c> removes the limit, and <c>FinishAsync</c> later demands that such
+/// operations return. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that
+/// all operations were linearizable.</para>
+/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
 /// </remarks>
 public sealed class FailoverScenarios
 {
     /// <summary>When the primary crashes, its backup takes over with all answered operations and everything that a client has read, five
     /// times in a row.</summary>
-    /// <remarks>A client reads while another client's append has reached only the primary. If the read shows that append, it must survive
-    /// the crash. Usual bugs: the primary answers before the backup has the operation; it executes a write first, and a get returns the new
-    /// value before the backup has it; the clerk keeps asking a dead server.</remarks>
+    /// <remarks>A client reads while another client's append has reached only the primary. If the read shows that append, the append must
+    /// survive the crash. Usual bugs:
+    /// <list type="bullet">
+    /// <item>The primary answers before the backup has the operation.</item>
+    /// <item>The primary executes a write first, and a get returns the new value before the backup has it.</item>
+    /// <item>The clerk keeps asking a dead server.</item>
+    /// </list>
+    /// </remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task The_backup_takes_over_with_all_answered_operations(PbCluster cluster)
     {
@@ -35,13 +45,16 @@ public sealed class FailoverScenarios
             cluster.Patience = null;
             var append = otherClient.AppendAsync("k", Appends.Text(otherClient.Id, round));
             await cluster.PassAsync(cluster.RandomFor(round).Between(1.Milliseconds(), 10.Milliseconds()));
-            // Cut that client off from all servers and the view service, so that it can't resend the append until the end of the round.
+            // Cut that client off from all servers (ReachOnly with none listed) and from the view service, so that it can't resend the
+            // append until the end of the round.
             otherClient.ReachOnly();
             service.Cut(otherClient.Node, service.ViewService);
             cluster.Network.Join(primary, backup);
             cluster.PatienceRule = Rules.Failover;
             await client.GetAsync("k");
             primary.Crash();
+            // CheckAppends demands that the value has every answered append once, and each client's appends in order. It needs unique texts
+            // in the format of Appends.Text.
             service.CheckAppends("k", await client.GetAsync("k"));
             cluster.EndFaults();
             await service.FinishAsync(append);
@@ -63,6 +76,7 @@ public sealed class FailoverScenarios
         await service.SettleAsync();
         var random = cluster.RandomFor(0);
         var nodes = service.Servers.ToArray();
+        // Announce only names the current phase, for failure reports.
         cluster.World.Announce("primary and backup both crash and restart, and a third server starts");
         nodes[0].Crash();
         await cluster.PassAsync(random.Next(2) == 0 ? TimeSpan.Zero : random.Between(TimeSpan.Zero, 50.Milliseconds()));
@@ -80,11 +94,14 @@ public sealed class FailoverScenarios
         var (get, callsBefore) = (clients[0].GetAsync("k"), clients[1].Node.Calls);
         var append = clients[1].AppendAsync("k", "more");
         await cluster.PassAsync(10.Seconds());
+        // WithHints picks the section of FAILURES.md that the report links to.
         Rules.Consent.WithHints("answer-without-data").Check(
             !get.IsCompleted && !append.IsCompleted,
             $"an operation returned, but both servers with the data had crashed: {service.History.LastAnswer(clients)}");
+        // Calls counts all requests that a node has ever sent.
         foreach (var calls in new[] { clients[1].Node.Calls - callsBefore, serviceWithoutServers.Operator.Node.Calls })
             Rules.RequestsWithoutPrimary.Check(cluster.World, calls, "requests from a client in 10 s without a primary");
+        // Check only linearizability, because ConcludeAsync needs a service that answers.
         service.CheckHistory();
     }
 
@@ -105,6 +122,7 @@ public sealed class FailoverScenarios
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 600.Milliseconds()));
             cluster.PatienceRule = Rules.Failover;
             await Task.WhenAll(clients[0].PutAsync("k", $"{round}"), clients[1].AppendAsync("l", Appends.Text(clients[1].Id, round + 1)));
+            // Unlike GetAsync, GetsAsync fails the trial unless it gets the given value.
             await clients[1].GetsAsync("k", $"{round}");
             service.CheckAppends("l", await clients[0].GetAsync("l"));
             cluster.PatienceRule = Rules.Operation;
@@ -147,6 +165,7 @@ public sealed class FailoverScenarios
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 3, clients: 2);
+        // In the background, the clients keep doing random gets, puts and appends on these keys.
         var load = new KvWorkload(service, "a", "b") { PauseMax = 30.Milliseconds() };
         cluster.Patience = null;
         load.Start(clients);
@@ -179,6 +198,7 @@ public sealed class FailoverScenarios
             var random = cluster.RandomFor(round);
             var view = await service.SettleAsync();
             var victim = service.Node(crashesPrimary ? view.Primary : view.Backup);
+            // CrashAtEffect plans a crash at the nth next request (Send) or reply of the server. Its task completes when the crash happens.
             var kind = random.Next(2) == 0 ? EffectKind.Send : EffectKind.Reply;
             var crash = victim.CrashAtEffect(kind, random.Next(1, 5), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             // A client runs one operation at a time, so its appends from the previous round must return first.
@@ -211,10 +231,10 @@ public sealed class FailoverScenarios
             var random = cluster.RandomFor(round);
             cluster.EndFaults();
             var view = await service.SettleAsync();
-            var member = random.Next(2) == 0 ? view.Primary : view.Backup;
-            var victim = service.Node(member);
+            var victimId = random.Next(2) == 0 ? view.Primary : view.Backup;
+            var victim = service.Node(victimId);
             var crash = Task.CompletedTask;
-            // Crash now, or at one of the next few effects of any kind (null), such as sending a request or a reply.
+            // Crash now, or at one of the server's next few effects, such as sending a request or a reply. Null counts every kind.
             if (random.Next(2) == 0)
                 victim.Crash();
             else
@@ -226,7 +246,7 @@ public sealed class FailoverScenarios
                 await Task.WhenAny(crash, cluster.PassAsync(1.Seconds()));
                 victim.CancelPlannedCrash();
                 if (!victim.IsUp)
-                    await service.RemovedAsync(member);
+                    await service.RemovedAsync(victimId);
                 cluster.Profile = cluster.Unreliable;
             }
 

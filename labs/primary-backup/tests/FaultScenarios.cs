@@ -3,11 +3,16 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>Part B: checks that the service stays correct under random faults: one-way link failures, duplicated, late or silently lost
 /// messages, client crashes, and all of these together.</summary>
 /// <remarks>
-/// <para>Each scenario keeps several clients busy in the background while it injects faults. Operations have no time limit meanwhile
-/// (<c>Patience = null</c>), because even a correct service may be unable to answer. Once the faults end, all pending operations must
-/// return.</para>
+/// <para>Servers ping a view service, which names the primary and the backup in numbered <i>views</i>, and replaces a server after 500 ms
+/// of silence. A client's <i>clerk</i> (client library) retries each operation until it returns.</para>
+/// <para>Each scenario keeps several clients busy in the background while it injects faults, mostly with a <see cref="KvWorkload"/> of
+/// random gets, puts and appends. Operations have no time limit meanwhile (<c>Patience = null</c>), because even a correct service may be
+/// unable to answer. Once the faults end, <c>FinishAsync</c> fails the trial unless all pending operations return in time.
+/// <c>Network.Heal</c> repairs only the links; <c>EndFaults</c> also restores the reliable network profile, and restarts or resumes all
+/// nodes.</para>
 /// <para>Finally, <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that all
 /// operations were linearizable. This shows whether each backup had everything that the clients were told.</para>
+/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
 /// </remarks>
 public sealed class FaultScenarios
 {
@@ -30,7 +35,7 @@ public sealed class FaultScenarios
             // Cuts can accumulate, because only about half of the rounds end with a repair.
             for (var cut = random.Next(1, 4); cut > 0; cut--)
             {
-                // Prefer links of the primary.
+                // Prefer links of the primary. Network.Cut cuts only the direction from its first node to its second.
                 var one = view.Primary is { } primary && random.Next(2) == 0 ? service.Node(primary) : nodes[random.Next(nodes.Count)];
                 var other = nodes[random.Next(nodes.Count)];
                 if (one == other)
@@ -76,7 +81,8 @@ public sealed class FaultScenarios
             var random = cluster.RandomFor(round);
             await cluster.PassAsync(random.Between(500.Milliseconds(), 2.Seconds()));
             var view = await service.ViewAsync();
-            // Cut the primary or the backup off from the view service, usually for long enough to count as dead.
+            // Cut one server off from the view service, in both directions, and usually for long enough to count as dead. Pick the primary
+            // or the backup at random, or the primary if there is no backup.
             service.Cut(service.Node(random.Next(2) == 0 ? view.Primary : view.Backup ?? view.Primary), service.ViewService);
             await cluster.PassAsync(random.Between(500.Milliseconds(), 1500.Milliseconds()));
             cluster.Network.Heal();
@@ -85,6 +91,7 @@ public sealed class FaultScenarios
         cluster.EndFaults();
         isOver = true;
         await service.FinishAsync(loops);
+        // Give the remaining gets a time limit. CheckAppends demands every append exactly once, and each client's appends in order.
         cluster.PatienceRule = Rules.AfterFaults;
         service.CheckAppends("k", await clients[0].GetAsync("k"));
         // Check again once the last delayed message has arrived, because it could still repeat an append.
@@ -102,15 +109,16 @@ public sealed class FaultScenarios
     {
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 2, clients: 3);
+        // This profile loses one request in ten and one reply in ten, and lets the caller wait for its whole timeout.
         cluster.Profile = NetworkProfile.LabrpcSilent;
         cluster.Patience = null;
         var load = new KvWorkload(service, "a", "b") { PauseMax = 50.Milliseconds() };
         load.Start(clients);
-        // The usual duration is nearly always enough for the required number of operations. An unlucky trial goes on until it reaches that
-        // number, or until the time that the rule allows is over.
-        var usualDuration = 20.Seconds();
-        await cluster.PassAsync(usualDuration);
-        await cluster.PassUntilAsync(Durations.SilentLosses - usualDuration, () => load.Done >= Rules.SilentLosses.Limit);
+        // The rule demands a number of operations (Rules.SilentLosses.Limit) within a period (Durations.SilentLosses). Nearly all trials
+        // have enough after minimumDuration. The others go on until they do, or until the period is over.
+        var minimumDuration = 20.Seconds();
+        await cluster.PassAsync(minimumDuration);
+        await cluster.PassUntilAsync(Durations.SilentLosses - minimumDuration, () => load.Done >= Rules.SilentLosses.Limit);
         Rules.SilentLosses.Check(cluster.World, load.Done, "operations in 30 s");
         cluster.EndFaults();
         await load.FinishAsync();
@@ -145,8 +153,9 @@ public sealed class FaultScenarios
 
     /// <summary>The service recovers each time after a random mix of cut links, one-way cuts, pauses, drifting clocks, bad networks and a
     /// crash.</summary>
-    /// <remarks>Losing the only copy of the data would stop even a correct service. So a server crashes only at the start of an epoch, when
-    /// two servers have the data, and the other faults come afterwards. Any bug of part B can show up here.</remarks>
+    /// <remarks>Servers have no disk, so losing the only copy of the data would stop even a correct service. The storm therefore runs in
+    /// <i>epochs</i>: each begins with a server's crash, while two servers have the data, and the other faults come afterwards. Any bug of
+    /// part B can show up here.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task The_service_survives_a_storm(PbCluster cluster)
     {
@@ -155,10 +164,13 @@ public sealed class FaultScenarios
         cluster.Patience = null;
         var load = new KvWorkload(service, "a", "b", "c") { PauseMax = 100.Milliseconds() };
         load.Start(clients);
+        // Each InjectAsync causes one random fault, never a server's crash, and then lets some time pass.
         var faults = service.Faults();
         for (var epoch = 0; epoch < 4; epoch++)
         {
+            // This waits until primary and backup both have the data, crashes one of them, and waits until it has left the view.
             await service.CrashOneAsync(cluster.World.RandomFor("crash", epoch));
+            // RandomFor gives the same numbers for the same key, so more than 10 rounds would repeat the keys of the next epoch.
             for (var round = 1; round <= 8; round++)
                 await faults.InjectAsync(cluster.RandomFor((epoch * 10) + round));
             cluster.EndFaults();

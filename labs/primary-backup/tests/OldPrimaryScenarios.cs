@@ -3,12 +3,22 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>Part B: checks that a primary never answers without its backup's consent, so that a primary that doesn't know it was replaced
 /// can't return stale values or accept writes (a split brain).</summary>
 /// <remarks>
-/// <para>Most scenarios follow one pattern. The primary is cut off from the view service, which promotes the backup. A client called
-/// <c>writer</c> changes a value at the new primary. A client called <c>staleClient</c> can reach only the old primary, and hears nothing
-/// from the view service. Its operation must stay unanswered until the links are repaired, and must then return.</para>
+/// <para>A view service names the primary and the backup in numbered <i>views</i>, and replaces a server whose pings stop. The primary
+/// forwards each operation to its backup, which consents by <i>confirming</i> it. A client's <i>clerk</i> (client library) remembers the
+/// primary, and retries each operation until it returns.</para>
+/// <para>Most scenarios follow one pattern:</para>
+/// <list type="number">
+/// <item><c>SettleAsync</c> waits until primary and backup both have the data. An operation lets each clerk find the primary.</item>
+/// <item>The primary is cut off from the view service, which promotes the backup. There, the client <c>writer</c> changes a value.</item>
+/// <item>The client <c>staleClient</c> reaches no server but the old primary (<c>ReachOnly</c>), and hears nothing from the view service.
+/// <c>StaysOpenAsync</c> waits for <c>Durations.NoAnswer</c> (3 s), and fails the trial if this client's operation has returned.</item>
+/// <item><c>EndFaults</c> repairs the network, and restarts or resumes all nodes. <c>FinishAsync</c> demands that the operation
+/// returns.</item>
+/// </list>
 /// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>PatienceRule</c> sets the time limit for
 /// operations that begin from then on, and <c>Patience = null</c> removes the limit. <see cref="Service.ConcludeAsync"/> crashes two
 /// primaries in turn, reads every key after each crash, and checks that all operations were linearizable.</para>
+/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
 /// </remarks>
 public sealed class OldPrimaryScenarios
 {
@@ -16,8 +26,8 @@ public sealed class OldPrimaryScenarios
     // README allows, a server asks 25 times in this period.
     private static readonly TimeSpan LongSilence = 15.Seconds();
 
-    // The writer's clerk remembers the old primary, and tries it first. Unless that link is cut, its request stays pending there, and the
-    // old primary has to cope with it.
+    // Whether the writer is cut off from the old primary. Its clerk remembers that server, and tries it first. So without the cut, a
+    // request stays pending there, and the old primary has to cope with it.
     private enum Writer
     {
         AvoidsOldPrimary,
@@ -26,9 +36,14 @@ public sealed class OldPrimaryScenarios
 
     /// <summary>A primary that is cut off from the view service answers no client, not even a get, once its backup has become the
     /// primary.</summary>
-    /// <remarks>The two servers can still reach each other, so the former backup must refuse what the old primary forwards. Usual bugs: the
-    /// primary answers gets from its own copy; the backup accepts operations without checking the view; a primary accepts operations from
-    /// another server; a refused primary asks again without a pause.</remarks>
+    /// <remarks>The two servers can still reach each other, so the former backup must refuse what the old primary forwards. Usual bugs:
+    /// <list type="bullet">
+    /// <item>The primary answers gets from its own copy.</item>
+    /// <item>The backup accepts operations without checking the view.</item>
+    /// <item>A primary accepts operations from another server.</item>
+    /// <item>A refused primary asks again without a pause.</item>
+    /// </list>
+    /// </remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_promoted_backup_refuses_its_old_primary(PbCluster cluster)
     {
@@ -42,7 +57,8 @@ public sealed class OldPrimaryScenarios
             var oldPrimary = service.Node(view.Primary);
             await staleClient.GetAsync("k");
             await writer.PutAsync("k", $"old {round}");
-            using var story = cluster.World.Announce("the primary is cut off from the view service, but not from its backup");
+            // Announce only names the current phase, for failure reports.
+            using var phase = cluster.World.Announce("the primary is cut off from the view service, but not from its backup");
             service.Cut(oldPrimary, service.ViewService);
             staleClient.ReachOnly(oldPrimary);
             cluster.Network.Cut(service.ViewService, staleClient.Node);
@@ -71,6 +87,7 @@ public sealed class OldPrimaryScenarios
                 cluster.World,
                 oldPrimary.Calls - callsBefore,
                 "requests from a replaced primary in 3 s, while its former backup refuses them");
+            // GetsAsync fails the trial unless it gets this value. Its last argument names the section of FAILURES.md for the report.
             await writer.GetsAsync("k", $"new {round}", "old-primary");
             cluster.World.Announce("all links are repaired while a client waits for the replaced primary");
             cluster.EndFaults();
@@ -96,7 +113,7 @@ public sealed class OldPrimaryScenarios
             var (oldPrimary, successor) = (service.Node(view.Primary), service.Node(view.Backup));
             await staleClient.GetAsync("k");
             await writer.PutAsync("k", $"old {round}");
-            using var story = cluster.World.Announce("a get takes seconds to reach the primary, which loses the view service meanwhile");
+            using var phase = cluster.World.Announce("a get takes seconds to reach the primary, which loses the view service meanwhile");
             // The clerk's first request takes two or three seconds, and the clerk can reach no other server.
             var delayMin = 2.Seconds();
             var earliestArrival = cluster.World.Now + delayMin;
@@ -106,6 +123,7 @@ public sealed class OldPrimaryScenarios
             var get = staleClient.GetAsync("k");
             await cluster.PassAsync(cluster.RandomFor(round).Between(1.Milliseconds(), 20.Milliseconds()));
             service.Cut(oldPrimary, service.ViewService);
+            // Each call of RandomFor restarts the round's sequence, so this choice is not independent of the wait above.
             if (cluster.RandomFor(round).Next(2) == 0)
                 service.Cut(oldPrimary, successor);
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
@@ -126,19 +144,20 @@ public sealed class OldPrimaryScenarios
         await service.ConcludeAsync();
     }
 
-    // Checks that the delayed get stays unanswered. The new primary has just answered a put, so from now on it refuses to consent. But if
-    // the failover was slow, the get may have arrived earlier, when the old primary could rightly answer it, so the check is skipped.
+    // Call this right after the new primary has answered a put, since from then on it confirms nothing for the old primary. A get that is
+    // still on its way must therefore stay unanswered. After a slow failover, however, the get may already have arrived, at a time when the
+    // old primary could rightly answer it. Then nothing is checked.
     private static async Task CheckDelayedGetAsync(Service service, KvClient staleClient, Task get, TimeSpan earliestArrival)
     {
-        var arrivesAfterFailover = service.Cluster.World.Now <= earliestArrival;
+        var isGetStillInFlight = service.Cluster.World.Now <= earliestArrival;
         await service.Cluster.PassAsync(Durations.NoAnswer);
-        if (arrivesAfterFailover)
+        if (isGetStillInFlight)
             service.CheckOpen(get, "its client could reach only an old primary", staleClient);
     }
 
-    // A third client keeps the old primary busy, and the backup's replies are slow. So the backup's last confirmation can still be in
-    // flight when the backup, by then the primary, executes a put. A get that begins after that put must not be answered on the strength of
-    // that confirmation, which belongs to an earlier operation.
+    // Catches a primary that answers a get with the confirmation of an earlier operation. A third client keeps the old primary busy, and
+    // the backup's replies are slow. So one confirmation can still be in flight while the backup is promoted and executes a put. The stale
+    // client's get begins after that put, so an answer based on that confirmation would be outdated.
     private static async Task GetDuringSlowConfirmationAsync(PbCluster cluster, Service service, IReadOnlyList<KvClient> clients)
     {
         var (staleClient, writer, busyClient) = (clients[0], clients[1], clients[2]);
@@ -148,7 +167,8 @@ public sealed class OldPrimaryScenarios
             var view = await service.SettleAsync();
             var (oldPrimary, successor) = (service.Node(view.Primary), service.Node(view.Backup));
             await staleClient.PutAsync("k", $"before {round}");
-            using var story = cluster.World.Announce("a busy primary, whose backup replies slowly, is cut off from the view service");
+            using var phase = cluster.World.Announce("a busy primary, whose backup replies slowly, is cut off from the view service");
+            // Keep confirmations in flight for long, but within the 100 ms that the README gives for a reply on a slow link.
             cluster.Network.SetLatency(successor, oldPrimary, 80.Milliseconds(), 90.Milliseconds());
             service.Cut(oldPrimary, service.ViewService);
             staleClient.ReachOnly(oldPrimary);
@@ -199,9 +219,9 @@ public sealed class OldPrimaryScenarios
             var view = await service.SettleAsync();
             var (firstPrimary, secondPrimary) = (service.Node(view.Primary), service.Node(view.Backup));
             await staleClient.AppendAsync("k", $"[a{round}]");
-            // The latecomer's clerk learns who the primary is. It asks again only after two failovers.
+            // The latecomer's clerk learns who the primary is now. Its next operation comes two failovers later, and still goes there.
             await latecomer.GetAsync("k");
-            using var story = cluster.World.Announce("a client asks a primary that is cut off from all servers and the view service");
+            using var phase = cluster.World.Announce("a client asks a primary that is cut off from all servers and the view service");
             service.Cut(firstPrimary, [service.ViewService, .. service.Except(firstPrimary)]);
             foreach (var client in new[] { staleClient, latecomer })
             {
@@ -216,6 +236,7 @@ public sealed class OldPrimaryScenarios
                 now => now.Primary == view.Backup && now.Backup is { } backup && service.Node(backup) != firstPrimary);
             cluster.PatienceRule = Rules.Failover;
             await writer.AppendAsync("k", $"[b{round}]");
+            // Give the second primary time to acknowledge its view by a ping. Without that, its backup would never be promoted.
             await cluster.PassAsync(3 * Pace.Ping);
             cluster.World.Announce("the first primary is still cut off, and its former backup, now the primary, crashes");
             secondPrimary.Crash();
@@ -265,7 +286,7 @@ public sealed class OldPrimaryScenarios
             var view = await service.SettleAsync();
             var (oldPrimary, successor) = (service.Node(view.Primary), service.Node(view.Backup));
             await staleClient.AppendAsync("k", $"[a{round}]");
-            using var story = cluster.World.Announce("the primary is cut off from the view service, and returns once it is replaced");
+            using var phase = cluster.World.Announce("the primary is cut off from the view service, and returns once it is replaced");
             service.Cut(oldPrimary, service.ViewService);
             await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
             cluster.EndFaults();
@@ -294,9 +315,13 @@ public sealed class OldPrimaryScenarios
 
     /// <summary>A primary that can't reach its backup answers no client until the link is repaired. Afterwards, both servers have executed
     /// the waiting appends in the same order.</summary>
-    /// <remarks>Both servers can reach the view service, so the view doesn't change. Usual bugs: the primary takes a missing reply for a
-    /// confirmation; it decides by itself to continue without a backup; it gives up on an operation that the backup may have
-    /// executed.</remarks>
+    /// <remarks>Both servers can reach the view service, so the view doesn't change. Usual bugs:
+    /// <list type="bullet">
+    /// <item>The primary takes a missing reply for a confirmation.</item>
+    /// <item>The primary decides by itself to continue without a backup.</item>
+    /// <item>The primary gives up on an operation that the backup may have executed.</item>
+    /// </list>
+    /// </remarks>
     [Scenario(Part = "B", ChangedIn = "1.13.0")]
     public async Task A_primary_that_cannot_reach_its_backup_answers_no_client(PbCluster cluster)
     {
@@ -307,7 +332,7 @@ public sealed class OldPrimaryScenarios
             var random = cluster.RandomFor(round);
             var view = await service.SettleAsync();
             var (primary, backup) = (service.Node(view.Primary), service.Node(view.Backup));
-            using var story = cluster.World.Announce("three clients ask while the link between primary and backup is cut");
+            using var phase = cluster.World.Announce("three clients ask while the link between primary and backup is cut");
             // Lose the primary's messages, the backup's, or both. The primary can't tell these cases apart.
             switch (random.Next(3))
             {
@@ -353,6 +378,7 @@ public sealed class OldPrimaryScenarios
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 3, clients: 4);
         cluster.Patience = null;
+        // In the background, the clients keep doing random gets, puts and appends on these keys.
         var load = new KvWorkload(service, "a", "b") { PauseMax = 50.Milliseconds() };
         cluster.World.Announce("the primary is paused and resumed, six times, while four clients work");
         load.Start(clients);
@@ -361,6 +387,7 @@ public sealed class OldPrimaryScenarios
             var random = cluster.RandomFor(round);
             var view = await service.SettleAsync();
             var primary = service.Node(view.Primary);
+            // Most of these pauses exceed the 500 ms after which the primary counts as dead, and is replaced.
             primary.Pause();
             await cluster.PassAsync(random.Between(300.Milliseconds(), 3.Seconds()));
             primary.Resume();
@@ -390,6 +417,7 @@ public sealed class OldPrimaryScenarios
 
         cluster.Patience = null;
         var get = staleClient.GetAsync("paused");
+        // Let the get reach the paused server.
         await cluster.PassAsync(10.Milliseconds());
         oldPrimary.Resume();
         await service.StaysOpenAsync(get, "its client could reach only a primary that was paused and replaced", staleClient);
@@ -409,11 +437,13 @@ public sealed class OldPrimaryScenarios
         await service.FinishAsync(firstClient.GetAsync("k"), secondClient.GetAsync("k"));
         cluster.Network.Cut(service.Node(view.Backup), service.Node(view.Primary));
         var firstAppend = firstClient.AppendAsync("k", "[first]");
+        // An operation normally ends within this time, so afterwards the backup has executed the append.
         await cluster.PassAsync(Rules.Operation.Limit);
         // Keep the first client from resending, and give the primary ample time to give up.
         firstClient.Node.Pause();
         await cluster.PassAsync(LongSilence);
 
+        // Heal repairs only the links. The first client stays paused until EndFaults, so that the second append gets ahead.
         cluster.Network.Heal();
         var secondAppend = secondClient.AppendAsync("k", "[second]");
         await cluster.PassUntilAsync(Rules.Failover.Limit, () => secondAppend.IsCompleted);

@@ -3,16 +3,22 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>The requirements that this lab's tests enforce, each defined once for the checks, the failure reports and the README.</summary>
 /// <remarks>
 /// <para>A rule's arguments are its ID, the part of the lab, its sentence, its limit if it has one, and the section of FAILURES.md with its
-/// usual causes (by default, the ID). <c>{}</c> in the sentence stands for the limit. The README's tables are generated from the rules, so
-/// run <c>labs rules --write</c> after a change here.</para>
-/// <para><c>LoosenedIn</c> is the last release that relaxed a rule's check, which the grader needs to know when it verifies older
-/// results.</para>
+/// usual causes (by default, the ID). <c>Safety</c> forbids something, and <c>Progress</c> demands something without a limit of its own.
+/// <c>Within</c> limits a virtual time, and <c>AtMost</c> and <c>AtLeast</c> limit a count. The checks themselves are in the scenarios and
+/// their helpers.</para>
+/// <para><c>{}</c> in the sentence stands for the limit. Any other number in a sentence is plain text, and must be kept in step with the
+/// checks by hand. The README's tables are generated from the rules, so run <c>labs rules --write</c> after a change here.</para>
+/// <para>If you relax a rule or its check, set its <c>LoosenedIn</c> to the next release. When the grader verifies an older result, it then
+/// knows that a trial which broke the rule may pass today.</para>
 /// <para>A comment that begins with "Measured" shows how much room a limit leaves. It gives the worst value that correct solutions reached
 /// in the hand-written scenarios. Most limits are at least three times that value.</para>
 /// </remarks>
 internal static class Rules
 {
     // ---- Part A --------------------------------------------------------------------------------------------------------------
+
+    // A view is the view service's numbered choice of a primary and a backup; any other live server is idle. Servers ping every Pace.Ping
+    // (100 ms), and count as dead after Pace.Death (500 ms) without a ping. They have no disk, so a restart loses their data.
 
     public static readonly Rule ViewNumbers = Rule.Safety(
         "view-numbers",
@@ -143,8 +149,8 @@ internal static class Rules
         15.Seconds(),
         "no-view");
 
-    // The number of operations depends on which messages happen to be lost. With the longest timeouts that the README allows, about one
-    // trial in 10,000 needs more than 20 s to reach the required number.
+    // The sentence's period is Durations.SilentLosses. The number of operations depends on which messages happen to be lost. With the
+    // longest timeouts that the README allows, about one trial in 10,000 needs more than 20 s to reach the required number.
     public static readonly AmountRule SilentLosses = Rule.AtLeast(
         "silent-losses",
         "B",
@@ -157,6 +163,7 @@ internal static class Rules
         LoosenedIn = "1.15.0",
     };
 
+    // IsAdvice: breaking this rule gives only a warning, and costs no points.
     public static readonly TimeRule BadLinks = Rule.Within(
         "bad-links",
         "B",
@@ -213,7 +220,7 @@ internal static class Rules
 
     // ---- Part C --------------------------------------------------------------------------------------------------------------
 
-    // Measured: 775 microseconds. Waiting for the backup would take 90,000 on the slow link that the tests use.
+    // Measured: 775 microseconds. Waiting for the backup would take 90 ms on the slow link that the tests use.
     public static readonly AmountRule FastAppend = Rule.AtMost(
         "fast-append",
         "C",

@@ -3,11 +3,17 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>Part B: checks the basics of the replicated key/value service. Gets, puts and appends must take effect exactly once, and in the
 /// same order at the primary and the backup, on reliable and unreliable networks.</summary>
 /// <remarks>
-/// <para>Every scenario also checks that the operations of all clients together are linearizable. The tests can't look inside a backup, so
-/// they check its data by crashing the primary and reading from its successor. <see cref="Service.ConcludeAsync"/> does this twice in a
-/// row, for every key.</para>
-/// <para><c>EndFaults</c> repairs the network and restarts crashed nodes. <c>PatienceRule</c> sets the time limit for operations that begin
-/// from then on. The optional third argument of <c>GetsAsync</c> names the section of FAILURES.md for a wrong value.</para>
+/// <para>A view service names the primary and the backup in numbered <i>views</i>. The primary <i>transfers</i> all its data to a new
+/// backup, and then <i>acknowledges</i> the view. Servers have no disk, so crashing the primary before that stops even a correct service;
+/// <c>SettleAsync</c> waits until it is safe. A client's <i>clerk</i> (client library) retries each operation until it returns.</para>
+/// <para>Every scenario also checks that the operations of all clients together are linearizable (<c>CheckHistory</c>). The tests can't
+/// look inside a backup, so they check its data by crashing the primary and reading from its successor. <see cref="Service.ConcludeAsync"/>
+/// does this twice in a row, for every key, and then checks the history.</para>
+/// <para><c>GetsAsync</c> is a get that fails the trial unless it returns the given value; a third argument names a section of FAILURES.md.
+/// An operation also fails the trial if it exceeds the limit of the <c>PatienceRule</c> under which it began, at first
+/// <c>Rules.Operation</c>. <c>EndFaults</c> repairs the network and restarts crashed nodes. <c>Announce</c> names the current phase for
+/// failure reports.</para>
+/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
 /// </remarks>
 public sealed class ServiceScenarios
 {
@@ -37,6 +43,7 @@ public sealed class ServiceScenarios
     public async Task A_client_can_ask_before_there_is_a_primary(PbCluster cluster)
     {
         var service = cluster.NewService();
+        // With asksEarly, StartAsync begins a get before it starts the servers, and fails the trial unless that get returns.
         await service.StartAsync(servers: 2, clients: 1, asksEarly: true);
         service.CheckHistory();
     }
@@ -61,9 +68,14 @@ public sealed class ServiceScenarios
     }
 
     /// <summary>A new backup gets all existing data, and can take over with it when the primary crashes.</summary>
-    /// <remarks>Usual bugs: a new backup gets only new operations; it gets the data only with the next operation; the primary's pause
-    /// between retries grows without limit; the primary remembers what its previous backup confirmed, and so sees nothing to send or to
-    /// acknowledge.</remarks>
+    /// <remarks><c>LimitSeconds</c> raises the limit on a trial's virtual time. Usual bugs:
+    /// <list type="bullet">
+    /// <item>A new backup gets only new operations.</item>
+    /// <item>A new backup gets the data only with the next operation.</item>
+    /// <item>The primary's pause between retries grows without limit.</item>
+    /// <item>The primary remembers what its previous backup confirmed, and so sees nothing to send or to acknowledge.</item>
+    /// </list>
+    /// </remarks>
     [Scenario(Part = "B", LimitSeconds = 1200, ChangedIn = "1.19.0")]
     public async Task A_new_backup_gets_all_data(PbCluster cluster)
     {
@@ -92,10 +104,10 @@ public sealed class ServiceScenarios
         cluster.World.Announce("a new backup joins while no client sends anything; then the primary crashes");
         service.AddServers(1);
         // SettleAsync is avoided here, because it sends a put, which could prompt the primary to transfer the data.
-        var last = await service.ViewAsync("a new backup", now => now.Backup is not null);
+        var lastView = await service.ViewAsync("a new backup", now => now.Backup is not null);
         await cluster.PassAsync(2.Seconds());
-        await service.AcknowledgedAsync(last);
-        service.Node(last.Primary).Crash();
+        await service.AcknowledgedAsync(lastView);
+        service.Node(lastView.Primary).Crash();
         cluster.PatienceRule = Rules.Failover;
         await client.GetsAsync("while it comes", "2", "lost");
 
@@ -116,6 +128,7 @@ public sealed class ServiceScenarios
         service.AddServers(1);
         service.Cut(service.Node(view.Primary), service.Servers[service.Servers.Count - 1]);
         await service.ViewAsync("a new backup", now => now.Backup is not null);
+        // After this long, a primary that doubles its pause between retries can sleep past the limit of Rules.Settled.
         await cluster.PassAsync(50.Seconds());
         cluster.Network.Heal();
         await cluster.PassAsync(Rules.Settled.Limit);
@@ -140,6 +153,7 @@ public sealed class ServiceScenarios
             service.Cut(primary, service.Servers.Except([primary, backup]));
             backup.Crash();
             var next = await service.ViewAsync("another server as the backup", now => now.Backup is { } other && other != oldView.Backup);
+            // Give the primary time to learn the view from the reply to a ping, and to begin the transfer.
             await cluster.PassAsync(2 * Pace.Ping);
             service.Node(next.Backup).Crash();
             cluster.EndFaults();
@@ -163,6 +177,7 @@ public sealed class ServiceScenarios
         var appends = new Appends(service, "k");
         for (var number = 1; number <= 100; number++)
             await appends.NextAsync(client);
+        // NextAsync appends a unique text each time. CheckAppends demands each text exactly once, and each client's texts in order.
         service.CheckAppends("k", await client.GetAsync("k"));
         await service.ConcludeAsync();
     }
@@ -179,6 +194,7 @@ public sealed class ServiceScenarios
             var view = await service.SettleAsync();
             // Messages from the primary to its backup may overtake each other.
             cluster.Network.SetLatency(service.Node(view.Primary), service.Node(view.Backup), 1.Milliseconds(), 30.Milliseconds());
+            // In the background, the clients keep doing random gets, puts and appends on these keys.
             var load = new KvWorkload(service, "a", "b") { PauseMax = 10.Milliseconds() };
             load.Start(clients);
             await cluster.PassAsync(2.Seconds());
@@ -195,7 +211,8 @@ public sealed class ServiceScenarios
     public Task Concurrent_appends_are_all_there(PbCluster cluster) => AppendConcurrentlyAsync(cluster, isUnreliable: false);
 
     /// <summary>The value contains each of 90 concurrent appends exactly once although messages are lost.</summary>
-    /// <remarks>Usual bugs: those of the two previous scenarios; the primary executes an operation that its backup didn't get.</remarks>
+    /// <remarks>Usual bugs: a server executes a repeated request again; the backup executes the appends in a different order; the primary
+    /// executes an operation that its backup didn't get.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.9.0")]
     public Task Concurrent_appends_are_all_there_on_an_unreliable_network(PbCluster cluster) =>
         AppendConcurrentlyAsync(cluster, isUnreliable: true);

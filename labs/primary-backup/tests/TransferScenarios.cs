@@ -3,13 +3,20 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>Part B: checks the state transfer, in which a primary copies all its data to a new backup, under crashes, late messages and
 /// concurrent operations.</summary>
 /// <remarks>
+/// <para>A view service names the primary and the backup in numbered <i>views</i>, and replaces a server whose pings stop. The primary
+/// <i>acknowledges</i> a view once its backup has the data, and only then may that backup be promoted. Servers have no disk. A client's
+/// <i>clerk</i> (client library) numbers its operations, and retries each until it returns.</para>
 /// <para>The tests can't look inside a backup. So a scenario disturbs a transfer, and then crashes the primary to see what the backup has.
-/// The crash usually follows <see cref="Service.SettleAsync"/>, which waits for a stable view whose two servers both have the data. A crash
-/// before the primary has acknowledged the view would stop even a correct service.</para>
-/// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>EndFaults</c> repairs the network and restarts
-/// crashed nodes. <c>PatienceRule</c> sets the time limit for operations that begin from then on, and <c>Patience = null</c> removes the
-/// limit. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every key after each crash, and checks that all
-/// operations were linearizable.</para>
+/// The crash usually follows <see cref="Service.SettleAsync"/>, which waits for an acknowledged view; an earlier crash would stop even a
+/// correct service. <c>CheckAppends</c> demands that a value has every answered append once, and each client's appends in order. Each
+/// append needs a unique text from <see cref="Appends"/>. <see cref="Service.ConcludeAsync"/> crashes two primaries in turn, reads every
+/// key after each crash, and checks that all operations were linearizable.</para>
+/// <para><c>Network.Cut</c> cuts a link in one direction, and <c>service.Cut</c> in both. <c>Network.Heal</c> undoes cuts and
+/// <c>SetLatency</c>; <c>EndFaults</c> also restores the reliable profile and restarts crashed nodes. <c>PatienceRule</c> sets the time
+/// limit for operations that begin from then on. <c>Patience = null</c> removes the limit, and <c>FinishAsync</c> later demands that such
+/// operations return.</para>
+/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs. <c>LimitSeconds</c>
+/// raises the limit on a trial's virtual time.</para>
 /// </remarks>
 public sealed class TransferScenarios
 {
@@ -30,11 +37,14 @@ public sealed class TransferScenarios
     }
 
     /// <summary>An append whose reply was lost is not executed again by a new backup that has since become the primary.</summary>
-    /// <remarks>
-    /// <para>Both servers that executed the append crash before its client can retry, so their successor knows of it only through the
-    /// transfer. A get whose reply was lost is retried, too.</para>
-    /// <para>Usual bugs: a new backup gets the data, but not the numbers of the clients' last operations, or not the results of those
-    /// operations; the servers forget a client after some time, or if many others come; two clients have the same ID.</para>
+    /// <remarks>Both servers that executed the append crash before its client can retry, so their successor knows of the append only
+    /// through the transfer. A get whose reply was lost is retried, too. Usual bugs:
+    /// <list type="bullet">
+    /// <item>A new backup gets the data, but not the numbers of the clients' last operations, or not the results of those
+    /// operations.</item>
+    /// <item>The servers forget a client after some time, or if many others come.</item>
+    /// <item>Two clients have the same ID.</item>
+    /// </list>
     /// </remarks>
     [Scenario(Part = "B", LimitSeconds = 1200, ChangedIn = "1.9.0")]
     public async Task A_new_backup_recognizes_a_retry(PbCluster cluster)
@@ -48,7 +58,7 @@ public sealed class TransferScenarios
             // Clients 0 and 2 will lose their replies, so let their clerks find the primary first. Client 1 watches the value.
             await clients[0].GetAsync("k");
             await clients[2].GetAsync("k");
-            using var story = cluster.World.Announce("two clients begin an append and a get, and the servers' replies are lost");
+            using var phase = cluster.World.Announce("two clients begin an append and a get, and the servers' replies are lost");
             foreach (var node in service.Servers)
             {
                 cluster.Network.Cut(node, clients[0].Node);
@@ -67,18 +77,18 @@ public sealed class TransferScenarios
             await cluster.PassAsync(10.Milliseconds());
             cluster.World.Announce("while two clients lack their answers, the backup crashes and is replaced; then the primary crashes");
             service.AddServers(1);
-            // Cut both clients off from all servers, including the new one, so that no retry arrives early.
+            // With no server listed, ReachOnly cuts a client off from all of them, including the new one. So no retry arrives early.
             clients[0].ReachOnly();
             clients[2].ReachOnly();
             backup.Crash();
             var nextView = await service.SettleAsync();
             primary.Crash();
             await service.ViewAsync("the new backup to become the primary", now => now.Primary == nextView.Backup);
-            cluster.World.Announce(DescribePhase(retry));
-            // Even after failing for this long, a clerk must retry promptly.
+            cluster.World.Announce(DescribeRetry(retry));
+            // After failing for this long, a clerk that doubles its pause without limit can sleep past the time limit of FinishAsync.
             if (retry == Retry.AfterLongCut)
                 await cluster.PassAsync(45.Seconds());
-            // A retry must still be recognized, however long its client was cut off, and however many clients came meanwhile.
+            // Catch servers that remember only so many clients, or that forget a client which has been silent for a while.
             if (retry == Retry.AfterManyClients)
             {
                 await RestartOftenAsync(clients[1], new Appends(service, "k"));
@@ -134,6 +144,7 @@ public sealed class TransferScenarios
         var service = cluster.NewService();
         var clients = await service.StartAsync(servers: 2, clients: 2);
         cluster.Patience = null;
+        // In the background, the clients keep doing random gets, puts and appends on these keys.
         var load = new KvWorkload(service, "a", "b") { PauseMax = 50.Milliseconds() };
         load.Start(clients);
         for (var round = 0; round < 8; round++)
@@ -145,7 +156,8 @@ public sealed class TransferScenarios
             await service.ViewAsync("a primary without a backup", now => now.Backup is null);
             await cluster.PassAsync(3 * Pace.Ping);
             backup.Start();
-            // Crash it again just before or after one of its first few requests or replies.
+            // Plan another crash, just before or after one of the backup's first few requests (Send) or replies. The wait is limited,
+            // because the backup may never send enough of them.
             var kind = random.Next(3) == 0 ? EffectKind.Send : EffectKind.Reply;
             var crash = backup.CrashAtEffect(kind, random.Next(1, 5), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
             await Task.WhenAny(crash, cluster.PassAsync(2.Seconds()));
@@ -159,17 +171,18 @@ public sealed class TransferScenarios
 
     /// <summary>If the primary crashes during the transfer, the new backup takes over only if it has all the data; otherwise, no server
     /// answers.</summary>
-    /// <remarks>The crash can stop a service forever, so each round starts a new service. Usual bugs: the primary acknowledges the view
-    /// before the data has arrived, so an empty server takes over; a backup accepts operations before it has the data.</remarks>
+    /// <remarks>The crash can stop a service forever, so each round starts a new service, and abandons the previous one with any operation
+    /// that is still pending. Usual bugs: the primary acknowledges the view before the data has arrived, so an empty server takes over; a
+    /// backup accepts operations before it has the data.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public async Task A_primary_that_crashes_during_the_transfer_loses_nothing(PbCluster cluster)
     {
         for (var round = 0; round < 5; round++)
         {
-            using var story = cluster.World.Announce("a client appends three times, and another server starts");
+            using var phase = cluster.World.Announce("a client appends three times, and another server starts");
             var random = cluster.RandomFor(round);
             var service = cluster.NewService();
-            // In every second round, the sender of the data is a backup that was just promoted, and gets its own backup in that same view.
+            // In odd rounds, the sender of the data has just been promoted: one view change makes it the primary and gives it a backup.
             var isPromoted = round % 2 == 1;
             var client = (await service.StartAsync(servers: isPromoted ? 2 : 1, clients: 1))[0];
             for (var number = 1; number <= 3; number++)
@@ -187,12 +200,12 @@ public sealed class TransferScenarios
 
             cluster.Patience = null;
             var link = (BackupLink)random.Next(3);
-            cluster.World.Announce(DescribePhase(link, isPromoted ? "a promoted primary" : "the first primary"));
+            cluster.World.Announce(DescribeCrash(link, isPromoted ? "a promoted primary" : "the first primary"));
             var crash = CrashInTransferAsync(cluster, service, primary, link, random);
             var clientWork = cluster.RunAsync(async () =>
             {
-                // Wait for a view with a backup, which starts the transfer. With a slow view service, the primary may crash first, and that
-                // view may never come.
+                // Wait for a view with a backup, which starts the transfer. With a slow view service, the primary may crash first. Then
+                // this loop may never end, which is harmless: clientWork is awaited only if another server takes over.
                 while ((await service.ViewAsync()).Backup is null)
                     await cluster.PassAsync(10.Milliseconds());
                 for (var number = 4; number <= 6; number++)
@@ -200,7 +213,8 @@ public sealed class TransferScenarios
                 service.CheckAppends("k", await client.GetAsync("k"));
             });
             await Task.WhenAny(crash, cluster.PassAsync(2.Seconds()));
-            // After this wait, the new backup has either taken over, or it never will.
+            // This exceeds the time allowed for replacing a crashed primary (Rules.NextViewAfterStep). So afterwards, the new backup has
+            // either taken over, or it never will.
             await cluster.PassAsync(4.Seconds());
             cluster.Network.Heal();
             var view = await service.ViewAsync();
@@ -237,11 +251,12 @@ public sealed class TransferScenarios
                 service.Cut(backup, service.ViewService);
             else
                 backup.Crash();
-            // A crashed server must have left the view before pings may be delayed. Otherwise the view service could remove the other
-            // server instead, which has the only copy of the data.
+            // The next profile delays pings, so first wait until a crashed backup has left the view. Otherwise the view service could take
+            // the primary for dead instead, although it has the only copy of the data.
             if (!backup.IsUp)
                 await service.RemovedAsync(view.Backup);
             cluster.Profile = Networks.TwiceAndLate;
+            // LateView is a longer time limit, because late pings make a dead server look alive.
             await service.ViewAsync("a primary without a backup", now => now.Backup is null, Durations.LateView);
             await cluster.PassAsync(random.Between(200.Milliseconds(), 500.Milliseconds()));
             // The backup returns, and gets the data while messages are duplicated and delayed.
@@ -260,6 +275,7 @@ public sealed class TransferScenarios
         }
 
         await load.FinishAsync();
+        // Let the last delayed messages arrive, so that the final check sees any harm they do.
         await cluster.PassAsync(Durations.LateMessages);
         await service.ConcludeAsync();
     }
@@ -303,11 +319,15 @@ public sealed class TransferScenarios
         await service.ConcludeAsync();
     }
 
-    /// <summary>Operations during a slow or large transfer, or while another server replaces the backup, are not lost when the primary
-    /// crashes. Nor is any key lost if the network drops a chunk of a transfer, or the reply to a chunk.</summary>
-    /// <remarks>Usual bugs: an operation during the transfer is neither part of the data nor sent after it; the primary counts the
-    /// confirmation of a former backup, although the new backup got the data without that operation; a lost chunk is not sent again, or a
-    /// repeated chunk counts twice.</remarks>
+    /// <summary>No operation or key is lost in a transfer that is slow, is large, loses a message, or goes to a replacement
+    /// backup.</summary>
+    /// <remarks>The four announced phases are independent, and each starts its own service. Usual bugs:
+    /// <list type="bullet">
+    /// <item>An operation during the transfer is neither part of the data nor sent after it.</item>
+    /// <item>The primary counts the confirmation of a former backup, although the new backup got the data without that operation.</item>
+    /// <item>A primary that sends its data in chunks doesn't resend a lost chunk, or a repeated chunk counts twice.</item>
+    /// </list>
+    /// </remarks>
     [Scenario(Part = "B", LimitSeconds = 1200, ChangedIn = "1.13.0")]
     public async Task Operations_during_the_transfer_are_not_lost(PbCluster cluster)
     {
@@ -325,28 +345,30 @@ public sealed class TransferScenarios
 
     /// <summary>A primary that has learned of its new backup doesn't return to an older view when a late reply to an earlier ping
     /// arrives.</summary>
-    /// <remarks>The view service's replies to the primary overtake each other. A primary that goes back to the view without a backup would
-    /// stop forwarding operations. Usual bug: the server assumes that the view that arrived last is the newest.</remarks>
+    /// <remarks>The view service's replies to the primary are delayed by up to several ping intervals, so they overtake each other. A
+    /// primary that goes back to the view without a backup would stop forwarding operations. Usual bug: the server assumes that the view
+    /// that arrived last is the newest.</remarks>
     [Scenario(Part = "B", ChangedIn = "1.5.0")]
     public Task A_primary_does_not_return_to_an_older_view(PbCluster cluster) => RejoinUnderLoadAsync(
         cluster,
         (viewService, primary, backup) => cluster.Network.SetLatency(viewService, primary, 1.Milliseconds(), 450.Milliseconds()));
 
-    private static string DescribePhase(Retry retry) => retry switch
+    private static string DescribeRetry(Retry retry) => retry switch
     {
         Retry.AtOnce => "two clients whose answers were lost can ask again, now that a new backup has taken over",
         Retry.AfterLongCut => "two clients whose answers were lost stay cut off for 45 s, and then reach the new primary",
         _ => "a client restarts and appends 400 times; then two whose answers were lost reach the new primary",
     };
 
-    private static string DescribePhase(BackupLink link, string primary) => link switch
+    private static string DescribeCrash(BackupLink link, string primary) => link switch
     {
         BackupLink.Cut => $"{primary} is cut off from its new backup, and then crashes",
         BackupLink.Slow => $"a new backup joins over a slow link, and {primary} crashes at one of its next requests",
         _ => $"a new backup joins, and {primary} crashes at one of its next requests",
     };
 
-    // A restarted clerk counts as a new client, so this shows the servers hundreds of clients, whose IDs must all differ.
+    // A restarted clerk counts as a new client, so this shows the servers hundreds of clients. Among so many, two IDs are likely to be
+    // equal if they have only 16 bits. DescribeRetry quotes this count, and the length of the long cut.
     private static async Task RestartOftenAsync(KvClient client, Appends appends)
     {
         for (var times = 0; times < 400; times++)

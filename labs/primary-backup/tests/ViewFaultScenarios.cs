@@ -3,12 +3,18 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>Part A: tests the view service on a faulty network, where links fail in one direction and pings are lost, late or
 /// duplicated.</summary>
 /// <remarks>
-/// <para>The servers are <see cref="Pinger"/>s, which the test controls and which only send pings. A ping carries a view number, and a
-/// primary <i>acknowledges</i> a view by pinging with that view's number. <c>Freeze(n)</c> keeps a server from sending a number above n
-/// until <c>Thaw()</c>. A server that restarts has lost its data, and pings under a new identity, called a new <i>life</i>.</para>
+/// <para>The view service names a primary and a backup in numbered <i>views</i>. Servers ping it every <c>Pace.Ping</c> (100 ms), and count
+/// as dead after <c>Pace.Death</c> (500 ms) without a ping. A view may change only to replace a dead server or add a missing backup
+/// (<c>Rules.Reason</c>). Any change but the removal of a dead backup must wait until the primary has <i>acknowledged</i> the view, by
+/// pinging with the view's number (<c>Rules.Acknowledged</c>). <c>Rules.NextView</c> limits the time for a change; <c>NextViewAfterStep</c>
+/// adds <c>Pace.Death</c>.</para>
+/// <para>The servers are <see cref="Pinger"/>s, which the test controls and which only send pings. <c>Freeze(n)</c> keeps a server from
+/// sending a number above n until <c>Thaw()</c>. A restarted server has lost its data, and pings under a new <c>Id</c>: a new
+/// <i>life</i>.</para>
 /// <para><c>BecomesAsync(primary, backup)</c> waits for a view with those servers, and <c>StaysAsync</c> fails if the view changes within
-/// the given time. In addition, <see cref="ViewWatch"/> checks every view that the view service returns against the rules in the lab's
-/// README.</para>
+/// the given time. <c>AcknowledgedAsync</c> checks nothing, and only gives the primary time to acknowledge. In addition,
+/// <see cref="ViewWatch"/> checks every view that the view service returns against the rules in the lab's README.</para>
+/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
 /// </remarks>
 public sealed class ViewFaultScenarios
 {
@@ -18,9 +24,16 @@ public sealed class ViewFaultScenarios
 
     /// <summary>A primary that can't hear the view service stays the primary as long as its pings arrive, and a view that it can't
     /// acknowledge stays the current view.</summary>
-    /// <remarks>Usual bugs: a ping with the number of an older view counts as an acknowledgement; the service changes the view because time
-    /// has passed; it plans the next view while it waits for an acknowledgement, and doesn't look again when that arrives; it takes a late
-    /// ping with view 0 for a restart; a late ping with an older number takes the acknowledgement back.</remarks>
+    /// <remarks>Each announced phase continues from the view that the previous phase has left. Usual bugs:
+    /// <list type="bullet">
+    /// <item>The view service takes a late ping with view 0 for a restart.</item>
+    /// <item>A ping with the number of an older view counts as an acknowledgement.</item>
+    /// <item>The view service changes the view just because time has passed.</item>
+    /// <item>The view service plans the next view while it waits for an acknowledgement, and doesn't check that plan when the
+    /// acknowledgement arrives.</item>
+    /// <item>A late ping with an older number takes the acknowledgement back.</item>
+    /// </list>
+    /// </remarks>
     [Scenario(Part = "A", ChangedIn = "1.12.0")]
     public async Task A_primary_stays_while_its_pings_arrive(ViewCluster cluster)
     {
@@ -58,21 +71,24 @@ public sealed class ViewFaultScenarios
         primary.IsPinging = true;
         await cluster.StaysAsync(Rules.NextView.Limit, "the primary has not acknowledged the view", Rules.Acknowledged);
         cluster.World.Announce("the primary, which was silent earlier, acknowledges its view while two older pings are delayed");
-        var arrival = await DelayPingsAsync(cluster, primary, Rules.NextView.Limit + 1.Seconds());
+        // The primary is still frozen, so these pings carry the older number. Their delay must outlast the next StaysAsync, but by no more
+        // than the limit of PassUntilAsync below.
+        var earliestArrival = await DelayPingsAsync(cluster, primary, Rules.NextView.Limit + 1.Seconds());
         primary.Thaw();
         await cluster.StaysAsync(Rules.NextView.Limit, "the primary has been pinging again for seconds", Rules.Reason);
 
         cluster.World.Announce("the primary falls silent, and its last pings to arrive are from before its acknowledgement");
-        // Stop the primary just before its two delayed pings arrive. They carry an older view number, but the acknowledgement still holds,
-        // so the backup must take over. The extra wait covers the time for which they keep the primary alive.
-        await cluster.PassUntilAsync(1.Seconds(), () => cluster.World.Now >= arrival - Pace.Ping);
+        // Stop the primary just before its two delayed pings arrive, so that they are the last that the view service hears from it. They
+        // carry an older view number, but the acknowledgement still holds, so the backup must take over.
+        await cluster.PassUntilAsync(1.Seconds(), () => cluster.World.Now >= earliestArrival - Pace.Ping);
         primary.IsPinging = false;
+        // The delayed pings keep the primary alive, so let both arrive before the time limit of BecomesAsync starts.
         await cluster.PassAsync(3 * Pace.Ping);
         await cluster.BecomesAsync(backup, null);
     }
 
     /// <summary>A primary whose pings don't arrive counts as dead, and becomes the backup when it is heard again.</summary>
-    /// <remarks>It can hear the view service all the time. Usual bug: a former primary becomes the primary again.</remarks>
+    /// <remarks>Only the link to the view service is cut, not the reverse. Usual bug: a former primary becomes the primary again.</remarks>
     [Scenario(Part = "A")]
     public async Task A_primary_whose_pings_are_lost_is_replaced(ViewCluster cluster)
     {
@@ -90,10 +106,15 @@ public sealed class ViewFaultScenarios
         }
     }
 
-    /// <summary>Late pings of a server that has since restarted don't change the view for long, and not at all while both servers of the
-    /// view ping.</summary>
-    /// <remarks>Usual bugs: an old acknowledgement counts for a newer view; a view contains a server's earlier life, and the service waits
-    /// until the primary has sent it the data; each ping ends the server's other life, even if that is the newer one.</remarks>
+    /// <summary>Late pings from before a server's restart never displace a server that keeps pinging, and the view recovers afterwards if
+    /// the rules allow it.</summary>
+    /// <remarks>Usual bugs:
+    /// <list type="bullet">
+    /// <item>An old acknowledgement counts for a newer view.</item>
+    /// <item>The backup of a view is a server's earlier life, and the view service waits for an acknowledgement that can't come.</item>
+    /// <item>A late ping from a server's earlier life makes the view service forget its current life.</item>
+    /// </list>
+    /// </remarks>
     [Scenario(Part = "A", ChangedIn = "1.13.0")]
     public async Task Pings_from_before_a_restart_do_no_harm(ViewCluster cluster)
     {
@@ -126,8 +147,10 @@ public sealed class ViewFaultScenarios
         cluster.World.Announce("the idle server falls silent; then the backup restarts, and its earlier pings arrive seconds late");
         byRole[2].IsPinging = false;
         await cluster.PassAsync(1.Seconds());
-        // The last pings of the backup's old life are delayed until its new life is in the view. They must not displace the new life.
+        // The last pings of the backup's old life are delayed until its new life is in the view. They must not displace the new life. The
+        // delay must exceed the time limit of BecomesAsync, and end during the StaysAsync that follows.
         cluster.Network.SetLatency(byRole[1].Node, cluster.ViewService, 4.Seconds(), 5.Seconds());
+        // Let the old life send three such pings. Heal then removes the delay for the new life's pings.
         await cluster.PassAsync(Durations.Silence);
         byRole[1].Restart();
         cluster.Network.Heal();
@@ -192,17 +215,18 @@ public sealed class ViewFaultScenarios
     // Checks that those pings don't change the view.
     private static async Task DeliverFirstPingsLateAsync(ViewCluster cluster, Pinger primary, Pinger backup)
     {
+        // Long enough for StartAsync below, which needs two view changes and an acknowledgement.
         var delay = (2 * Rules.NextView.Limit) + Pace.Death;
         cluster.Network.SetLatency(primary.Node, cluster.ViewService, delay, delay);
         cluster.Network.SetLatency(backup.Node, cluster.ViewService, delay, delay);
         primary.IsPinging = backup.IsPinging = true;
         await cluster.PassAsync(2 * Pace.Ping);
-        var arrival = cluster.World.Now + delay;
+        var latestArrival = cluster.World.Now + delay;
         // The backup is silent until StartAsync turns it on again, so that the intended primary is heard first.
         backup.IsPinging = false;
         cluster.Network.Heal();
         var before = await cluster.StartAsync(primary, backup);
-        await cluster.PassAsync(arrival + Rules.NextView.Limit - cluster.World.Now);
+        await cluster.PassAsync(latestArrival + Rules.NextView.Limit - cluster.World.Now);
         var after = await cluster.ViewAsync();
         Rules.Reason.Check(
             after == before, $"{ViewWatch.Name(before)} changed to {ViewWatch.Name(after)}, although only the first pings were late");
@@ -211,11 +235,11 @@ public sealed class ViewFaultScenarios
     // Delays the next two pings of a server, and returns the earliest time at which they can arrive.
     private static async Task<TimeSpan> DelayPingsAsync(ViewCluster cluster, Pinger server, TimeSpan delay)
     {
-        var arrival = cluster.World.Now + delay;
+        var earliestArrival = cluster.World.Now + delay;
         cluster.Network.SetLatency(server.Node, cluster.ViewService, delay, delay);
         await cluster.PassAsync(2 * Pace.Ping);
         cluster.Network.Heal();
-        return arrival;
+        return earliestArrival;
     }
 
     // Waits until the view service has made every change that the rules call for. All servers must be running and pinging.
@@ -242,8 +266,8 @@ public sealed class ViewFaultScenarios
         cluster.ViewService.Resume();
     }
 
-    // Spares the primary and the backup, because losing their data could stop the service for good. The service can still get stuck if the
-    // view service has recently heard from the restarted server's earlier life, and adds that life to a view.
+    // Spares the primary and the backup, because no further view is allowed once their data is lost. The view can still get stuck
+    // (IsStuck): the restarted server's earlier life counts as alive for a while, and may be added to a view.
     private static async Task RestartUnlessInViewAsync(ViewCluster cluster, Pinger server)
     {
         var view = await cluster.ViewAsync();

@@ -3,12 +3,18 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>Part A: tests the rules by which the view service chooses a primary and a backup, one rule at a time, on a reliable
 /// network.</summary>
 /// <remarks>
-/// <para>The servers are <see cref="Pinger"/>s, which the test controls and which only send pings. A ping carries a view number, and a
-/// primary <i>acknowledges</i> a view by pinging with that view's number. <c>Freeze(n)</c> keeps a server from sending a number above n
-/// until <c>Thaw()</c>. A server that restarts has lost its data, and pings under a new identity, called a new <i>life</i>.</para>
-/// <para><c>BecomesAsync(primary, backup)</c> waits for a view with those servers, and <c>StaysAsync</c> fails if the view changes within
-/// the given time. In addition, <see cref="ViewWatch"/> checks every view that the view service returns against the rules in the lab's
-/// README.</para>
+/// <para>The view service names a primary and a backup in numbered <i>views</i>; any other live server is <i>idle</i>. Servers ping it
+/// every 100 ms, and count as dead after <c>Pace.Death</c> (500 ms) without a ping. A view may change only to replace a dead server or add
+/// a missing backup (<c>Rules.Reason</c>). Any change but the removal of a dead backup must wait until the primary has <i>acknowledged</i>
+/// the view, by pinging with the view's number (<c>Rules.Acknowledged</c>). A change is due within <c>Rules.NextView</c>;
+/// <c>NextViewAfterStep</c> adds <c>Pace.Death</c>.</para>
+/// <para>The servers are <see cref="Pinger"/>s, which only send pings, and are silent until <c>IsPinging</c> is set. <c>Freeze(n)</c> keeps
+/// a server from sending a number above n until <c>Thaw()</c>. Both settings survive a crash. But a restarted server has lost its data, and
+/// pings under a new <c>Id</c>: a new <i>life</i>.</para>
+/// <para><c>BecomesAsync(primary, backup)</c> waits for a view with those servers, and <c>StaysAsync(time, why, rule)</c> fails if the view
+/// changes within that time. <c>AcknowledgedAsync</c> checks nothing, and only gives the primary time to acknowledge. In addition,
+/// <see cref="ViewWatch"/> checks every view that the view service returns against the rules in the lab's README.</para>
+/// <para>After changing a scenario, set its <c>ChangedIn</c> to the next release, since old seeds may give other runs.</para>
 /// </remarks>
 public sealed class ViewScenarios
 {
@@ -19,6 +25,7 @@ public sealed class ViewScenarios
     [Scenario(Part = "A")]
     public async Task The_first_server_that_pings_is_the_primary(ViewCluster cluster)
     {
+        // Announce names the current phase for failure reports, and WithHints picks the section of FAILURES.md that a report links to.
         cluster.World.Announce("the test asks for the view before any server has pinged");
         await cluster.StaysAsync(1.Seconds(), "no server has pinged", Rules.Reason);
         var view = await cluster.ViewAsync();
@@ -48,6 +55,7 @@ public sealed class ViewScenarios
     public async Task The_second_server_becomes_the_backup(ViewCluster cluster)
     {
         var (primary, backup, idle) = (cluster.Servers[0], cluster.Servers[1], cluster.Servers[2]);
+        // StartAsync makes the given servers ping, and waits until they form an acknowledged view.
         await cluster.StartAsync(primary);
         backup.IsPinging = true;
         var view = await cluster.BecomesAsync(primary, backup);
@@ -139,9 +147,11 @@ public sealed class ViewScenarios
         for (var round = 0; round < 4; round++)
         {
             await cluster.PassAsync(cluster.RandomFor(round).Between(300.Milliseconds(), 1.Seconds()));
+            // Each call of RandomFor restarts the round's sequence, so this choice is not independent of the wait above.
             var hitsPrimary = cluster.RandomFor(round).Next(2) == 0;
             var victim = byRole[hitsPrimary ? 0 : 1];
-            // While a failure is being shrunk, the crash may be left out. Then there is no view change to wait for.
+            // Shrinking reruns a failed trial with some faults left out. If it drops this crash, Restart returns false, and no view change
+            // is due.
             if (!victim.Restart())
                 continue;
             // The third server and the restarted server are both alive and idle, so the view service may choose either as the backup.
@@ -265,8 +275,8 @@ public sealed class ViewScenarios
         primary.IsPinging = false;
         backup.IsPinging = false;
         await cluster.PassAsync(Rules.NextView.Limit);
-        // Choose the server that will ping again later. It must still be in the view: if the view service noticed one death before the
-        // other, it has removed that server, and only the primary is left.
+        // Choose the server that will ping again later, which must still be in the view. If the view service noticed one death before the
+        // other, the view has only a primary left. Otherwise it still has both servers.
         var remainingView = await cluster.ViewAsync();
         var returning = remainingView.Backup is null
             ? cluster.Servers.Single(server => server.Id == remainingView.Primary)
@@ -330,6 +340,8 @@ public sealed class ViewScenarios
         backup.Node.Crash();
         await cluster.BecomesAsync(primary, null);
         cluster.World.Announce("an idle server pings and crashes; only then does the primary acknowledge its view without a backup");
+        // The idle server is alive only while the view may not change. A view service that picks its next backup now, and doesn't check
+        // that choice at the acknowledgement, adds a dead server.
         idle.IsPinging = true;
         await cluster.PassAsync(Rules.NextView.Limit);
         idle.Node.Crash();
