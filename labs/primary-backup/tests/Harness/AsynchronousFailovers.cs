@@ -4,7 +4,14 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <remarks>
 /// <para>An asynchronous primary answers a client first, and sends the operation to its backup later. So a crash may lose the latest
 /// operations, but never an operation that had time to reach the backup, and never an earlier one while a later one survives.</para>
-/// <para>Each method starts a service of its own, and crashes the primary in one particular situation.</para>
+/// <para>Each method ends the previous phase's faults, starts a new service, and crashes its primary in one particular situation. A
+/// <i>view</i> is the view service's choice of a primary and a backup. A new backup first gets a copy of all data: the <i>state
+/// transfer</i>.</para>
+/// <para><c>SettleAsync</c> waits for a view whose two servers have the data. <c>CheckAppends</c> fails the trial unless a value contains
+/// every answered append to the key once, and in order.</para>
+/// <para>Two limits from the README decide how long to wait before a crash. Without faults, the backup must have an operation within
+/// <c>Durations.Lag</c> (1 s). After faults, it must catch up within <c>Rules.Settled</c> (15 s). Client operations have a time limit, too:
+/// <c>PatienceRule = Rules.Failover</c> raises it so that a client can find the new primary, and <c>Patience = null</c> removes it.</para>
 /// </remarks>
 internal static class AsynchronousFailovers
 {
@@ -17,12 +24,12 @@ internal static class AsynchronousFailovers
         var client = (await service.StartAsync(servers: 2, clients: 1))[0];
         var view = await service.SettleAsync();
         await client.GetAsync("k");
-        // Cut only the replies, so the primary still gets the append. A null Patience lifts the time limit on operations.
+        // Network.Cut cuts one direction, here that of the replies. So the primary still gets the append, well within the 10 ms below.
         cluster.Network.Cut(service.Node(view.Primary), client.Node);
         cluster.Patience = null;
         var append = client.AppendAsync("k", Appends.Text(client.Id, 1));
         await cluster.PassAsync(10.Milliseconds());
-        // From here on, the client reaches no server, so it can't resend the append before the failover is over.
+        // With no arguments, this cuts the client off from all servers. So it can't resend the append before the failover is over.
         client.ReachOnly();
         await cluster.PassAsync(Durations.Lag);
         await FailOverAsync(service, view);
@@ -33,8 +40,8 @@ internal static class AsynchronousFailovers
     }
 
     /// <summary>The primary crashes before its first backup has got the data. No server may answer afterwards.</summary>
-    /// <remarks>Even an asynchronous primary must not acknowledge a view before its backup has the data. Otherwise the view service would
-    /// promote an empty server.</remarks>
+    /// <remarks>The view service promotes a backup only if the primary has <i>acknowledged</i> the view in a ping. Even an asynchronous
+    /// primary must not do that before its backup has the data, or an empty server would take over.</remarks>
     public static async Task CrashBeforeTransferAsync(PbCluster cluster)
     {
         cluster.EndFaults();
@@ -42,21 +49,25 @@ internal static class AsynchronousFailovers
         var client = (await service.StartAsync(servers: 1, clients: 1))[0];
         var primary = service.Servers[0];
         service.AddServers(1);
+        // Unlike Network.Cut, this cuts both directions. The new server still pings, so it becomes the backup, but gets no data.
         service.Cut(primary, service.Servers[1]);
         await service.ViewAsync("a new backup", now => now.Backup is not null);
+        // Wait several ping intervals, so that a faulty primary has time to learn of the view and acknowledge it.
         await cluster.PassAsync(5 * Pace.Ping);
         // This must return although the state transfer is stuck. "greeting" is the key that StartAsync has written.
         await client.AppendAsync("greeting", ", and more");
         primary.Crash();
         cluster.Patience = null;
+        // Fails the trial if the get returns within the next few seconds.
         await service.StaysOpenAsync(client.GetAsync("greeting"), "the only server with the data has crashed", client);
     }
 
     /// <summary>The primary crashes while it is busy, twice.</summary>
-    /// <remarks>First, a client never pauses for long, and each append must still reach the backup within a second. Then a client writes
-    /// two keys, and the backup must have a prefix of all writes, not just a prefix for each key.</remarks>
+    /// <remarks>The first crash catches a primary that forwards operations only when its clients pause. The second catches a primary that
+    /// keeps the order of writes only within each key: the backup must have a prefix of all writes.</remarks>
     public static async Task CrashUnderLoadAsync(PbCluster cluster)
     {
+        // Announce only names the current phase for a failure report.
         using var story = cluster.World.Announce("a client appends about every 25 ms, sixty times; then the primary crashes");
         cluster.EndFaults();
         var service = cluster.NewService(ReplicationMode.Asynchronous);
@@ -71,6 +82,7 @@ internal static class AsynchronousFailovers
         await FailOverAsync(service, view);
         cluster.PatienceRule = Rules.Failover;
         var value = await client.GetAsync("k");
+        // More than 55 pauses of at least 20 ms followed the fifth append. Their sum must stay above Durations.Lag.
         var requiredPrefix = string.Concat(Enumerable.Range(1, 5).Select(number => Appends.Text(client.Id, number)));
         Rules.OnlyLatestLost.Check(
             value.StartsWith(requiredPrefix, StringComparison.Ordinal),
@@ -111,9 +123,10 @@ internal static class AsynchronousFailovers
         var client = (await service.StartAsync(servers: 2, clients: 1))[0];
         var view = await service.SettleAsync();
         service.Cut(service.Node(view.Primary), service.Node(view.Backup));
+        // Don't raise the count: 600 appends in the 15 s for catching up leave a correct primary only 25 ms for each.
         for (var number = 1; number <= 600; number++)
         {
-            // The primary must keep every unsent operation, however old it is and however many there are.
+            // Let the first three appends grow old. The primary must keep every unsent operation, however old and however many.
             if (number == 4)
                 await cluster.PassAsync(50.Seconds());
             await client.AppendAsync("k", Appends.Text(client.Id, number));
@@ -127,8 +140,8 @@ internal static class AsynchronousFailovers
 
     /// <summary>A primary executes many appends alone, and then gets its first backup over a slow link. The next append must reach the
     /// backup in the usual time.</summary>
-    /// <remarks>The state transfer already covers the earlier appends. A primary that forwards them as well, one at a time, needs 27 s on
-    /// this link, and the next append waits behind them.</remarks>
+    /// <remarks>The state transfer already covers the earlier appends. A primary that forwards them as well, one at a time, needs 300 round
+    /// trips of 90 ms, or 27 s. The next append waits behind them, and is lost in the crash.</remarks>
     public static async Task AppendBeforeTheBackupAsync(PbCluster cluster)
     {
         cluster.EndFaults();
@@ -141,7 +154,8 @@ internal static class AsynchronousFailovers
         var (primary, backup) = (service.Servers[0], service.Servers[1]);
         cluster.Network.SetLatency(primary, backup, Durations.SlowLink, Durations.SlowLink + 1.Milliseconds());
         cluster.Network.SetLatency(backup, primary, Durations.SlowLink, Durations.SlowLink + 1.Milliseconds());
-        // A round trip to the view service takes longer than the ping interval, so a ping's reply arrives after the next ping is sent.
+        // A round trip to the view service takes just over the ping interval of 100 ms. This catches another bug: a server that stops
+        // waiting for a ping's reply when it sends the next ping never learns of the new view.
         foreach (var server in service.Servers)
         {
             cluster.Network.SetLatency(server, service.ViewService, 52.Milliseconds(), 55.Milliseconds());

@@ -5,13 +5,14 @@ namespace Labs.PrimaryBackupLab.Tests;
 internal static class Durations
 {
     /// <summary>A pause in a server's pings that is too short for it to count as dead: it misses three pings.</summary>
+    /// <remarks>Keep this plus one <see cref="Pace.Ping"/> below <see cref="Pace.Death"/>.</remarks>
     public static readonly TimeSpan Silence = 300.Milliseconds();
 
     /// <summary>A wait after which every message that <see cref="Networks.TwiceAndLate"/> has delayed or duplicated has arrived.</summary>
     public static readonly TimeSpan LateMessages = 6.Seconds();
 
-    /// <summary>The time limit for a new view while pings can be late. It is long because late pings make a dead server look
-    /// alive.</summary>
+    /// <summary>The time limit for a new view (the view service's choice of a primary and a backup) while pings can be late.</summary>
+    /// <remarks>It is long because late pings make a dead server look alive.</remarks>
     public static readonly TimeSpan LateView = 20.Seconds();
 
     /// <summary>The replication lag that the README allows in asynchronous mode: without faults, the backup has an operation at most this
@@ -23,6 +24,7 @@ internal static class Durations
 
     /// <summary>The period within which the clients must complete the number of operations that <see cref="Rules.SilentLosses"/>
     /// demands.</summary>
+    /// <remarks>The rule's sentence repeats this time, so change both.</remarks>
     public static readonly TimeSpan SilentLosses = 30.Seconds();
 
     /// <summary>The one-way delay of a slow link. A round trip must stay within the 100 ms that the README gives for a reply.</summary>
@@ -30,5 +32,6 @@ internal static class Durations
 
     /// <summary>A wait after links have been repaired or cut, long enough for every earlier remote call to have returned or timed out, and
     /// for its caller to have reacted.</summary>
+    /// <remarks>Keep it above a call's default timeout of 10 s.</remarks>
     public static readonly TimeSpan CalmDown = 12.Seconds();
 }

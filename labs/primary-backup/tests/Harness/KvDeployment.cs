@@ -2,12 +2,18 @@ namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>Tells <c>labs run</c> how to run a submission as real processes instead of in the simulator: one view service (the
 /// coordinator), and synchronous servers of which two have the data.</summary>
+/// <remarks>The servers ping the view service, which names one of them as the primary and one as the backup. Each such choice is a numbered
+/// <see cref="View"/>. The <c>Start</c> methods create the submission's objects with <c>subject.Create</c>, whose arguments must match the
+/// constructors that the lab's README prescribes.</remarks>
 public sealed class KvDeployment : Deployment
 {
+    /// <summary>The specification against which the clients' results are checked: get, put and append.</summary>
     public override SequentialModel Model => SequentialModel.Kv;
 
+    /// <summary>The name of the view service's process, from which <c>CoordinatorAddress</c> is derived.</summary>
     public override string Coordinator => "view";
 
+    /// <summary>The faults that the user may inject, each with the scenarios to suggest for simulating it, simplest first.</summary>
     public override IReadOnlyDictionary<FaultKind, IReadOnlyList<string>> Faults { get; } =
         new Dictionary<FaultKind, IReadOnlyList<string>>
         {
@@ -41,6 +47,7 @@ public sealed class KvDeployment : Deployment
         _ = subject.Create<IServer>(watched, address, CoordinatorAddress, ReplicationMode.Synchronous);
         var viewService = node.Connect(CoordinatorAddress);
         var view = View.None;
+        // Pace.Death serves as the call's timeout. Without a reply, the call returns null, and the last known view is kept.
         node.Every(Pace.Ping, async () => view = await viewService.CallAsync(new GetView(), Pace.Death) ?? view);
         return () => view switch
         {
@@ -57,6 +64,8 @@ public sealed class KvDeployment : Deployment
 
     public override void StartCoordinator(Subject subject, INode node) => subject.Create<IViewService>(node);
 
+    /// <summary>Creates the submission's clerk (client library), and returns a function that carries out one operation with it.</summary>
+    /// <remarks>The clerk doesn't need <paramref name="servers"/>, because it asks the view service for the primary.</remarks>
     public override Func<Operation, Task<Operation>> StartClient(Subject subject, INode node, IReadOnlyList<string> servers)
     {
         var clerk = subject.Create<IClerk>(node, CoordinatorAddress);

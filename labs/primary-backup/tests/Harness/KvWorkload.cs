@@ -2,7 +2,11 @@ namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>Background load for a scenario: each client keeps doing random gets, puts and appends on the given keys until it is
 /// stopped.</summary>
-/// <remarks>The workload checks no results. The clients record them in the service's history, which is checked separately.</remarks>
+/// <remarks>
+/// <para>The inherited <c>Start</c> runs a loop for each given client. It calls <see cref="RandomOf"/> once, and then alternates between
+/// <see cref="StepAsync"/> and <see cref="PauseAsync"/>. If the client crashes, the loop abandons the step and waits for a restart.</para>
+/// <para>The workload checks no results. The clients record them in the service's history, which is checked separately.</para>
+/// </remarks>
 internal sealed class KvWorkload(Service service, params IReadOnlyList<string> keys) : Workload<KvClient>(service.Cluster)
 {
     private readonly Dictionary<KvClient, int> _lastNumberByClient = [];
@@ -13,7 +17,8 @@ internal sealed class KvWorkload(Service service, params IReadOnlyList<string> k
     /// <summary>Whether all operations are appends.</summary>
     public bool IsOnlyAppends { get; init; }
 
-    /// <summary>Starts no further operations, and waits for those under way. Call it after the end of all faults.</summary>
+    /// <summary>Starts no further operations, and waits for those under way.</summary>
+    /// <remarks>It fails the trial if they take too long, so call it only after the end of all faults.</remarks>
     public Task FinishAsync() => service.FinishAsync(StopAsync());
 
     // A trial can have several services. The view service's address gives each of them its own random numbers.
@@ -35,9 +40,11 @@ internal sealed class KvWorkload(Service service, params IReadOnlyList<string> k
             1 or 2 => ($"appends \"{value}\" to \"{key}\"", () => client.AppendAsync(key, value)),
             _ => ($"gets \"{key}\"", (Func<Task>)(() => client.GetAsync(key))),
         };
-        // Shrinking a failure may leave the operation out. The random choices above are made anyway, so later operations stay the same.
+        // ShouldInclude is false only when a failed trial is rerun with fewer steps (shrinking). The random choices above are made anyway,
+        // so later operations stay the same. "isNeeded: false" says that the scenario's checks remain valid without this operation.
         if (ShouldInclude(client, description, isNeeded: false))
             await perform();
+        // Scenarios read this inherited count to check that the clients make progress.
         Done++;
     }
 }

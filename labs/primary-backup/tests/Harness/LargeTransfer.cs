@@ -1,9 +1,14 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>Tests the state transfer from a primary to a new backup with so many keys that a submission may split it into chunks.</summary>
-/// <remarks>A chunked transfer has bugs of its own: it can miss a key that is written meanwhile, skip a lost chunk, or count a resent chunk
-/// twice. Students design their own messages, so the tests can't recognize a chunk by its type, and go by timing and message size instead.
-/// They check the backup's data by crashing the primary and reading every key.</remarks>
+/// <remarks>
+/// <para>When a second server starts, the view service makes it the backup in a new <i>view</i>. The primary learns of this from the reply
+/// to its next ping, and copies all data to the backup. <c>SettleAsync</c> waits until such a transfer is complete.</para>
+/// <para>A chunked transfer has bugs of its own: it can miss a key that is written meanwhile, skip a lost chunk, or count a resent chunk
+/// twice. Students design their own messages, so the tests can't recognize a chunk by its type, and go by timing and size instead.</para>
+/// <para>The tests check the backup's data by crashing the primary, and reading every key with <c>GetsAsync</c>, which fails the trial
+/// unless it gets the given value. Its last argument, "lost" or "hole", only selects the rule and the hints that the report cites.</para>
+/// </remarks>
 internal static class LargeTransfer
 {
     private const int Keys = 300;
@@ -30,27 +35,27 @@ internal static class LargeTransfer
         var (primary, backup) = (service.Servers[0], service.Servers[1]);
         cluster.Network.SetLatency(primary, backup, LinkDelay, LinkDelay + 1.Milliseconds());
         cluster.Network.SetLatency(backup, primary, LinkDelay, LinkDelay + 1.Milliseconds());
+        // Raise the time limit for each client operation, because an append may have to wait for the whole transfer.
         cluster.PatienceRule = Rules.Failover;
-        var transfer = cluster.RunAsync(() => WaitUntilTransferIsUnderWayAsync(service));
+        var writingPeriod = cluster.RunAsync(() => WaitUntilTransferIsUnderWayAsync(service));
         var random = cluster.World.RandomFor("large transfer");
         // Even numbers are the existing keys, and odd numbers are new keys that sort between them. So writes land both in the part of the
         // data that the primary has already sent and in the part that is still to come.
-        for (var write = 1; !transfer.IsCompleted; write++)
+        for (var write = 1; !writingPeriod.IsCompleted; write++)
         {
             await AppendAsync(random.Next(2 * Keys), Appends.Text(client.Id, write));
             await cluster.PassAsync(LinkDelay);
         }
 
-        await transfer;
+        await writingPeriod;
         cluster.EndFaults();
         var view = await service.SettleAsync();
-        // An asynchronous primary answers before its backup has an operation, so give the backup time to catch up.
+        // An asynchronous primary answers before its backup has an operation, so wait as long as the README allows for catching up.
         var isAsynchronous = mode == ReplicationMode.Asynchronous;
         if (isAsynchronous)
             await cluster.PassAsync(Rules.Settled.Limit);
         service.Node(view.Primary).Crash();
         await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
-        // "hole" and "lost" select the rule and the hints that a failure report cites.
         foreach (var (key, value) in expected)
             await client.GetsAsync(key, value, isAsynchronous ? "hole" : "lost");
 
@@ -97,8 +102,8 @@ internal static class LargeTransfer
         await service.ViewAsync("the backup to become the primary", now => now.Primary == view.Backup);
     }
 
-    // Waits until the primary sends a chunk's worth of bytes within one polling interval. Giving up is no failure: a correct transfer may
-    // begin with a short handshake, and then no chunk follows while the link is cut.
+    // Waits until the primary sends a chunk's worth of bytes within one polling interval (Bytes counts all that a node has sent). Giving up
+    // is no failure: a correct transfer may begin with a short handshake, and then no chunk follows while the link is cut.
     private static async Task WaitForFirstChunkAsync(PbCluster cluster, SimulatedNode primary)
     {
         var end = cluster.World.Now + Rules.Settled.Limit;
@@ -110,7 +115,7 @@ internal static class LargeTransfer
             bytesSent = primary.Bytes - before;
         }
 
-        // Let the chunk and its reply travel before the caller repairs the link.
+        // Let the chunk and its reply travel before the caller repairs the link. On the reliable network, each takes at most 0.5 ms.
         await cluster.PassAsync(1.Milliseconds());
     }
 

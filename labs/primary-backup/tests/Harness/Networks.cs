@@ -4,9 +4,12 @@ namespace Labs.PrimaryBackupLab.Tests;
 internal static class Networks
 {
     /// <summary>A network that loses nothing, but delivers some requests and replies twice, or seconds late.</summary>
-    /// <remarks>It brings up messages from an earlier view, or from a server that has restarted since. Scenarios wait for
-    /// <see cref="Durations.LateMessages"/> to let them all arrive, so keep that duration above the delay of a late message plus that of
-    /// its duplicate.</remarks>
+    /// <remarks>
+    /// <para>It extends <c>Labrpc</c>, the reliable profile. The delays are long enough for a message to arrive after its sender has
+    /// restarted, or has lost its role as primary or backup.</para>
+    /// <para>Scenarios wait for <see cref="Durations.LateMessages"/> to let all messages arrive. Keep that duration above the longest late
+    /// delay plus the longest <c>DuplicateDelay</c>. A reply is late by at most <c>LateReplyMin + LateReplySpread</c>.</para>
+    /// </remarks>
     public static readonly NetworkProfile TwiceAndLate = NetworkProfile.Labrpc with
     {
         DuplicateRequestPerMille = 300,

@@ -1,9 +1,13 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>Stands in for a key/value server in part A, where only the view service is under test: it pings, and has no data.</summary>
-/// <remarks>An instance lasts for one <i>life</i> of its node, from a start to the next crash, so a restarted server has a new identity and
-/// knows no view. The scenario's settings survive crashes in the <see cref="Pinger"/>. Every ping and every reply is reported to the
-/// <see cref="ViewWatch"/>, which checks the views against the lab's rules.</remarks>
+/// <remarks>
+/// <para>The view service answers a ping with the current <i>view</i>: its numbered choice of a primary and a backup. A server
+/// <i>acknowledges</i> a view by putting that number in its pings, and the view service waits for the primary to do so.</para>
+/// <para>An instance lasts for one <i>life</i> of its node, from a start to the next crash, so a restarted server has a new identity and
+/// knows no view. The scenario's settings survive crashes in the <see cref="Pinger"/>. Every ping and every reply must be reported to the
+/// <see cref="ViewWatch"/>, which checks the views against the lab's rules.</para>
+/// </remarks>
 internal sealed class PingProgram
 {
     private readonly INode _node;
@@ -19,6 +23,7 @@ internal sealed class PingProgram
         (_node, _pinger) = (node, pinger);
         _viewService = node.Connect(viewService);
         Id = new ServerId(pinger.Node.Address, node.Random.NextInt64());
+        // Tell the scenario this life's identity.
         pinger.Begin(Id);
         node.Start(PingIfEnabledAsync);
         // Each ping is an activity of its own, so that a slow reply doesn't delay the next ping.
@@ -35,12 +40,13 @@ internal sealed class PingProgram
     {
         if (!_pinger.IsPinging)
             return;
-        // Normally, acknowledge the newest known view. A frozen server sends the newest number it has seen that is within its limit.
+        // Normally, acknowledge the newest known view. If the scenario has stopped that, Frozen is the highest number that may be sent.
         var ping = new Ping(Id, _pinger.IsAcknowledging ? Known.Number : _knownNumbers.FindLast(number => number <= _pinger.Frozen));
-        // Views never go back, so the reply must be at least as new as any view that was returned before this ping was sent.
+        // Watch.Pings records the ping, and returns the highest view number seen so far. Views never go back, so the reply can't be older.
         var (lowestValidNumber, sentAt) = (_pinger.Watch.Pings(ping), _pinger.Node.World.Now);
         if (await _viewService.CallAsync(ping, 1.Seconds()) is { } view)
         {
+            // Record that the ping has arrived. Then Told checks the view, and fails the trial if it breaks a rule.
             _pinger.Watch.Lives.Answered(ping, sentAt);
             _pinger.Watch.Told(view, lowestValidNumber, sentAt, _pinger.Node.Address);
             // Replies can arrive out of order.

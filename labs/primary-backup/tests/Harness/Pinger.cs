@@ -1,9 +1,9 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>A scenario's handle on one of the stand-in servers of part A, which do nothing but ping the view service.</summary>
-/// <remarks>The scenario controls whether the server pings, and whether it <i>acknowledges</i> new views by putting their numbers in its
-/// pings. <see cref="PingProgram"/> runs on the node, and reads these settings before each ping. The settings survive a crash of the
-/// node.</remarks>
+/// <remarks>The view service answers a ping with the current <i>view</i>: its numbered choice of a primary and a backup. The scenario
+/// controls whether the server pings, and whether it <i>acknowledges</i> new views by putting their numbers in its pings.
+/// <see cref="PingProgram"/> runs on the node, and reads these settings before each ping. They survive a crash of the node.</remarks>
 public sealed class Pinger
 {
     internal Pinger(SimulatedNode node, ViewWatch watch) => (Node, Watch) = (node, watch);
@@ -37,8 +37,7 @@ public sealed class Pinger
     /// <summary>The checker to which the server reports its pings and the views that it gets.</summary>
     internal ViewWatch Watch { get; }
 
-    /// <summary>Makes the server stop acknowledging views after the given one, like a primary whose state transfer doesn't
-    /// finish.</summary>
+    /// <summary>Makes the server acknowledge no view after the given one, like a primary that can't copy its data to a backup.</summary>
     public void Freeze(long number)
     {
         (IsAcknowledging, Frozen) = (false, number);
@@ -53,9 +52,10 @@ public sealed class Pinger
     }
 
     /// <summary>Crashes the server and restarts it immediately.</summary>
-    /// <returns>Whether it really restarted. While a failure is being shrunk, the crash may be left out.</returns>
+    /// <returns>Whether it really restarted. When a failed trial is rerun with fewer faults, the crash may be left out.</returns>
     public bool Restart()
     {
+        // Incarnation counts the node's lives.
         var before = Node.Incarnation;
         Node.Crash();
         Node.Start();
@@ -67,6 +67,7 @@ public sealed class Pinger
     /// <summary>Records the identity of a life that has just begun.</summary>
     internal void Begin(ServerId id) => Id = id;
 
+    // Adds a line to the account of the trial that a failure report shows.
     private void Tell(string what)
     {
         if (Node.World.Tester.IsLogging)

@@ -1,14 +1,17 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <content>Random faults for long scenarios. Servers have no disk, so a crash at the wrong moment destroys the only copy of the data, and
-/// stops even a correct service for good. Server crashes are therefore kept apart from all other faults.</content>
+/// <content>Random faults for long scenarios. Only the two servers in the current <i>view</i>, the primary and its backup, have the data,
+/// and the view service drops a server whose pings stop. Servers have no disk, so a crash at the wrong moment destroys the only copy of the
+/// data, and stops even a correct service for good. Server crashes are therefore kept apart from all other faults.</content>
 public sealed partial class Service
 {
     /// <summary>Creates an injector for a random mix of network faults, pauses, clock drift and client crashes.</summary>
-    /// <remarks>It never crashes a server: use <see cref="CrashOneAsync"/> for that.</remarks>
+    /// <remarks>Each call of the injector runs one action of the mix. The injector itself never undoes a fault, so end with
+    /// <c>EndFaults</c>. It never crashes a server: use <see cref="CrashOneAsync"/> for that.</remarks>
     public FaultInjector Faults()
     {
-        // Every mix includes the first list, and a random subset of the second. CutOneWay is listed twice to make it more likely.
+        // The mix has the first list, whose Heal repairs cut and slow links, and a random subset of the second. CutOneWay is listed twice
+        // to make it more likely. RandomFor(0) chooses the subset, so reordering the list changes the trials of existing seeds.
         return new FaultInjector(
             Cluster,
             Cluster.RandomFor(0),
@@ -46,6 +49,7 @@ public sealed partial class Service
                 Cluster.Network.SetLatency(from, to, minLatency, minLatency + random.Between(0.Milliseconds(), 300.Milliseconds()));
         }
 
+        // Unreliable loses messages. LabrpcSilent does too, but a caller learns of the loss only when its call times out.
         void ChangeNetwork(Random random) => Cluster.Profile = random.Next(4) switch
         {
             0 => Cluster.Reliable,
@@ -77,6 +81,7 @@ public sealed partial class Service
     {
         var view = await SettleAsync();
         var victim = Node(random.Next(2) == 0 ? view.Primary : view.Backup);
+        // CrashAtEffect only plans the crash, just before or after the nth effect from now. Null means effects of any kind.
         if (random.Next(2) == 0)
             victim.Crash();
         else
@@ -91,8 +96,8 @@ public sealed partial class Service
     }
 
     /// <summary>Waits until a crashed server has left the view. Only then may the network lose or delay pings.</summary>
-    /// <remarks>If the surviving server's pings went missing earlier, the view service could remove the survivor first. The survivor has
-    /// the only copy of the data, so even a correct service would stop for good.</remarks>
+    /// <remarks>Otherwise the surviving server's pings could go missing, and the view service could remove the survivor first. The survivor
+    /// has the only copy of the data, so even a correct service would stop for good.</remarks>
     internal Task<View> RemovedAsync(ServerId? dead) =>
         ViewAsync("a view without the server that crashed", now => now.Primary != dead && now.Backup != dead, Durations.LateView);
 }

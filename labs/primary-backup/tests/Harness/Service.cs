@@ -3,19 +3,26 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <summary>One running key/value service under test, with its view service, servers and clients. The scenarios of parts B and C use it to
 /// start nodes, wait for views, and check the clients' results.</summary>
 /// <remarks>
+/// <para>Servers ping the view service, which replies with the current <i>view</i>: its numbered choice of a primary and a backup. A
+/// synchronous primary (part B) answers a client only once its backup has the operation; an asynchronous one (part C) answers first.</para>
 /// <para>All of these nodes run the submission's code, and the tests can't look inside them. This class knows only what the view service
 /// answers, which pings the servers send, and what the clients' operations return. So a backup's data are checked by crashing the primary
 /// and reading from its successor.</para>
 /// <para>Servers have no disk. If a primary crashes before it has <i>acknowledged</i> its view, by pinging with the view's number once its
 /// backup has the data, even a correct service stops for good. Call <see cref="SettleAsync"/> before a crash that the service must
 /// survive.</para>
-/// <para>Several methods change the cluster's <c>Patience</c> or <c>PatienceRule</c>, the time limit for each client operation that begins
-/// afterwards. Null means no limit.</para>
+/// <para><see cref="Rules"/> holds the README's requirements. The cluster's <c>UntilAsync</c> and <c>WithinAsync</c> fail the trial if a
+/// wait exceeds the given rule's time limit. Several methods change the cluster's <c>Patience</c> or <c>PatienceRule</c>, the time limit
+/// for each client operation that begins afterwards. Null means no limit.</para>
 /// </remarks>
 public sealed partial class Service
 {
+    // The submission. Create<T> constructs its class that implements T.
     private readonly Subject _subject;
+
+    // The tests' own node, from which they ask the view service for its view.
     private readonly SimulatedNode _observer;
+
     private readonly ReplicationMode _mode;
 
     // Keeps the addresses of a cluster's services apart: "server/0" belongs to the first service, and "server-1/0" to the second.
@@ -62,10 +69,11 @@ public sealed partial class Service
     /// <summary>Starts further servers.</summary>
     public void AddServers(int count)
     {
+        // A group of nodes can't grow, so each call creates another group, with a name of its own.
         var name = _servers.Count == 0 ? $"server{_nameSuffix}" : $"server{_nameSuffix}-added{_servers.Count}";
         _servers.AddRange(World.AddGroup(name, count, (node, handle) =>
         {
-            // This runs at every start of the node, including restarts.
+            // This runs at every start of the node, including restarts. WatchedNode reports each ping that the server sends.
             _lastPings.Remove(handle.Address);
             var watched = new WatchedNode(node, ViewService.Address, ping => _lastPings[handle.Address] = ping);
             return _subject.Create<IServer>(watched, handle.Address, ViewService.Address, _mode);
@@ -78,6 +86,7 @@ public sealed partial class Service
     {
         var nodes = World.AddClients($"client{_nameSuffix}", count, (node, _) =>
         {
+            // A clerk is the submission's client library. KvClient, below, calls it and records each operation in the history.
             var clerk = _subject.Create<IClerk>(node, ViewService.Address);
             return new KvClerk(clerk.GetAsync, clerk.PutAsync, clerk.AppendAsync);
         });
@@ -92,6 +101,7 @@ public sealed partial class Service
     /// <returns>The clients, without the operator.</returns>
     public async Task<IReadOnlyList<KvClient>> StartAsync(int servers, int clients, bool asksEarly = false)
     {
+        // Names this phase for a failure report, until the method ends. With line 0, the report points to the calling scenario.
         using var story = World.Announce("a new service starts, and its clients get the value of a first put", line: 0);
         AddClients(clients + 1);
         Cluster.Patience = null;
@@ -103,6 +113,7 @@ public sealed partial class Service
         Cluster.PatienceRule = Rules.Operation;
         var value = $"greeting {World.RandomFor("greeting").Next(1000)}";
         await Operator.PutAsync("greeting", value);
+        // Unlike GetAsync, GetsAsync fails the trial unless it gets this value.
         foreach (var client in _clients)
             await client.GetsAsync("greeting", value);
         return [.. _clients.Skip(1)];
@@ -123,7 +134,8 @@ public sealed partial class Service
             ?? throw Rules.PrimaryHasData.Fail(World, $"a view contains {server.Address}, which is not the address of a server");
     }
 
-    /// <summary>Waits for a view that meets a condition.</summary>
+    /// <summary>Waits for a view that meets a condition, and fails the trial if that takes too long.</summary>
+    /// <remarks>The usual limit covers the time in which the view service must notice a server's death and make a new view.</remarks>
     /// <param name="what">What the scenario waits for, for the message of a timeout.</param>
     /// <param name="isRight">Whether a view meets the condition.</param>
     /// <param name="within">A time limit to use instead of the usual one, for when late pings may keep a dead server in the view.</param>
@@ -162,10 +174,11 @@ public sealed partial class Service
             var view = await ViewAsync();
             if (view.Primary is not null && view.Backup is not null == hasBackup)
             {
-                // First give the primary time to learn of the view, or it could answer the probe in the previous view. A synchronous
-                // primary answers only once its backup has the data. Then give its acknowledgement time to reach the view service.
+                // Give the primary a few ping intervals to learn of the view, or it could answer the probe in the previous view.
                 await Cluster.PassAsync(3 * Pace.Ping);
+                // The probe. A synchronous primary answers it only once its backup has the data.
                 await Operator.PutAsync("settled", $"{++_probeCount}");
+                // Give the primary's acknowledgement time to reach the view service.
                 await Cluster.PassAsync(3 * Pace.Ping);
                 // An asynchronous primary answers even if its backup is dead or has no data, so in that mode the pings must be checked too.
                 if (view == await ViewAsync() && (_mode == ReplicationMode.Synchronous || HasSettled(view)))
@@ -176,8 +189,8 @@ public sealed partial class Service
         }
     }
 
-    /// <summary>Waits until the primary has sent a ping that acknowledges a view. If it crashed before that, the service would
-    /// stop.</summary>
+    /// <summary>Waits until the primary has sent a ping that acknowledges a view.</summary>
+    /// <remarks>The ping may still be under way. Unlike <see cref="SettleAsync"/>, this sends no client operation.</remarks>
     internal Task AcknowledgedAsync(View view) =>
         Cluster.UntilAsync(Rules.Settled, "the primary to acknowledge its view", ViewWatch.Name(view), () => IsAcknowledged(view));
 
@@ -225,6 +238,7 @@ public sealed partial class Service
     {
         // An asynchronous primary doesn't need its backup's consent to answer, so its answer is wrong only because the data are lost.
         var rule = _mode == ReplicationMode.Synchronous ? Rules.Consent : Rules.OnlyLatestLost.WithHints("lost");
+        // LastAnswer also marks the answer as wrong in the report. Keep it inside the string, which is built only if the check fails.
         rule.Check(!operation.IsCompleted, $"an operation returned, although {why}: {History.LastAnswer(clients)}");
     }
 
@@ -269,6 +283,7 @@ public sealed partial class Service
     /// <param name="value">The value that a get of the key has returned.</param>
     public void CheckAppends(string key, string value)
     {
+        // History.Unsafe fails the trial. Its arguments are the message, a check's name for RuleOf, and the operations to highlight.
         var textsInValue = value.Split(']', StringSplitOptions.RemoveEmptyEntries).Select(text => $"{text}]").ToList();
         var appends = History.Operations.Where(operation => operation.Kind == OperationKind.Append && operation.Key == key).ToList();
         foreach (var append in appends)

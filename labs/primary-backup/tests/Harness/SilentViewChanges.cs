@@ -2,6 +2,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>Checks that a primary brings a new backup up to date on its own, while no client sends anything.</summary>
 /// <remarks>
+/// <para>The view service names the primary and the backup in a <i>view</i>; other live servers are <i>idle</i>. When a server's pings
+/// stop, or it restarts (empty, and with a new identity), the next view replaces it. The primary must copy its data to a new backup.</para>
 /// <para>A client's operation makes most primaries contact their backup. That would hide a primary which transfers its data, or
 /// acknowledges the view, only when an operation prompts it. So these rounds must not use <see cref="Service.SettleAsync"/>, which sends a
 /// put. They only watch the pings: a primary <i>acknowledges</i> a view by pinging with its number, which declares that the backup has the
@@ -34,19 +36,20 @@ internal sealed class SilentViewChanges(Service service, KvClient client)
     // "change" is given a view whose two servers have the same data. It causes the view change, and returns the view with the new backup.
     private async Task RoundAsync(string description, Func<View, Task<View>> change)
     {
+        // Announce only names the current phase for a failure report.
         Cluster.World.Announce("a new backup joins while no client sends anything; then a client puts a value");
         service.AddServers(1);
         var before = await WaitForNewBackupAsync(departing: null);
-        await AcknowledgedAsync(before);
+        await WaitForAcknowledgementAsync(before);
         await PutAsync();
 
         Cluster.World.Announce($"{description}; no client sends anything after that");
         var after = await change(before);
-        await AcknowledgedAsync(after);
+        await WaitForAcknowledgementAsync(after);
 
         Cluster.World.Announce($"{description}; then the primary of that view crashes, and a client gets its last value");
         service.Node(after.Primary).Crash();
-        // "lost" selects the hints that a failure report links to.
+        // Fails the trial unless the new primary has the last value that was put. "lost" selects the hints that the report links to.
         await client.GetsAsync(Key, $"{_putCount}", "lost");
     }
 
@@ -79,8 +82,8 @@ internal sealed class SilentViewChanges(Service service, KvClient client)
     }
 
     // Waits for a view that has a backup, and doesn't contain the departing server (null if no server has to leave). The view service may
-    // first need the primary to acknowledge a view without a backup. So the limit is Rules.Settled, which also allows for the primary's
-    // work, and not the view service's shorter limit.
+    // first need the primary to acknowledge a view without a backup. So this polls with the time limit of Rules.Settled, which allows for
+    // the primary's work, instead of the shorter limit of service.ViewAsync(what, condition). ViewWatch.Say formats the last view.
     private Task<View> WaitForNewBackupAsync(ServerId? departing) => Cluster.UntilAsync(
         Rules.Settled,
         "a view with a new backup",
@@ -88,8 +91,8 @@ internal sealed class SilentViewChanges(Service service, KvClient client)
         now => now.Backup is not null && now.Backup != departing && now.Primary != departing,
         ViewWatch.Say);
 
-    // The tests see the acknowledging ping when it is sent, so wait a little longer for it to reach the view service.
-    private async Task AcknowledgedAsync(View view)
+    // service.AcknowledgedAsync returns once the acknowledging ping is sent, so wait a little longer for it to reach the view service.
+    private async Task WaitForAcknowledgementAsync(View view)
     {
         await service.AcknowledgedAsync(view);
         await Cluster.PassAsync(Pace.Ping);

@@ -2,7 +2,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 
 /// <summary>Wraps the node of a student's server, so that the tests can see the pings that the server sends to the view service.</summary>
 /// <remarks>Only a server's pings reveal its current <see cref="ServerId"/> and the view that it acknowledges. The wrapper must not affect
-/// the run, so it forwards every call unchanged.</remarks>
+/// the run, so it forwards every call unchanged. If <see cref="INode"/> gains a member with a default body, forward that too: the compiler
+/// won't point it out.</remarks>
 /// <param name="viewService">The address of the view service.</param>
 /// <param name="onPing">Called just before each ping is sent. The ping may still be lost.</param>
 internal sealed class WatchedNode(INode node, string viewService, Action<Ping> onPing) : INode

@@ -8,10 +8,11 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <para>A primary that doesn't know that it was replaced may rightly return stale values. So most checks use only answers given during a
 /// <see cref="Tenure"/>: a period in which no other server can have believed that it is the primary.</para>
 /// <para>The tests can't see what servers believe, so tenures are estimated from the faults and from an <i>observer</i>, which polls the
-/// view service. A new primary's tenure begins after <see cref="Pace.Death"/> without a fault or a new view, and is extended by each poll
-/// that shows the same primary. The estimates must err on the short side, or a correct solution could fail.</para>
-/// <para>After <see cref="CatchUp"/> without faults, the backup must have all writes except those of the last <see cref="Durations.Lag"/>.
-/// A failover may lose only later writes.</para>
+/// view service for the <i>view</i>, its numbered choice of a primary and a backup. A new primary's tenure begins after
+/// <see cref="Pace.Death"/> (five ping intervals) without a fault or a new view, and is extended by each poll that shows the same primary.
+/// The estimates must err on the short side, or a correct solution could fail.</para>
+/// <para>A backup may trail its primary by <see cref="Durations.Lag"/>, and by more during faults. But after <see cref="CatchUp"/> without
+/// faults, a failover may lose only the writes of the last <see cref="Durations.Lag"/>.</para>
 /// </remarks>
 internal sealed class AsynchronousWatch(Service service)
 {
@@ -22,7 +23,7 @@ internal sealed class AsynchronousWatch(Service service)
     private TimeSpan _viewSince;
 
     // The time at which the last fault of the servers or the view service ended; null during such a fault. A server that stays down doesn't
-    // count as a fault. The initial value is negative, because a run starts as if the last fault were long ago.
+    // count as a fault. A run starts as if the time for recovering from a fault (Rules.Settled) had already passed.
     private TimeSpan? _calmSince = -Rules.Settled.Limit;
 
     /// <summary>The check that clients don't wait for the backup.</summary>
@@ -32,8 +33,9 @@ internal sealed class AsynchronousWatch(Service service)
     public bool HasOnePrimary => _tenures.Count == 1;
 
     /// <summary>The time that the primary gets, after the end of all faults, to send everything that its backup lacks.</summary>
-    /// <remarks>A trial that repeats operations many times adds 400 ms per operation to the cluster's <c>Grace</c>. A sixteenth of that is
-    /// 25 ms per operation, the same rate that the staged scenario with a backlog of 600 appends allows.</remarks>
+    /// <remarks>The first two terms are the README's limits for recovery and for the lag. <c>Grace</c> is zero, except in a stress test,
+    /// where it grows by 400 ms per repeated operation. A sixteenth of that allows 25 ms for sending each operation, which is also what the
+    /// scripted test of a large backlog allows: 15 s for 600 appends.</remarks>
     public TimeSpan CatchUp => Rules.Settled.Limit + Durations.Lag + (service.Cluster.Grace / 16);
 
     /// <summary>Records that a fault has begun or ended.</summary>
@@ -45,8 +47,8 @@ internal sealed class AsynchronousWatch(Service service)
     /// <param name="asked">The time at which the observer sent its request. The view can't have been replaced before then.</param>
     public void NoteView(View view, TimeSpan asked)
     {
-        // A new primary gets a new tenure. So does the same primary after a jump of three or more views, because three views are enough to
-        // replace it and bring it back unseen.
+        // A new primary gets a new tenure. So does the same primary after a jump of three or more views: between two polls, it may have
+        // been replaced, become the backup, and been promoted again.
         if (view.Number > _view.Number + 2 || (view.Primary != _view.Primary && _view.Number > 0))
             _tenures.Add(new Tenure());
         var tenure = _tenures[^1];
@@ -54,7 +56,7 @@ internal sealed class AsynchronousWatch(Service service)
         if (view != _view)
             (_view, _viewSince, tenure.CopiedUntil) = (view, service.Cluster.World.Now, tenure.To);
         tenure.To = asked;
-        // After this long, every server has pinged and knows the view. During a fault, _calmSince is null, so both conditions are false.
+        // After Pace.Death, every server has pinged and knows the view. During a fault, _calmSince is null, so neither "if" applies.
         if (asked - _calmSince >= Pace.Death && asked - _viewSince >= Pace.Death)
             tenure.From ??= asked;
         if (asked - _calmSince >= CatchUp && asked - Durations.Lag > tenure.CopiedUntil)
@@ -67,8 +69,8 @@ internal sealed class AsynchronousWatch(Service service)
     /// <summary>Checks the results of all operations so far. It can be called at any moment of the run.</summary>
     public void Check()
     {
-        // With a single primary, the history must be linearizable. But an answer after the tenure's known end may follow a failover that
-        // the observer hasn't seen yet. The negated comparison lets pending operations pass, whose Returned is null.
+        // If the first primary has certainly given all answers, check linearizability. An answer after its tenure's known end is uncertain,
+        // because it may follow a failover that the observer hasn't seen yet. Pending operations pass, because their Returned is null.
         var operations = service.History.Operations;
         if (HasOnePrimary && operations.All(operation => !(operation.Returned > _tenures[0].To)))
         {
@@ -76,7 +78,8 @@ internal sealed class AsynchronousWatch(Service service)
             return;
         }
 
-        // Otherwise, work out which writes each get's value contains (Kept) and lacks (Lost), and judge the gets that lie in a tenure.
+        // Otherwise, judge the gets that lie in a tenure. A Reading is a get, with the writes that its value contains (Kept) and the
+        // earlier writes that it lacks (Lost). AllOf itself fails the run at a value that no order of the writes can produce.
         List<(Reading Reading, int Tenure)> readings = [.. Reading.AllOf(service.History)
             .Select(reading => (Reading: reading, Tenure: TenureOf(reading.Get)))
             .Where(entry => entry.Tenure >= 0)];
@@ -97,6 +100,7 @@ internal sealed class AsynchronousWatch(Service service)
     }
 
     // A write may be missing only after a change of primary, only if it wasn't yet due at the backup, and only if no later get shows it.
+    // History.Unsafe fails the run. Its arguments are the message, a name that selects the rule to cite, and the operations to highlight.
     private void CheckLoss(Loss loss, IEnumerable<Reading> readingsWithWrite)
     {
         var (lost, reading) = (loss.Write, loss.Reading);
@@ -123,8 +127,8 @@ internal sealed class AsynchronousWatch(Service service)
     private int TenureOf(ClientOperation operation) =>
         _tenures.FindIndex(tenure => tenure.From <= operation.Returned && operation.Returned <= tenure.To);
 
-    /// <summary>An answered write that is missing from a get's value. <paramref name="WrittenIn"/> and <paramref name="ReadIn"/> are the
-    /// indexes of their tenures; the former is -1 if the write was answered outside any tenure.</summary>
+    /// <summary>An answered write that is missing from a get's value.</summary>
+    /// <remarks><c>WrittenIn</c> is the index of the write's tenure, or -1 if it lies in none. <c>ReadIn</c> is that of the get.</remarks>
     private sealed record Loss(ClientOperation Write, int WrittenIn, Reading Reading, int ReadIn);
 
     private sealed class Tenure

@@ -1,10 +1,12 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Traces the value that a get returned back to the writes that produced it. Asynchronous mode (part C) may lose some writes, and
-/// its checks need to know which.</summary>
+/// <summary>Traces the value that a get returned back to the writes (puts and appends) that produced it.</summary>
 /// <remarks>
-/// <para>Each text that the search writes begins with '[', so a value can be split into <i>pieces</i>, one per write. For example, if the
-/// appends of "[1]", "[2]" and "[3]" have returned, and a get then returns "[1][3]", two writes were kept and "[2]" was lost.</para>
+/// <para>In asynchronous mode (part C), a failover may lose some writes, and the checks of the randomized test need to know which. Each
+/// text that this test writes begins with '[', so a value can be split into <i>pieces</i>, one per write. For example, if the appends of
+/// "[1]", "[2]" and "[3]" have returned, and a get then returns "[1][3]", two writes were kept and "[2]" was lost.</para>
+/// <para>An operation's <c>Value</c> is the text that it wrote or read. <c>Called</c> and <c>Returned</c> are times. <c>Returned</c> is
+/// null while the operation is pending, which makes every &lt; comparison with it false.</para>
 /// <para>Both lists hold only what is certain. If several writes have the same text, a value that contains the text doesn't show which of
 /// them survived, so they count as neither kept nor lost.</para>
 /// </remarks>
@@ -14,8 +16,8 @@ namespace Labs.PrimaryBackupLab.Tests;
 internal sealed record Reading(ClientOperation Get, IReadOnlyList<ClientOperation> Kept, IReadOnlyList<ClientOperation> Lost)
 {
     /// <summary>Analyzes all gets that have returned, and fails the run at a value that no order of the writes can produce.</summary>
-    /// <remarks>A key is skipped if its values can't be split into one piece per write. That happens only if someone has written the
-    /// search's steps by hand.</remarks>
+    /// <remarks>A key is skipped if its values can't be split into one piece per write. That happens only if someone has edited the
+    /// test's generated steps by hand.</remarks>
     public static IEnumerable<Reading> AllOf(ClientHistory history)
     {
         var writes = history.Operations.Where(operation => operation.Kind != OperationKind.Get).ToLookup(write => write.Key);
@@ -37,13 +39,14 @@ internal sealed record Reading(ClientOperation Get, IReadOnlyList<ClientOperatio
 
         // If the value starts with a put, that put may have overwritten a missing write. So the write counts as lost only if it began after
         // every put with that first text had returned.
-        var puts = pieces.Take(1).SelectMany(piece => writesByText[piece]).Where(write => write.Kind == OperationKind.Put).ToList();
+        var basePuts = pieces.Take(1).SelectMany(piece => writesByText[piece]).Where(write => write.Kind == OperationKind.Put).ToList();
         var shown = pieces.ToHashSet();
         var missing = writes.Where(write => write.Returned < get.Called && !shown.Contains(write.Value!));
-        return new Reading(get, kept, [.. missing.Where(write => puts.TrueForAll(put => put.Returned < write.Called))]);
+        return new Reading(get, kept, [.. missing.Where(write => basePuts.TrueForAll(put => put.Returned < write.Called))]);
     }
 
-    // Each piece must come from a write, and must not occur more often than it was written.
+    // Each piece must come from a write, and must not occur more often than it was written. history.Unsafe fails the run; its arguments
+    // are the message, a name that selects the rule and the hints to cite, and the operations to highlight.
     private static void CheckPieces(
         ClientHistory history, ClientOperation get, List<string> pieces, ILookup<string, ClientOperation> writesByText)
     {
