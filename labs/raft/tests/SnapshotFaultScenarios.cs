@@ -3,12 +3,17 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Part D: crashes, delays and other faults while servers create, send and install snapshots (section 7 of the Raft
 /// paper).</summary>
 /// <remarks>
-/// <para>The tests run a <i>service</i> on each server, which executes commands and creates snapshots. <c>SnapshotEvery</c> sets the number
-/// of commands between snapshots (0 for none), and <c>SnapshotWithin</c> how long each takes. The cluster checks throughout that no command
-/// is skipped, no service goes back to an older state, and each snapshot holds the state at its index. With an <see cref="IRaftProbe"/>, a
-/// report also names the broken invariant of figure 3. Numbers in parentheses are sections of the paper.</para>
-/// <para>To expose a lost entry, a scenario connects only the suspect and one other server, and calls <c>AgreeAsync</c> to commit a new
-/// command. The calls of <see cref="Demand"/> keep a server from passing by never using snapshots.</para>
+/// <para>Each server runs a <i>service</i>, which executes commands and creates snapshots. <c>SnapshotEvery</c> sets the number of commands
+/// between snapshots (0 for none), and <c>SnapshotWithin</c> how long each takes. The cluster checks throughout that no command is skipped,
+/// no service goes back to an older state, and each snapshot holds the state at its index. A server without snapshots would pass those
+/// checks, so the methods of <see cref="Demand"/> force it to create, install or restore one.</para>
+/// <para><c>ProposeAsync</c> fails the trial if the leader refuses, while <c>ProposeToLeadersAsync</c> ignores refusals. Neither waits for
+/// a commit; <c>CommittedAsync</c> does. <c>AgreeAsync</c> proposes new commands until the given servers apply one, and fails the trial on
+/// a timeout. To expose a lost entry, a scenario calls it with only the suspect and one other server connected. <c>EndFaults</c> also
+/// restarts and resumes servers, and <c>ConvergeAsync</c> is <c>EndFaults</c> plus <c>AgreeAsync</c>. <c>PassUntilAsync</c> just gives up
+/// when its time is over.</para>
+/// <para>There are three servers unless the attribute says otherwise. <c>Announce</c> only names a phase for the report. Numbers in
+/// parentheses are sections of the paper. If you change a scenario's steps, set its <c>ChangedIn</c> to the next release.</para>
 /// </remarks>
 public sealed class SnapshotFaultScenarios
 {
@@ -36,7 +41,8 @@ public sealed class SnapshotFaultScenarios
             await cluster.AgreeAsync(cluster.Except(victim));
 
             cluster.World.Announce("a follower that has missed snapshots returns, may crash, and then meets only one other server");
-            // Aim the crash at the installation: the follower's next saves are for a new term, the snapshot, and the entries after it.
+            // CrashAt(kind, n, boundary) plans a crash just before or after the server's nth next action of that kind. Even rounds aim at
+            // the installation: the follower's next saves are for a new term, the snapshot, and the entries after it.
             if (round % 2 == 0)
                 victim.CrashAt(EffectKind.Save, random.Next(1, 4), Boundary.After);
             else
@@ -74,6 +80,7 @@ public sealed class SnapshotFaultScenarios
         {
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
+            // Any one server, perhaps the leader.
             var victim = cluster.Draw(random, 1)[0];
             using var story = cluster.World.Announce("a server may crash around a save or an Apply, while services create snapshots");
             for (var crash = 0; crash < 2; crash++)
@@ -99,12 +106,13 @@ public sealed class SnapshotFaultScenarios
 
     /// <summary>A follower that gets a snapshot of entries that it already has keeps the entries after the snapshot, because the leader may
     /// have counted them towards a majority (7: 'retain log entries following it').</summary>
-    /// <remarks>The follower's replies are slow, so the leader doesn't know how far the follower's log reaches. Usual bugs: a snapshot
-    /// always replaces the whole log, or does so if it ends in an earlier term than the leader's; it sets the commit index or lastApplied
-    /// back.</remarks>
+    /// <remarks>The follower's replies are slow, so the leader doesn't know how far the follower's log reaches. Usual bugs: installing a
+    /// snapshot discards the whole log, either always or if the snapshot ends in an earlier term than the leader's; installing a snapshot
+    /// sets the commit index or lastApplied back.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task Entries_after_a_snapshot_are_kept(RaftCluster cluster)
     {
+        // Services also pass on a snapshot that a newer one has overtaken, instead of dropping it.
         cluster.HandOverOldSnapshots();
         cluster.SnapshotEvery(4);
         await cluster.AgreeAsync();
@@ -113,6 +121,7 @@ public sealed class SnapshotFaultScenarios
             var random = cluster.RandomFor(round);
             var leader = await cluster.LeaderAsync(Rules.Election);
             var followers = cluster.Except(leader);
+            // The helpers below cut off "absent", and let the leader commit further entries with "slow" alone, which must keep them.
             var (slow, absent) = random.Next(2) == 0 ? (followers[0], followers[1]) : (followers[1], followers[0]);
             if (round % 2 == 0)
             {
@@ -167,6 +176,7 @@ public sealed class SnapshotFaultScenarios
         for (var round = 0; round < 10; round++)
         {
             var random = cluster.RandomFor(round);
+            // The argument is the chance of each of these faults, per thousand messages.
             cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(200, 600));
             var isolated = cluster.Draw(random, 1)[0];
             cluster.Isolate(isolated);
@@ -191,8 +201,9 @@ public sealed class SnapshotFaultScenarios
     }
 
     /// <summary>The leader sends a large snapshot only to a server that needs it, and only once (7).</summary>
-    /// <remarks>Usual bugs: the leader sends its snapshot with each heartbeat, even to a follower that already has it; it sends a snapshot
-    /// although its log has the missing entries; a refusal that arrives late sets nextIndex back.</remarks>
+    /// <remarks>The test can't tell which messages are snapshots, so it makes them large and counts all bytes sent. Usual bugs: the leader
+    /// sends its snapshot with each heartbeat, even to a follower that already has it; it sends a snapshot although its log has the missing
+    /// entries; a refusal that arrives late sets nextIndex back.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task A_snapshot_is_sent_only_once_and_only_if_needed(RaftCluster cluster)
     {
@@ -212,6 +223,8 @@ public sealed class SnapshotFaultScenarios
             await cluster.AgreeAsync();
             // A follower that returns in a newer term refuses the snapshot and deposes the leader. The next leader must send it again.
             var senders = cluster.LastLedTerm > last.Term ? 2 : 1;
+            // Times scales a rule's limit. SnapshotOnce allows a few times its argument, and NeedlessSnapshot exactly its argument. The
+            // rules' sentences quote these sizes, so change them together.
             Rules.SnapshotOnce.Times(senders * snapshotBytes).Check(
                 cluster.World, cluster.Network.Bytes - before, "bytes to catch up with a snapshot of 20,000 bytes");
 
@@ -273,8 +286,8 @@ public sealed class SnapshotFaultScenarios
 
     /// <summary>All servers agree on one log while the connected majority keeps changing, servers crash, and snapshots replace the
     /// beginning of each log (5.4, 7).</summary>
-    /// <remarks>Usual bugs: those of the same scenario in parts B and C; index arithmetic that expects the log to begin at 1; a leader that
-    /// sends one snapshot at a time, so that a follower that is down holds up all others.</remarks>
+    /// <remarks>Usual bugs: any bug of replication or persistence (parts B and C); index arithmetic that expects the log to begin at 1; a
+    /// leader that sends one snapshot at a time, so that a follower that is down holds up all others.</remarks>
     [Scenario(Part = "D", Servers = 5, ChangedIn = "1.8.0")]
     public async Task Alternating_majorities_agree_through_snapshots(RaftCluster cluster)
     {
@@ -283,6 +296,7 @@ public sealed class SnapshotFaultScenarios
         cluster.World.Announce("two followers crash in turn and miss snapshots; only the second one restarts");
         await CatchUpWithoutTheOtherAsync(cluster);
         cluster.World.Announce("the connected servers keep changing, while servers crash and services create snapshots");
+        // Each turn connects another set of servers, usually a bare majority without the leader, and proposes a few commands.
         var rotation = new Rotation(cluster, withCrashes: true);
         for (var round = 0; round < 50; round++)
             await rotation.TurnAsync(round);
@@ -301,6 +315,7 @@ public sealed class SnapshotFaultScenarios
         var faults = cluster.Faults();
         for (var round = 1; round <= 40; round++)
         {
+            // InjectAsync also lets time pass. Negative keys give the commands other random numbers than the faults.
             await faults.InjectAsync(cluster.RandomFor(round));
             await cluster.ProposeToLeadersAsync(cluster.RandomFor(-round).Next(4));
         }
@@ -313,7 +328,8 @@ public sealed class SnapshotFaultScenarios
     }
 
     // The new leader's snapshot covers its whole log, so no conflicting entry follows that would remove the former leader's uncommitted
-    // tail. Only installing the snapshot can remove it. The tail is larger than Rules.SavedState allows, so a server that keeps it fails.
+    // tail. Only installing the snapshot can remove it. The tail's commands, of 200 bytes each, must together exceed Rules.SavedState, so
+    // that a server that keeps them fails the check of its disk in Demand.ShortLogsAsync.
     private static async Task ReplaceTailWithoutEntriesAsync(RaftCluster cluster)
     {
         cluster.SnapshotEvery(1);
@@ -343,6 +359,7 @@ public sealed class SnapshotFaultScenarios
         using var story = cluster.World.Announce(
             "the leader restarts while services create snapshots; a follower then crashes, and meets only a server that was paused");
         cluster.Isolate(sleeper);
+        // Let the messages in flight arrive, so that the sleeper finds no heartbeat waiting when it resumes.
         await cluster.PassAsync(2.Milliseconds());
         sleeper.Node.Pause();
         leader.Crash();
@@ -354,6 +371,7 @@ public sealed class SnapshotFaultScenarios
         cluster.ConnectOnly(voter, sleeper);
         voter.Restart();
         sleeper.Node.Resume();
+        // The sleeper's election timer is overdue, so it asks for the vote now.
         await cluster.PassAsync(600.Milliseconds());
         cluster.EndFaults();
     }
@@ -396,6 +414,7 @@ public sealed class SnapshotFaultScenarios
     // and must not make the leader send a snapshot.
     private static async Task RefuseLateAsync(RaftCluster cluster, int snapshotBytes)
     {
+        // Commits a command while the follower is down, and forces an election. The follower is still down afterwards.
         var (leader, follower) = await cluster.LeaveBehindAsync();
         // The delay avoids multiples of the usual heartbeat interval of 100 ms, because a newer reply that arrived at the same time would
         // repair nextIndex.

@@ -2,10 +2,15 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>Part D: snapshots that arrive while a server is applying commands, and snapshots that nobody needs (section 7 of the Raft
 /// paper).</summary>
-/// <remarks>The tests run a <i>service</i> on each server, which executes commands and creates snapshots. <c>SnapshotEvery</c> sets the
+/// <remarks>
+/// <para>There are three servers. Each runs a <i>service</i>, which executes commands and creates snapshots. <c>SnapshotEvery</c> sets the
 /// number of commands between snapshots (0 for none), and <c>SnapshotWithin</c> how long each takes. The cluster checks throughout that no
-/// service skips a command or goes back to an older state. The calls of <see cref="Demand"/> keep a server from passing by never using
-/// snapshots.</remarks>
+/// service skips a command or goes back to an older state. A server without snapshots would pass those checks, so each scenario ends with a
+/// method of <see cref="Demand"/>, which forces the server to create or install one.</para>
+/// <para><c>ProposeAsync</c> fails the trial if the leader refuses, while <c>ProposeToLeadersAsync</c> ignores refusals. Neither waits for
+/// a commit. <c>AgreeAsync</c> proposes new commands until all servers apply one. <c>Announce</c> only names a phase for the report. If you
+/// change a scenario's steps, set its <c>ChangedIn</c> to the next release.</para>
+/// </remarks>
 public sealed class SnapshotRaceScenarios
 {
     // What a follower needs when it returns: only entries of the leader's log, or a snapshot.
@@ -22,13 +27,18 @@ public sealed class SnapshotRaceScenarios
     }
 
     /// <summary>A server that gets a snapshot while it is still applying earlier commands never goes back to an older state.</summary>
-    /// <remarks>In every other round, the server instead gets a snapshot twice, with new commands in between. Usual bugs: a loop applies
-    /// committed entries one by one, with awaits in between, and ignores a newer snapshot; a server compares a snapshot with lastApplied,
-    /// waits for its disk, and then installs the snapshot; a leader mistakes a reply to an older snapshot for a reply to its newest
-    /// snapshot.</remarks>
+    /// <remarks>
+    /// <para>In even rounds, a returning follower gets a backlog of entries. Its replies are late, so the leader shortens its log before it
+    /// learns of the follower's progress, and sends a snapshot. In odd rounds, the follower needs a snapshot from the start, and each
+    /// request arrives twice, with new commands in between.</para>
+    /// <para>Usual bugs: a loop applies committed entries one by one, with awaits in between, and ignores a newer snapshot; a server
+    /// compares a snapshot with lastApplied, waits for its disk, and then installs the snapshot; a leader mistakes a reply to an older
+    /// snapshot for a reply to its newest snapshot.</para>
+    /// </remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task A_snapshot_between_commands_undoes_nothing(RaftCluster cluster)
     {
+        // Snapshots take no time, so each one shortens the leader's log as soon as its last command is applied.
         cluster.SnapshotWithin(TimeSpan.Zero);
         await cluster.AgreeAsync();
         for (var round = 0; round < 12; round++)
@@ -45,14 +55,15 @@ public sealed class SnapshotRaceScenarios
             var last = await cluster.ProposeAsync(leader, random.Next(18, 24));
             await cluster.CommittedAsync(last, Rules.Commit, cluster.Except(lagging));
             cluster.SnapshotEvery(4);
-            var savedBytes = lagging.Node.PersistedSize;
+            var stateSizeBefore = lagging.Node.PersistedSize;
             if (missed == Missed.Entries)
                 cluster.Network.SetLatency(lagging.Node, leader.Node, 15.Milliseconds(), 25.Milliseconds());
             else
                 cluster.Profile = Networks.TwiceAtOnce;
-            // The follower returns. Once its first save shows that it is catching up, more commands and snapshots follow.
+            // The follower's first save shows that it is catching up. The race lasts only while it works through its backlog or a reply is
+            // in flight, so the commands below must bring several snapshots within that time. Otherwise the bugs go unnoticed.
             cluster.Reconnect(lagging);
-            await cluster.PassUntilAsync(300.Milliseconds(), () => lagging.Node.PersistedSize != savedBytes);
+            await cluster.PassUntilAsync(300.Milliseconds(), () => lagging.Node.PersistedSize != stateSizeBefore);
             for (var i = 0; i < 30; i++)
             {
                 await cluster.ProposeToLeadersAsync([leader], 1);
@@ -91,7 +102,8 @@ public sealed class SnapshotRaceScenarios
                 : "services create snapshots; then a server restarts, and bytes are counted without new commands");
             if (fault == Fault.LateReplies)
                 cluster.Profile = Networks.SomeAnswersLate;
-            // Before a restart, end at an index that is a multiple of 5, so that the last snapshot covers the whole log.
+            // Services create snapshots at indexes that are multiples of 5. Before a restart, the loop skips a few commands to end at such
+            // an index, so that the last snapshot covers the whole log.
             for (var i = fault == Fault.LateReplies ? 0 : cluster.LastCommitted % 5; i < 25; i++)
             {
                 await cluster.ProposeToLeadersAsync([leader], 1);
@@ -113,12 +125,15 @@ public sealed class SnapshotRaceScenarios
             }
 
             await cluster.PassAsync(2.Seconds());
+            // Times sets the rule's limit in bytes: here, a single snapshot exceeds it. The rule's sentence quotes this limit and the one
+            // below, so change them together.
             if (isUpToDate)
                 Rules.NeedlessSnapshot.Times(snapshotBytes).Check(
                     cluster.World, cluster.Network.Bytes - bytesBefore, "bytes for servers that are up to date");
         }
 
-        // Last phase: about two heartbeats to each follower are lost. Such a call can take 7 s to fail, so count the bytes for 8 s.
+        // Last phase: about two heartbeats to each follower are lost. On this network, a call over a cut link can take 7 s to fail, and the
+        // leader may react only then. So count the bytes for 8 s, with a higher limit for that many heartbeats.
         await cluster.AgreeAsync();
         var lastLeader = await cluster.LeaderAsync(Rules.Election);
         cluster.World.Announce("the leader is cut off for 200 ms; then bytes are counted for 8 s without commands");

@@ -3,18 +3,24 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Part D: snapshots keep the logs short, and a server that is too far behind gets the leader's snapshot (section 7 of the Raft
 /// paper).</summary>
 /// <remarks>
-/// <para>The tests run a <i>service</i> on each server, which executes commands and hands snapshots to the server. <c>SnapshotEvery</c>
-/// sets the number of commands between snapshots (0 for none), and <c>SnapshotWithin</c> how long each takes; by default, every other
-/// snapshot is handed over a little later. <c>AgreeAsync</c> proposes a new command and waits until it is applied.</para>
-/// <para>The cluster checks throughout that no command is skipped, no service goes back to an older state, and each snapshot holds the
-/// state at its index. With an <see cref="IRaftProbe"/>, a report also names the broken invariant of figure 3. The calls of
-/// <see cref="Demand"/> keep a server from passing by never using snapshots.</para>
-/// <para>Numbers in parentheses are sections of the paper. "6.5840" names the corresponding test of that MIT course.</para>
+/// <para>There are three servers. Each runs a <i>service</i>, which executes commands and hands snapshots to the server.
+/// <c>SnapshotEvery</c> sets the number of commands between snapshots (0 for none), and <c>SnapshotWithin</c> how long each takes; by
+/// default, they alternate between no time and 20 ms. The cluster checks throughout that no command is skipped, no service goes back to an
+/// older state, and each snapshot holds the state at its index. A server without snapshots would pass those checks, so the final calls of
+/// <see cref="Demand"/> force it to create, install or restore one, unless it has done so already.</para>
+/// <para><c>ProposeToLeadersAsync</c> proposes commands, ignores refusals, and doesn't wait for a commit. <c>AgreeAsync</c> proposes new
+/// commands until the given servers apply one, and fails the trial on a timeout. <c>Announce</c> names a phase for the report, until the
+/// next call or the end of its <c>using</c> block.</para>
+/// <para>Numbers in parentheses are sections of the paper. "6.5840" names the corresponding test of that MIT course. If you change a
+/// scenario's steps, set its <c>ChangedIn</c> to the next release.</para>
 /// </remarks>
 public sealed class SnapshotScenarios
 {
+    // Shorter than the 20 ms that a slow snapshot takes, so that more commands are applied while a service creates it.
     private static readonly TimeSpan BetweenCommands = 8.Milliseconds();
 
+    // A follower misses a stream of commands, and then stays down for a short or a long time. "InApply" means that services hand over their
+    // snapshots at once, from inside the server's call of Apply.
     private enum Outage
     {
         Short,
@@ -47,7 +53,7 @@ public sealed class SnapshotScenarios
     /// nextIndex after the snapshot; the follower doesn't advance its commit index.</remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public Task A_server_that_was_cut_off_gets_a_snapshot(RaftCluster cluster) =>
-        RunAsync(cluster, server => cluster.Isolate(server), server => cluster.Reconnect(server), rounds: 8);
+        RunOutagesAsync(cluster, server => cluster.Isolate(server), server => cluster.Reconnect(server), rounds: 8);
 
     /// <summary>A server that was cut off gets a snapshot although the network loses snapshots and replies (7).</summary>
     /// <remarks>6.5840: TestSnapshotInstallUnreliable3D.</remarks>
@@ -55,19 +61,25 @@ public sealed class SnapshotScenarios
     public Task A_server_that_was_cut_off_gets_a_snapshot_on_an_unreliable_network(RaftCluster cluster)
     {
         cluster.Profile = cluster.Unreliable;
-        return RunAsync(cluster, server => cluster.Isolate(server), server => cluster.Reconnect(server), rounds: 8);
+        return RunOutagesAsync(cluster, server => cluster.Isolate(server), server => cluster.Reconnect(server), rounds: 8);
     }
 
     /// <summary>A server that was down begins with its own snapshot, and then gets a newer one from the leader (7).</summary>
-    /// <remarks>6.5840: TestSnapshotInstallCrash3D. Usual bugs: after a restart, the service doesn't get the snapshot, or gets commands
-    /// that it covers; the commit index begins at 0 although the log doesn't; a leader that waits for the reply to a snapshot sends no
-    /// heartbeats, so the server deposes it; a snapshot doesn't reset the server's election timer; a leader gives up on a server that was
-    /// down for long; logs grow as long as a server is down, as long as commands continue, or if a service creates its snapshots inside
-    /// Apply.</remarks>
+    /// <remarks>6.5840: TestSnapshotInstallCrash3D. Usual bugs:
+    /// <list type="bullet">
+    /// <item>After a restart, the service doesn't get the snapshot, or gets commands that the snapshot covers.</item>
+    /// <item>After a restart, the commit index is 0 although the log begins later.</item>
+    /// <item>A leader sends no heartbeats while it waits for the reply to a snapshot, so the follower deposes it.</item>
+    /// <item>A snapshot doesn't reset the follower's election timer.</item>
+    /// <item>A leader gives up on a server that was down for long.</item>
+    /// <item>A server doesn't shorten its log while another server is down, or while commands keep arriving.</item>
+    /// <item>A server doesn't shorten its log if its service hands over a snapshot from inside Apply.</item>
+    /// </list>
+    /// </remarks>
     [Scenario(Part = "D", ChangedIn = "1.8.0")]
     public async Task A_server_that_was_down_gets_a_snapshot(RaftCluster cluster)
     {
-        await RunAsync(cluster, server => server.Crash(), server => server.Restart(), rounds: 8);
+        await RunOutagesAsync(cluster, server => server.Crash(), server => server.Restart(), rounds: 8);
         // More outages, with commands streaming in. The logs must stay short, and the follower's return must not depose the leader.
         foreach (var (round, outage) in Enum.GetValues<Outage>().Index())
         {
@@ -80,6 +92,7 @@ public sealed class SnapshotScenarios
             // A snapshot that takes 20 ms is already behind when it is handed over, because more commands have been applied meanwhile.
             cluster.SnapshotWithin(outage == Outage.ShortWithSnapshotsInApply ? TimeSpan.Zero : 20.Milliseconds());
             var appliedBefore = leader.LastApplied;
+            // So many commands that a log which keeps them all exceeds Rules.SavedState, the limit in bytes for the saved state.
             for (var i = 0; i < Demand.TooManyToSave; i++)
             {
                 await cluster.ProposeToLeadersAsync([leader], 1);
@@ -91,9 +104,11 @@ public sealed class SnapshotScenarios
             cluster.World.Announce(outage == Outage.Long
                 ? "a follower that has missed many snapshots restarts after another 30 s, and replies slowly at first"
                 : "a follower that has missed many snapshots restarts, and replies slowly at first");
-            // Let the leader try to send its snapshot to the crashed follower, many times in a long outage. Each call can take seconds.
+            // Let the leader try to send its snapshot to the crashed follower. Such a call can take 7 s to fail, so only the long outage is
+            // sure to see several failures.
             await cluster.PassAsync(outage == Outage.Long ? 30.Seconds() : 1.Seconds());
-            // Until the first slow reply arrives, the follower may get nothing but snapshots, which must keep it from starting an election.
+            // The replies take longer than the recommended election timeout of at most 600 ms. Until the first one arrives, the follower
+            // may get nothing but snapshots, which must keep it from starting an election. KeepsLeadingAsync checks that.
             cluster.Network.SetLatency(follower.Node, leader.Node, 700.Milliseconds(), 900.Milliseconds());
             follower.Restart();
             await cluster.KeepsLeadingAsync(leader, 2.Seconds(), cluster.Except(follower));
@@ -108,7 +123,7 @@ public sealed class SnapshotScenarios
     public Task A_server_that_was_down_gets_a_snapshot_on_an_unreliable_network(RaftCluster cluster)
     {
         cluster.Profile = cluster.Unreliable;
-        return RunAsync(cluster, server => server.Crash(), server => server.Restart(), rounds: 8);
+        return RunOutagesAsync(cluster, server => server.Crash(), server => server.Restart(), rounds: 8);
     }
 
     /// <summary>All servers crash, and each restarts from its own snapshot without losing a command (7).</summary>
@@ -228,7 +243,8 @@ public sealed class SnapshotScenarios
         var leader = await cluster.LeaderAsync(Rules.Election);
         var crashed = cluster.Except(leader)[0];
         crashed.Crash();
-        // Propose so many commands that the logs must be shortened, in batches that the leader can commit in time.
+        // Propose so many commands that the logs must be shortened. Wait after each burst, because the time limit of Rules.Commit covers
+        // only that many commands at once.
         for (var count = 1; count <= Demand.TooManyToSave; count++)
         {
             var proposal = await cluster.ProposeAsync(leader, ServiceState.Clear);
@@ -236,6 +252,7 @@ public sealed class SnapshotScenarios
                 await cluster.CommittedAsync(proposal, Rules.Commit, cluster.Except(crashed));
         }
 
+        // Fails the trial if these servers still have long logs on disk, as they do if they ignore empty snapshots.
         await Demand.ShortLogsAsync(cluster, cluster.Except(crashed));
         // Stop the snapshots, because the next one would have data again, and would rescue a server that ignores the empty snapshot.
         cluster.SnapshotEvery(0);
@@ -246,7 +263,7 @@ public sealed class SnapshotScenarios
 
     // In each round, one server is taken out while the others commit enough commands to create a snapshot, and must then catch up. In every
     // third round, that server is the leader.
-    private static async Task RunAsync(RaftCluster cluster, Action<RaftServer> remove, Action<RaftServer> bringBack, int rounds)
+    private static async Task RunOutagesAsync(RaftCluster cluster, Action<RaftServer> remove, Action<RaftServer> bringBack, int rounds)
     {
         cluster.SnapshotEvery(10);
         await cluster.AgreeAsync();
@@ -260,6 +277,7 @@ public sealed class SnapshotScenarios
                 : "a follower is away while the others get commands and create snapshots");
             remove(victim);
             await cluster.AgreeAsync(cluster.Except(victim));
+            // More commands than lie between two snapshots, so the others' snapshots cover entries that the victim lacks.
             for (var commands = random.Next(12, 25); commands > 0; commands -= 6)
             {
                 await cluster.ProposeToLeadersAsync(cluster.Except(victim), Math.Min(commands, 6));
@@ -275,8 +293,8 @@ public sealed class SnapshotScenarios
         await Demand.InstallAsync(cluster);
     }
 
-    // Checks that the saved logs become short although commands keep arriving. appliedBefore is the leader's last applied index before the
-    // stream of commands began.
+    // Checks that the saved logs become short although commands keep arriving. SavedStateCheck polls the disks, runs Meanwhile between two
+    // polls, and ends a failure's message with Advice. appliedBefore is the leader's last applied index before the stream.
     private static Task CheckUnderLoadAsync(RaftCluster cluster, RaftServer leader, IReadOnlyList<RaftServer> among, int appliedBefore)
     {
         return new SavedStateCheck(cluster) { Advice = AdviceFor, Meanwhile = ProposeAsync }.RunAsync(among);
@@ -287,7 +305,8 @@ public sealed class SnapshotScenarios
             await cluster.PassAsync(BetweenCommands);
         }
 
-        // If a server has applied too few of the Demand.TooManyToSave commands, its long log is only a symptom.
+        // If a server has applied too few of the commands, its long log is only a symptom. Keep the 180 and 200 in step with
+        // Demand.TooManyToSave, which is the number of commands that were proposed.
         string AdviceFor(RaftServer server)
         {
             var applied = Math.Max(0, server.LastApplied - appliedBefore);
@@ -297,7 +316,7 @@ public sealed class SnapshotScenarios
         }
     }
 
-    // Checks the size of each server's saved state. It waits first, because a service may still be creating a snapshot.
+    // Fails the trial if a saved state stays above Rules.SavedState. It waits first, because a service may still be creating a snapshot.
     private static async Task CheckSavedStateAsync(RaftCluster cluster)
     {
         await cluster.PassAsync(Waits.InFlight);

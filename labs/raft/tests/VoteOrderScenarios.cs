@@ -2,9 +2,17 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>Part A: two candidates ask the same server for its vote in the same term, at the same time or one after the other (section 5.2
 /// of the Raft paper).</summary>
-/// <remarks>If the voter grants both requests, the term gets two leaders, and the cluster fails the trial at once. So most scenarios need
-/// no check of their own. They control who starts an election by pausing servers and by changing the speed of their clocks. The final
-/// <see cref="Demand.FailoverAsync"/> keeps a solution from passing by always electing the same server.</remarks>
+/// <remarks>
+/// <para>If the voter grants both requests, the term gets two leaders, and the cluster fails the trial at once. So most scenarios need no
+/// check of their own. A solution that always elects the same server would never get there, so the final <see cref="Demand.FailoverAsync"/>
+/// forces a change of leader if there has been none.</para>
+/// <para>There are three servers. The scenarios control who starts an election by changing the speed of clocks, and by pausing servers: a
+/// paused server's clock runs on, so its election timer is overdue when it resumes. A wrong delay usually doesn't fail a scenario, but
+/// makes it miss its bug. If you change a scenario's steps, set its <c>ChangedIn</c> to the next release.</para>
+/// <para><c>LeaderAsync</c> and <c>KeepsLeadingAsync</c> fail the trial unless the given servers find or keep a leader.
+/// <c>PassUntilAsync</c> just gives up after its time. <c>EndFaults</c> repairs all links and clocks, and resumes and restarts all servers.
+/// <c>Announce</c> only names a phase for the report.</para>
+/// </remarks>
 public sealed class VoteOrderScenarios
 {
     // A clock drift in parts per million, which gives a tenth of the normal speed. It keeps the voter from starting an election of its own.
@@ -54,6 +62,7 @@ public sealed class VoteOrderScenarios
             // Both election timers are overdue, so both candidates ask at once.
             foreach (var candidate in candidates)
                 candidate.Node.Resume();
+            // Long enough for the voter to answer, but shorter than the delay of the slow link.
             await cluster.PassAsync(10.Milliseconds());
             var winner = candidates.FirstOrDefault(candidate => candidate.Leads);
             // Over the slow link, the loser's request has yet to reach the winner, and must not make it step down.
@@ -90,6 +99,7 @@ public sealed class VoteOrderScenarios
                 "a server is paused while leaders restart; a voter crashes, and then meets only that server");
             // The sleeper stays in the current term. Call that term T.
             cluster.Isolate(sleeper);
+            // Let the messages in flight arrive, so that the sleeper finds no heartbeat waiting when it resumes.
             await cluster.PassAsync(2.Milliseconds());
             sleeper.Node.Pause();
             // The other two elect a leader for T + 1, which takes both of their votes.
@@ -141,12 +151,13 @@ public sealed class VoteOrderScenarios
             winner.Restart();
             await cluster.PassAsync(80.Milliseconds());
             voter.Restart();
-            // Let the late candidate's first request through, so that a pre-vote succeeds. Its real request for the vote is then delayed.
+            // Let the late candidate's first request through, so that a pre-vote succeeds (Calls counts the requests that a node has sent).
+            // Its real request for the vote is then delayed, long enough for the winner to be elected and cut off first.
             var callsBefore = late.Node.Calls;
             await cluster.PassUntilAsync(1.Seconds(), () => late.Node.Calls > callsBefore);
             cluster.Network.SetLatency(late.Node, voter.Node, 1500.Milliseconds(), 1600.Milliseconds());
             await cluster.PassUntilAsync(1.Seconds(), () => winner.Leads);
-            // The voter loses the leader that it has voted for, and times out. Then the delayed request arrives.
+            // The voter loses the leader that it has voted for, and times out. The delayed request must arrive during this wait.
             cluster.Isolate(winner);
             await cluster.PassAsync(2.Seconds());
             cluster.EndFaults();

@@ -9,7 +9,8 @@ internal sealed class Churn(RaftCluster cluster)
 
     private bool _isOver;
 
-    /// <summary>Runs the clients for the given number of rounds of faults. The caller must end the faults that remain.</summary>
+    /// <summary>Injects the given number of rounds of faults while clients propose commands.</summary>
+    /// <remarks>It doesn't wait for the clients to stop, and the caller must end the faults that remain.</remarks>
     public async Task RunAsync(int rounds)
     {
         for (var client = 0; client < Clients; client++)
@@ -20,7 +21,7 @@ internal sealed class Churn(RaftCluster cluster)
 
         for (var round = 0; round < rounds; round++)
         {
-            Strike(cluster.RandomFor(round));
+            InjectFaults(cluster.RandomFor(round));
             await cluster.PassAsync(700.Milliseconds());
         }
 
@@ -36,9 +37,9 @@ internal sealed class Churn(RaftCluster cluster)
         }
     }
 
-    private void Strike(Random random)
+    private void InjectFaults(Random random)
     {
-        // The targets are picked independently, so a server may be picked twice.
+        // One random server for each of the three actions below, so a server may be picked twice. Restart ignores a server that is up.
         var targets = Enumerable.Range(0, 3).Select(_ => cluster.Draw(random, 1)[0]).ToArray();
         if (random.Next(1000) < 200)
             cluster.Isolate(targets[0]);

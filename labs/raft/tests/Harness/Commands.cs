@@ -11,13 +11,13 @@ internal static class Commands
 {
     // The number of characters that a message shows of a command that it truncates.
     private const int ShownMax = 24;
-    private const string Change = "members ";
+    private const string ChangePrefix = "members ";
 
     public static string Text(ReadOnlyMemory<byte> command) => Encoding.Latin1.GetString(command.Span);
 
     public static ReadOnlyMemory<byte> Bytes(string command) => Encoding.Latin1.GetBytes(command);
 
-    /// <summary>Turns arbitrary text from a search's plan into a valid command.</summary>
+    /// <summary>Turns arbitrary text, such as a command in the saved steps of a randomized test, into a valid command.</summary>
     /// <remarks>A character that doesn't fit into one byte is escaped, as in <c>\u20ac</c>. So is the first character of a text that would
     /// be mistaken for a membership change.</remarks>
     public static string OfText(string text) => text.AsSpan().ContainsAnyExceptInRange('\0', '\u00ff') || IsChange(text)
@@ -25,11 +25,11 @@ internal static class Commands
         : text;
 
     /// <summary>Returns the string that represents a membership change to these servers.</summary>
-    public static string OfChange(IEnumerable<int> members) => $"{Change}{string.Join(',', members.Order())}";
+    public static string OfChange(IEnumerable<int> members) => $"{ChangePrefix}{string.Join(',', members.Order())}";
 
     /// <summary>Parses a string from <see cref="OfChange"/>. Returns <see langword="null"/> for an ordinary command.</summary>
     public static IReadOnlyList<int>? MembersIn(string command) => IsChange(command)
-        ? [.. command[Change.Length..].Split(',').Select(id => int.Parse(id, CultureInfo.InvariantCulture))]
+        ? [.. command[ChangePrefix.Length..].Split(',').Select(id => int.Parse(id, CultureInfo.InvariantCulture))]
         : null;
 
     /// <summary>Formats a command for a failure message. A long command is truncated, but only if that makes the message shorter.</summary>
@@ -38,13 +38,13 @@ internal static class Commands
         : command.Length > ShownMax + "... (99 bytes)".Length ? $"\"{command[..ShownMax]}...\" ({command.Length} bytes)"
         : $"\"{command}\"";
 
-    /// <summary>Formats a command for a message that also shows <paramref name="other"/>. If <see cref="Show"/> would hide the difference
-    /// between the two, this shows the part where they begin to differ.</summary>
+    /// <summary>Formats a command for a message that also shows <paramref name="other"/>.</summary>
+    /// <remarks>If <see cref="Show"/> would hide the difference between the two, this quotes the part where they begin to differ.</remarks>
     public static string Contrast(string command, string other)
     {
         var looksAlike = Show(command) == Show(other) || command.AsSpan().CommonPrefixLength(other) >= ShownMax;
         return looksAlike && command != other ? TraceText.Contrast(command, other) : Show(command);
     }
 
-    private static bool IsChange(string text) => text.StartsWith(Change, StringComparison.Ordinal);
+    private static bool IsChange(string text) => text.StartsWith(ChangePrefix, StringComparison.Ordinal);
 }

@@ -1,18 +1,24 @@
 namespace Labs.RaftLab.Tests;
 
 /// <summary>Final steps for scenarios that a server could otherwise pass by not implementing the feature under test.</summary>
-/// <remarks>For example, a server that never shortens its log never gets a snapshot wrong. So these methods create a situation in which the
+/// <remarks>
+/// <para>For example, a server that never shortens its log never gets a snapshot wrong. So these methods create a situation in which the
 /// rules force the server to use the feature. Some of them do nothing if the trial has already seen it in use. Call them only after all
-/// servers have agreed. Their announcements pass <c>line: 0</c>, so that a failure report points to the scenario instead of this
-/// file.</remarks>
+/// servers have agreed. They don't undo all of their faults and snapshot settings.</para>
+/// <para>The cluster checks every applied command in the background. Its waits demand progress: <c>LeaderAsync</c> fails the trial unless a
+/// leader is elected in time, and <c>AgreeAsync</c> unless a new command is applied. <c>ConvergeAsync</c> ends all faults, and then calls
+/// <c>AgreeAsync</c>. A <i>service</i> is the tests' state machine on each server, which creates the snapshots.</para>
+/// <para><c>Announce</c> names a phase for the report. With <c>line: 0</c>, the report points to the scenario, not to this file.</para>
+/// </remarks>
 internal static class Demand
 {
-    /// <summary>So many commands that their log entries exceed the limit of <see cref="Rules.SavedState"/>.</summary>
+    /// <summary>A number of commands whose log entries exceed the byte limit of <see cref="Rules.SavedState"/>.</summary>
     public const int TooManyToSave = 200;
 
     /// <summary>The most commands that may be proposed at once if the time limit of <see cref="Rules.Commit"/> is to apply.</summary>
     public const int Burst = 25;
 
+    // The size of the services' snapshots. It equals the default of RaftCluster.SnapshotEvery, on which callers of ShortLogsAsync rely.
     private const int SnapshotBytes = 64;
 
     /// <summary>Forces a change of leader, unless more than one server has led already.</summary>
@@ -37,6 +43,7 @@ internal static class Demand
             ? "a leader whose messages take 2 s gets a command, is cut off and restarts; the others get another command"
             : "a leader whose messages take 2 s gets a command and is cut off; the others get another command";
         using var story = cluster.World.Announce(text, line: 0);
+        // Delays only the messages that the old leader sends. Those in flight still arrive after it has been cut off.
         cluster.SlowDown(oldLeader, delay, delay);
         await cluster.ProposeToLeadersAsync([oldLeader], 1);
         // A leader may send the entry only with its next heartbeat.
@@ -64,8 +71,8 @@ internal static class Demand
     }
 
     /// <summary>Forces the servers to shorten their saved logs, unless a snapshot has already shortened a log.</summary>
-    /// <remarks>This method, <see cref="RestoreAsync"/> and <see cref="InstallAsync"/> do nothing in a search whose plan has not asked for
-    /// them (<see cref="RaftCluster.DemandsSnapshots"/>).</remarks>
+    /// <remarks>A randomized test can turn off this method, <see cref="RestoreAsync"/> and <see cref="InstallAsync"/> with
+    /// <see cref="RaftCluster.DemandsSnapshots"/>.</remarks>
     public static async Task CompactionAsync(RaftCluster cluster)
     {
         if (!cluster.DemandsSnapshots || cluster.Snapshots.HasShortenedLog)
@@ -109,6 +116,8 @@ internal static class Demand
     {
         // A service may still be creating a snapshot.
         await cluster.PassAsync(Waits.InFlight);
+        // The check polls the disks until each server has been within the limit once. Count gets the sizes of a server's saved state and
+        // snapshot, and returns the bytes to compare with the limit.
         var check = new SavedStateCheck(cluster)
         {
             Count = (state, snapshot) => state + Math.Max(0, snapshot - SnapshotBytes),
@@ -125,6 +134,7 @@ internal static class Demand
             : "the servers get many more commands, and their services create snapshots";
         using var story = cluster.World.Announce(text, line: 0);
         cluster.World.Tell($"{TooManyToSave} more commands follow, so that the servers need their snapshots");
+        // Rules.SavedState applies only with a snapshot at least every ten commands. Null restores the default time that a snapshot takes.
         cluster.SnapshotEvery(10, SnapshotBytes);
         cluster.SnapshotWithin(null);
         var end = cluster.LastCommitted + TooManyToSave;

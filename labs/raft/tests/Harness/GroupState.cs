@@ -18,14 +18,14 @@ internal sealed class GroupState(CommittedLog committedLog)
     /// <summary>Reads a server's state after one of its events.</summary>
     public List<StateValue> Of(SimulatedNode node, IRaft raft)
     {
-        // The usual case is a complete probe. The tests pad long commands with dots, which are not worth showing.
+        // OfProbe returns null unless the probe is complete. The tests pad long commands with dots, which are not worth showing.
         if (ShownState.OfProbe(raft, command => Commands.Text(command).TrimEnd('.')) is { } probed)
             return probed;
 
         var role = RoleInProbe(raft);
         var state = ShownState.Of(role ?? InferRole(node, raft.Status), raft.Status.Term);
-        // The probe is missing or incomplete, so let the report suggest writing it. But Role alone is enough while no command has been
-        // proposed (Offers is 0), because the logs are empty until then.
+        // The probe is missing or incomplete. The marker makes the report suggest writing it, unless the probe has Role and no command has
+        // been proposed yet (Offers counts the proposals): until then, the logs are empty, and the role is enough.
         if (role is null || committedLog.Offers > 0)
             state.Add(StateValue.MissingProbe(nameof(IRaftProbe)));
         return state;

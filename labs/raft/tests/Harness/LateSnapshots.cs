@@ -1,10 +1,14 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Phases of a part D scenario in which entries or a snapshot reach a server that no longer needs them, and must do no
+/// <summary>Phases of a snapshot scenario in which entries or a snapshot reach a server that no longer needs them, and must do no
 /// harm.</summary>
-/// <remarks>Each method expects three servers without faults, whose services create a snapshot every four commands, and leaves them that
-/// way. The cluster's own checks notice if a server loses an entry or goes back to an older state. <c>SnapshotEvery(0)</c> turns snapshots
-/// off.</remarks>
+/// <remarks>
+/// <para>Each method expects three servers without faults, whose services (the state machines on top of Raft) create a snapshot every four
+/// commands, and leaves them that way. <c>SnapshotEvery</c> changes that number for all services at once; 0 turns snapshots off.</para>
+/// <para>The cluster's own checks notice if a server loses an entry or goes back to an older state. <c>AgreeAsync</c> fails the trial
+/// unless the given servers apply a new command in time, while <c>PassUntilAsync</c> just gives up. <c>SetLatency</c> and <c>CutOneWay</c>
+/// affect only the messages from the first server to the second.</para>
+/// </remarks>
 internal static class LateSnapshots
 {
     /// <summary>Makes the leader resend entries that the follower's snapshot already covers, by dropping the follower's replies.</summary>
@@ -37,13 +41,15 @@ internal static class LateSnapshots
         await cluster.CommittedAsync(await cluster.ProposeAsync(oldLeader, 12), Rules.Commit, [oldLeader, other]);
         // A service may still be creating a snapshot.
         await cluster.PassAsync(Waits.InFlight);
-        // It restarts, and the old leader sends the snapshot over a slow link before crashing. The third server then helps it catch up.
+        // The future leader restarts, and the old leader sends it the snapshot over a slow link before crashing. The wait must cover a
+        // heartbeat interval, which is at most 200 ms. The third server then brings the future leader up to date.
         cluster.Network.SetLatency(oldLeader.Node, nextLeader.Node, 5.Seconds(), 5.Seconds());
         nextLeader.Restart();
         await cluster.PassAsync(250.Milliseconds());
         oldLeader.Crash();
         await cluster.AgreeAsync([nextLeader, other]);
-        // The old leader lacks the last command, so only nextLeader can win. The delayed snapshot arrives during KeepsLeadingAsync.
+        // The old leader lacks the last command, so only nextLeader can win. KeepsLeadingAsync fails the trial if the winner loses its
+        // term. It must watch for as long as the link's delay, so that it covers the snapshot's arrival.
         other.Crash();
         cluster.ConnectOnly(oldLeader, nextLeader);
         oldLeader.Restart();
@@ -67,11 +73,13 @@ internal static class LateSnapshots
         // election.
         late.ClockDrift = -500_000;
         cluster.Network.SetLatency(leader.Node, late.Node, 600.Milliseconds(), 900.Milliseconds());
+        // Enough commands for two snapshots. The wait after them must end before the first delayed message arrives.
         await cluster.ProposeToLeadersAsync([leader], random.Next(8, 12));
         await cluster.PassAsync(random.Between(270.Milliseconds(), 320.Milliseconds()));
         // The link is fast again, so new messages overtake the delayed ones. Without the other follower, each commit needs this one.
         cluster.Isolate(absent);
         cluster.Network.SetLatency(leader.Node, late.Node, TimeSpan.Zero, 1.Milliseconds());
+        // Proposes ten commands, with a random pause of up to 60 ms after each.
         await SlowFollower.ProposeSlowlyAsync(cluster, leader, random, 10);
         if (withRestart)
         {

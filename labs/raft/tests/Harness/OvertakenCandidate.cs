@@ -9,6 +9,8 @@ namespace Labs.RaftLab.Tests;
 /// <para>A pre-vote is a trial election: a server enters a new term only if a majority would vote for it. Such a server never enters a new
 /// term while it is cut off. So each fault here begins just after a candidate's first request, which lets the pre-vote through and hits the
 /// real request. To decide whose election timer fires next, servers are restarted with slow or fast clocks.</para>
+/// <para>The waits with <c>PassUntilAsync</c> give up silently. If a solution's timing doesn't fit, or an edit breaks the order of events,
+/// the trial passes without testing the late request.</para>
 /// </remarks>
 internal static class OvertakenCandidate
 {
@@ -31,6 +33,7 @@ internal static class OvertakenCandidate
         using var story = cluster.World.Announce(
             "all servers restart; a candidate's requests are delayed after its first ones, while the others hold elections");
         cluster.CrashAll();
+        // Gives every link this fixed delay. The later call with a server delays only the messages that this server sends.
         cluster.SlowDown(Latency, Latency);
         Restart(candidate, TenTimesSlower);
         await cluster.PassAsync(Latency);
@@ -41,11 +44,12 @@ internal static class OvertakenCandidate
             Restart(voter, ThreeTimesFaster);
         candidate.Node.Resume();
         await PassUntilRequestAsync(cluster, candidate);
-        // The first requests are in flight. If they are pre-votes, the replies take until two latencies from now, and the real requests
-        // that follow are delayed. The candidate is cut off once those have left.
+        // The first requests are in flight. If they are pre-votes, their replies arrive after two latencies, and the real requests that
+        // follow get the long delay. After three latencies, those have left too, and they still arrive although the candidate is cut off.
         cluster.SlowDown(candidate, RequestDelay, RequestDelay);
         await cluster.PassAsync(3 * Latency);
         cluster.Isolate(candidate);
+        // Not awaited yet: this timer runs during the steps below, and ends after the delayed requests have arrived.
         var requestArrival = cluster.PassAsync(RequestDelay + Latency);
 
         // Meanwhile, the two voters' fast clocks make them elect a leader.
@@ -83,6 +87,7 @@ internal static class OvertakenCandidate
         await cluster.PassUntilAsync(Waits.ElectionTimeoutMax, () => leader.Term > term);
     }
 
+    // Waits until the server sends its next request. For a server that doesn't lead, that is the start of an election or a pre-vote.
     private static Task PassUntilRequestAsync(RaftCluster cluster, RaftServer server)
     {
         var callsBefore = server.Node.Calls;

@@ -5,6 +5,9 @@ namespace Labs.RaftLab.Tests;
 /// <i>members</i> vote and count towards a majority.</para>
 /// <para>A server that is not a member may never hear of a command. The cluster's ordinary waits, such as <c>AgreeAsync</c>, count all
 /// servers, so a scenario that changes the members needs the waits in this file.</para>
+/// <para>A <i>change</i> is a log entry with the new set of members. A leader may accept one only after it has committed all earlier
+/// changes and an entry of its own term. So the waits here commit an ordinary command first. Adding or moving an await changes the trial
+/// that a stored seed produces.</para>
 /// </content>
 public sealed partial class RaftCluster
 {
@@ -24,10 +27,13 @@ public sealed partial class RaftCluster
     /// <param name="spares">The number of other servers that the scenario needs.</param>
     public void BeginWith(int members, int spares = 0)
     {
+        // Labs shrinks a failed trial by rerunning it with fewer servers or faults. A run with too few servers is inconclusive.
         RequireServers(members + spares);
         var watch = _memberWatch = new MemberWatch(Ids(Servers.Take(members)), Servers.Count, _committedLog);
         foreach (var server in Servers)
             server.MemberWatch = watch;
+        // After each of a server's events, check that its log can justify the members that it reports. A change that a leader has accepted
+        // too early fails the trial only at its end, so that any damage that the change does is reported instead.
         World.AddInvariant(node => watch.Check(Servers[node.Id]));
         World.AtAnyEnd(watch.CheckAtEnd);
         // Turn off the check that a majority has each applied command: only the leader knows which members it counted.
@@ -43,12 +49,12 @@ public sealed partial class RaftCluster
     /// <summary>Adds a member, and waits until all members that are up have applied a command after the change.</summary>
     /// <returns>The leader.</returns>
     public Task<RaftServer> AddAsync(RaftServer server, IReadOnlyList<RaftServer>? among = null) =>
-        ChangeAsync(Ids(Members.Union([server])), among);
+        CommitChangeAsync(Ids(Members.Union([server])), among);
 
     /// <summary>Removes a member, and waits until all members that are up have applied a command after the change.</summary>
     /// <returns>The leader.</returns>
     public Task<RaftServer> RemoveAsync(RaftServer server, IReadOnlyList<RaftServer>? among = null) =>
-        ChangeAsync(Ids(Members.Except([server])), among);
+        CommitChangeAsync(Ids(Members.Except([server])), among);
 
     /// <summary>Asks a leader for a change that it must accept, because it has just committed a command.</summary>
     public async Task<Proposal> AcceptsChangeAsync(RaftServer leader, IEnumerable<RaftServer> members)
@@ -65,7 +71,9 @@ public sealed partial class RaftCluster
     public async Task LacksMajorityAsync(Proposal proposal, string reason)
     {
         await PassAsync(Waits.NoCommit);
-        // Another leader's entry may take the index. And if shrinking has suppressed a fault, the leader may have had a majority after all.
+        // The check holds if the index is not applied, if another leader's entry has taken it, or if shrinking has left out a fault, so
+        // that the leader may have had a majority after all. Cite makes the report show how the entry was applied, and WithHints picks the
+        // section of FAILURES.md that the report links to.
         var holds = _committedLog.Count < proposal.Index || _committedLog[proposal.Index].Term != proposal.Term || World.IsFaultSuppressed;
         if (!holds)
             _committedLog[proposal.Index].Cite();
@@ -77,6 +85,7 @@ public sealed partial class RaftCluster
     /// <summary>Ends all faults, and waits until all members have applied a new command.</summary>
     public async Task MembersConvergeAsync()
     {
+        // Names this phase in a failure report. With line 0, the report doesn't point to this file.
         using var story = World.Announce("all faults have ended, and all members must apply a new command", line: 0);
         EndFaults();
         await MembersAgreeAsync();
@@ -91,9 +100,10 @@ public sealed partial class RaftCluster
         return Servers.Count > 1 ? RemoveAsync(Servers[0]) : Task.CompletedTask;
     }
 
-    // Requests the change until it is committed. The callback returns false even if its request succeeds, so that another command follows
-    // the change. If a leader has removed itself, the remaining members may need that command to learn that the change is committed.
-    private Task<RaftServer> ChangeAsync(IReadOnlyList<int> members, IReadOnlyList<RaftServer>? among) =>
+    // Requests the change until it is committed. After a request, the callback always returns false, so that another command follows the
+    // change. If a leader has removed itself, the remaining members may need that command to learn that the change is committed.
+    // RaftServer.ChangeAsync returns null if the leader refuses.
+    private Task<RaftServer> CommitChangeAsync(IReadOnlyList<int> members, IReadOnlyList<RaftServer>? among) =>
         CommitUntilAsync("all members to apply a change", among, async leader =>
         {
             if (_memberWatch!.Committed.SequenceEqual(members))
@@ -103,12 +113,16 @@ public sealed partial class RaftCluster
             return false;
         });
 
-    // Proposes commands to the newest leader until isDoneAsync returns true, and returns that leader. isDoneAsync is called each time all
-    // members among the servers have applied a command, if its leader is a member and still leads. Such a leader has committed an entry of
-    // its own term, as it must before it accepts a change.
+    // Repeats these steps within the time limit of Rules.Change:
+    // 1. Propose a command to the leader with the highest term among the servers.
+    // 2. Wait until all members among the servers have applied it.
+    // 3. If the leader is a member and still leads, call isDoneAsync, and return the leader if that gives true. The leader has just
+    //    committed an entry of its own term, so isDoneAsync can ask it for a change.
     private async Task<RaftServer> CommitUntilAsync(string what, IReadOnlyList<RaftServer>? among, Func<RaftServer, Task<bool>> isDoneAsync)
     {
         var servers = among ?? [.. Servers.Where(server => server.IsUp)];
+        // The bookkeeping of a hand-written wait: WaitingFor names it in case the run gets stuck, ApplyIn registers its limit with Labs'
+        // own tests, and NoteEndOfWait records how close it came to the limit.
         World.WaitingFor = what;
         Rules.Change.ApplyIn(World);
         var start = World.Now;
@@ -128,6 +142,7 @@ public sealed partial class RaftCluster
 
         var membersByServer = Servers.Where(server => server.IsUp)
             .Select(server => $"{server.Id}: {MemberWatch.Show(server.Members)}");
+        // The message shows the actual limit, including any extra time for failed elections and for stress tests (Grace).
         var rule = ExtendedSince(Rules.Change, start);
         throw rule.Broken(
             $"timed out after {TraceText.Seconds(rule.Limit + Grace)}, waiting for {what} ({Name(servers)}): {Describe()}; their Members are {string.Join(", ", membersByServer)}");
@@ -136,6 +151,7 @@ public sealed partial class RaftCluster
             LastCommitted >= proposal.Index && Members.Intersect(servers).All(member => member.LastApplied >= proposal.Index);
     }
 
+    // Waits until isDone holds, the leader loses the proposal's term, or the time for one attempt is over. It never fails the trial.
     private async Task WaitWhileLeadsAsync(RaftServer leader, Proposal proposal, Func<bool> isDone)
     {
         for (var end = World.Now + Waits.Attempt; !isDone() && leader.LeadsIn(proposal.Term) && World.Now < end;)

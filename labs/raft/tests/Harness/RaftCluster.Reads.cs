@@ -5,6 +5,12 @@ namespace Labs.RaftLab.Tests;
 /// <para>A <i>read</i> is a call of <see cref="IRaftReads.ReadIndexAsync"/>. It returns a log index that covers all earlier commits, or
 /// null if the server can't confirm that it leads. With a <i>lease</i>, a leader relies on its clock instead of asking a majority.
 /// <see cref="ReadWatch"/> checks every index that is returned, so the methods here only set up situations and demand progress.</para>
+/// <para>Three similar methods demand more and more: <see cref="ReadAsync"/> only that an index is correct, <see cref="ReadSoonAsync"/>
+/// also an answer in time, and <see cref="ReadsAsync"/> also that the answer is not null. In a <i>transfer</i>, a leader hands its
+/// leadership to a chosen server.</para>
+/// <para><c>UntilAsync</c> and <c>WithinAsync</c> fail the trial after their rule's time limit, and their strings describe the wait for the
+/// report. <c>PassUntilAsync</c> just gives up. Labs <i>shrinks</i> a failed trial by rerunning it with fewer faults, requests or servers.
+/// <c>Unexpected</c> creates a failure that doesn't count if such a run lacks one of the scenario's faults.</para>
 /// </content>
 public sealed partial class RaftCluster
 {
@@ -48,6 +54,7 @@ public sealed partial class RaftCluster
         if (_readWatch is null)
         {
             _readWatch = new ReadWatch(this, _committedLog);
+            // Runs after every event. Whether a returned index was really committed can be checked only once some server has applied it.
             World.AddInvariant(_ => _readWatch.CheckApplied());
         }
 
@@ -77,9 +84,11 @@ public sealed partial class RaftCluster
     /// <summary>Ends all faults, and waits until all reads have returned, and a leader has a read index again.</summary>
     public async Task ResumeReadsAsync()
     {
+        // Names this phase in a failure report. With line 0, the report doesn't point to this file.
         using var story = World.Announce("all faults have ended, and a leader must return a read index", line: 0);
         EndFaults();
         await ReadsReturnAsync();
+        // Repeats CommitAndReadAsync until it returns an index. The last argument describes a wrong result for the report.
         await UntilAsync(
             Rules.ReadAfterFaults,
             "a read index after the end of all faults",
@@ -87,7 +96,7 @@ public sealed partial class RaftCluster
             index => index is not null,
             _ => "the leader returns null");
 
-        // A new leader returns null until it has committed a command of its own term.
+        // A new leader returns null until it has committed a command of its own term, so AgreeAsync first gets a command committed.
         async Task<int?> CommitAndReadAsync()
         {
             await AgreeAsync();
@@ -120,11 +129,13 @@ public sealed partial class RaftCluster
     /// <param name="atMost">The time to wait for a successor. If there is none by then, the read begins anyway.</param>
     public async Task OvertakeAsync(RaftServer old, int term, TimeSpan atMost)
     {
+        // LastLedTerm is the highest term in which any server has led so far.
         await PassUntilAsync(atMost, () => LastLedTerm > term);
         if (Leaders is [.., var leader] && leader != old && await leader.ProposeAsync(NextCommand()) is { } proposal)
             await PassUntilAsync(Rules.Commit.Limit, () => LastCommitted >= proposal.Index);
         if (HasReads)
             BeginRead(old);
+        // Let the read start before the caller's next step.
         await PassAsync(1.Milliseconds());
     }
 
