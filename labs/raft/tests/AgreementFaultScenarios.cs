@@ -7,10 +7,14 @@ namespace Labs.RaftLab.Tests;
 /// the same command at an index, and each proposed command is applied only once. If the submission implements <c>IRaftProbe</c>, a failure
 /// report also shows which invariant of the paper's figure 3 broke first.</para>
 /// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and <c>ConvergeAsync</c> ends all
-/// faults and then does the same. Both fail the trial if that takes too long, whereas <c>PassAsync</c> and <c>PassUntilAsync</c> only let
-/// virtual time pass. <c>ConnectOnly</c> isolates all other servers, and also resets earlier cuts and link delays. Cutting a link doesn't
-/// stop messages that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them arrive. Numbers such as 5.3 are sections
-/// of the Raft paper.</para>
+/// faults and then does the same. <c>CommittedAsync</c> waits until the given servers apply one particular proposal, and <c>LeaderAsync</c>
+/// until they agree on a leader. These fail the trial if they take too long, whereas <c>PassAsync</c> and <c>PassUntilAsync</c> only let
+/// virtual time pass. <c>ProposeAsync(leader, count)</c> fails if the leader refuses; <c>ProposeToLeadersAsync</c> tolerates that. Neither
+/// waits for a commit.</para>
+/// <para><c>ConnectOnly</c> isolates all other servers, and also resets earlier cuts and link delays. Cutting a link doesn't stop messages
+/// that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them arrive. <c>Announce</c> names a phase for the failure
+/// report. If you change what a scenario does, set its <c>ChangedIn</c> to the next release. Numbers such as 5.3 are sections of the Raft
+/// paper.</para>
 /// </remarks>
 public sealed class AgreementFaultScenarios
 {
@@ -22,6 +26,7 @@ public sealed class AgreementFaultScenarios
     public async Task Alternating_majorities_agree_on_one_log(RaftCluster cluster)
     {
         await cluster.AgreeAsync();
+        // Each TurnAsync connects another set of servers, proposes a few commands, and waits about long enough for an election.
         var rotation = new Rotation(cluster);
         for (var round = 0; round < 50; round++)
             await rotation.TurnAsync(round);
@@ -108,6 +113,7 @@ public sealed class AgreementFaultScenarios
             var random = cluster.RandomFor(round);
             // The argument is the chance, per thousand messages, of a duplicate and of a long delay.
             cluster.Profile = cluster.Reliable.WithDuplicatesAndLateMessages(random.Next(100, 500));
+            // Either cut off the leaders, or connect a random majority. Draw picks that many distinct servers.
             if (random.Next(3) == 0)
                 cluster.Isolate(cluster.Servers.Where(server => server.Leads));
             else
@@ -145,7 +151,7 @@ public sealed class AgreementFaultScenarios
                 : "a leader that reaches only one follower gets commands, is replaced, and may lead again");
 
             // The first leader copies commands to one follower, which is too few to commit them. In every other round, that follower's
-            // replies are so late that they can arrive in the last phase below.
+            // replies are late enough to arrive in the last phase below, but still within a call's default timeout of 10 s.
             cluster.ConnectOnly([first, follower]);
             if (withLateReplies)
                 cluster.Network.SetLatency(follower.Node, first.Node, 6.Seconds(), 9.Seconds());
@@ -164,14 +170,16 @@ public sealed class AgreementFaultScenarios
             cluster.Separate(left, right);
             await cluster.PassUntilAsync(3.Seconds(), () => first.Leads);
 
-            // Leave it only one follower, and propose more commands. None may be committed, whatever the other follower confirmed in the
-            // earlier term.
+            // Leave the first leader only one follower, and propose enough commands to reuse the indexes of the replaced entries. None may
+            // be committed, whatever was confirmed for those indexes in the earlier term.
             cluster.ConnectOnly([first, left]);
             await cluster.PassAsync(Waits.InFlight);
+            // If a replay with fewer servers leaves a majority connected, this ends the trial as inconclusive.
             cluster.RequireMinority(cluster.Servers);
             var committedBefore = cluster.LastCommitted;
             await cluster.ProposeToLeadersAsync([first], 12);
             var callsBefore = cluster.Network.Calls;
+            // The limit of StalledRequests is stated for 8 s.
             await cluster.PassAsync(8.Seconds());
             Rules.StalledRequests.Check(cluster.World, cluster.Network.Calls - callsBefore, "requests in 8 s without agreement");
             cluster.CheckNothingAppliedAfter(committedBefore, "while only two of five servers were connected");
@@ -196,8 +204,8 @@ public sealed class AgreementFaultScenarios
         var others = cluster.Except(slowServer).ToArray();
         for (var round = 0; round < 10; round++)
         {
-            // The slow server first misses a command. So it can't be the leader in the next step, in which it catches up and becomes one of
-            // only three servers that have the newest command.
+            // First the slow server misses a command, so that it can't be the leader. Then it catches up, and only three servers get the
+            // next command: the leader, an ally, and the slow server.
             cluster.ConnectOnly(others);
             await cluster.AgreeAsync(others);
             var leader = await cluster.LeaderAsync(Rules.Election, others);
@@ -207,8 +215,8 @@ public sealed class AgreementFaultScenarios
 
             // Cut off the leader and the ally. The slow server's remaining peers lack that command, so they can't win.
             cluster.ConnectOnly(cluster.Except(leader, ally));
-            // Normally, each failed election extends the time limit. Here the peers' elections are meant to fail, and with more time for
-            // each failure the slow server would eventually win by luck, even in a faulty Raft.
+            // Normally, each failed election extends the time limit (AllowsForElections). Here the peers' elections are meant to fail. With
+            // more time for each failure, the slow server would eventually win by luck, even in a faulty Raft.
             await cluster.LeaderAsync(Rules.LongElection with { AllowsForElections = false }, cluster.Except(leader, ally));
         }
 
@@ -228,6 +236,7 @@ public sealed class AgreementFaultScenarios
         for (var round = 0; round < 3; round++)
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
+            // Of any three servers, at least two are followers.
             var slowFollowers = cluster.Draw(cluster.RandomFor(round), 3).Where(server => server != leader).Take(2).ToList();
             using var story = cluster.World.Announce("the leader gets commands while two followers reply seconds late");
             // Delay only their outgoing messages. They still receive heartbeats in time, so they start no election.
@@ -329,6 +338,7 @@ public sealed class AgreementFaultScenarios
         var faults = cluster.Faults(withCrashes: false);
         for (var round = 1; round <= 40; round++)
         {
+            // This injects one random fault, and lets time pass until the next is due.
             await faults.InjectAsync(cluster.RandomFor(round));
             // The negative key gives the number of commands a random sequence that is separate from that of the fault.
             await cluster.ProposeToLeadersAsync(cluster.RandomFor(-round).Next(3));
@@ -369,6 +379,7 @@ public sealed class AgreementFaultScenarios
         // These two are one short of a majority, so they can't elect a leader while the old leader is paused.
         var candidates = cluster.Except(oldLeader, successor).Take(cluster.Majority - 1).ToList();
         cluster.ConnectOnly([oldLeader, .. candidates]);
+        // Give the candidates time to start an election, so that their vote requests wait at the paused leader.
         await cluster.PassUntilElectionAsync(candidates, successor.Term);
         oldLeader.Node.Resume();
         await cluster.AgreeAsync([oldLeader, .. candidates]);
@@ -392,8 +403,8 @@ public sealed class AgreementFaultScenarios
         cluster.Isolate(oldLeader);
         var leader = await cluster.LeaderAsync(Rules.LongElection, others);
         await cluster.PassAsync(Waits.FirstHeartbeat);
-        // If the lagging follower timed out before it heard from the new leader, it may legitimately depose that leader. So check only if
-        // all terms are equal.
+        // Demand that the leader keeps its term only if all terms are equal now. Otherwise, the lagging follower may have timed out before
+        // it heard from the new leader, and may legitimately depose it. The 2 s cover the longest election timeout that the README allows.
         if (leader.Leads && cluster.Except(oldLeader).All(server => server.Term == leader.Term))
             await cluster.KeepsLeadingAsync(leader, 2.Seconds(), others);
     }

@@ -6,8 +6,9 @@ namespace Labs.RaftLab.Tests;
 /// <para>A handler that awaits something, such as its disk, lets other handlers run, so what it checked before the await may no longer
 /// hold. The window is only a few milliseconds wide, so these scenarios try many random timings.</para>
 /// <para>The assertions are implicit: the cluster checks that all servers apply the same commands, each only once. <c>AgreeAsync</c>
-/// proposes new commands until the given servers (by default, all) apply one, and fails the trial if that takes too long. Numbers such as
-/// 5.3 are sections of the Raft paper.</para>
+/// proposes new commands until the given servers (by default, all) apply one, and fails the trial if that takes too long.
+/// <c>ProposeToLeadersAsync</c> proposes a number of commands to each server that believes it leads, and doesn't wait for a commit. Each
+/// scenario has three servers. Numbers such as 5.3 are sections of the Raft paper.</para>
 /// </remarks>
 public sealed class AgreementRaceScenarios
 {
@@ -27,14 +28,15 @@ public sealed class AgreementRaceScenarios
             var (candidate, voter) = (cluster.Except(leader)[round % 2], cluster.Except(leader)[1 - (round % 2)]);
             await cluster.PassAsync(Waits.InFlight);
 
-            // Without heartbeats, the candidate times out. Its first outgoing call is the sign that it has asked for votes.
+            // Cut the link between leader and candidate. Without heartbeats, the candidate times out, and its first outgoing call is the
+            // sign that it has asked for votes. If there is no call within 1 s, the round just goes on.
             cluster.Separate(leader, candidate);
             cluster.Network.SetLatency(candidate.Node, voter.Node, 5.Milliseconds(), 5.Milliseconds());
             var callsBefore = candidate.Node.Calls;
             await cluster.PassUntilAsync(1.Seconds(), () => candidate.Node.Calls > callsBefore);
 
-            // The request takes 5 ms, and is noticed up to 1 ms after it was sent. So the command is proposed between about 4 ms before the
-            // request reaches the voter and 3 ms after.
+            // The request takes 5 ms, and PassUntilAsync notices it up to 1 ms after it was sent. So the command is proposed between about
+            // 4 ms before the request reaches the voter and 3 ms after.
             await cluster.PassAsync(random.Between(TimeSpan.Zero, 7.Milliseconds()));
             await cluster.ProposeToLeadersAsync([leader], 1);
             await cluster.PassAsync(10.Milliseconds());
@@ -59,6 +61,7 @@ public sealed class AgreementRaceScenarios
         for (var round = 0; round < 4; round++)
         {
             var random = cluster.RandomFor(round);
+            // Each request's duplicate arrives within 5 ms, about as long as a disk write takes. The commands below come just as quickly.
             cluster.Profile = Networks.TwiceAtOnce;
             for (var i = 0; i < 30; i++)
             {

@@ -7,10 +7,14 @@ namespace Labs.RaftLab.Tests;
 /// the same command at an index, and each proposed command is applied only once. If the submission implements <c>IRaftProbe</c>, a failure
 /// report also shows which invariant of the paper's figure 3 broke first.</para>
 /// <para><c>AgreeAsync</c> proposes new commands until the given servers (by default, all) apply one, and <c>ConvergeAsync</c> ends all
-/// faults and then does the same. Both fail the trial if that takes too long, whereas <c>PassAsync</c> and <c>PassUntilAsync</c> only let
-/// virtual time pass. Cutting a link doesn't stop messages that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them
-/// arrive. Numbers such as 5.3 are sections of the Raft paper, and "6.5840" is MIT's course, whose Raft tests are the model for
-/// these.</para>
+/// faults and then does the same. <c>CommittedAsync</c> waits until the given servers apply one particular proposal. These fail the trial
+/// if they take too long, whereas <c>PassAsync</c> only lets virtual time pass.</para>
+/// <para>Proposing doesn't wait for a commit. A server's <c>ProposeAsync</c> returns the entry's index and term, or null for a refusal. The
+/// cluster's <c>ProposeAsync</c> takes a command or a number of new commands, returns the last position, and fails the trial on a refusal
+/// (<c>NotTaken</c>). <c>ProposeToLeadersAsync</c> asks only servers that believe they lead, and tolerates refusals.</para>
+/// <para>Cutting a link doesn't stop messages in flight, so scenarios wait for <c>Waits.InFlight</c>. <c>Announce</c> names a phase for the
+/// failure report. If you change what a scenario does, set its <c>ChangedIn</c> to the next release. Numbers such as 5.3 are sections of
+/// the Raft paper, and "6.5840" is MIT's course, whose Raft tests are the model for these. There are three servers by default.</para>
 /// </remarks>
 public sealed class AgreementScenarios
 {
@@ -40,8 +44,8 @@ public sealed class AgreementScenarios
     }
 
     /// <summary>The bytes that replicate commands stay within a small multiple of the commands' size (5.3).</summary>
-    /// <remarks>6.5840: TestRPCBytes3B, which allows four times the commands' size; one copy for each follower takes half of that. Usual
-    /// bug: the leader sends the whole log each time.</remarks>
+    /// <remarks>6.5840: TestRPCBytes3B. The budget allows more than one copy for each follower, because a heartbeat may resend a command
+    /// that is still in flight. Usual bug: the leader sends the whole log each time.</remarks>
     [Scenario(Part = "B")]
     public async Task A_command_is_sent_to_each_follower_once(RaftCluster cluster)
     {
@@ -102,6 +106,7 @@ public sealed class AgreementScenarios
             cluster.World.Announce("the next leader is cut off, too, so no server reaches another");
             cluster.Isolate(second);
             await cluster.PassAsync(Waits.InFlight);
+            // If a replay with another number of servers leaves a majority connected, this ends the trial as inconclusive.
             cluster.RequireMinority(cluster.Servers);
             var committedBefore = cluster.LastCommitted;
             await cluster.ProposeToLeadersAsync();
@@ -137,7 +142,7 @@ public sealed class AgreementScenarios
             await cluster.AgreeAsync();
         }
 
-        await MissCommandAsync(cluster);
+        await LoseOneRequestAsync(cluster);
     }
 
     /// <summary>Two of four or five servers agree on nothing, and when the others are back, no index is skipped (5.3).</summary>
@@ -147,6 +152,7 @@ public sealed class AgreementScenarios
     [Scenario(Part = "B", ServersFrom = [5, 4, 4], ChangedIn = "1.8.0")]
     public async Task A_minority_agrees_on_nothing(RaftCluster cluster)
     {
+        // The seed picks the number of servers from ServersFrom, so two trials in three have four.
         await cluster.AgreeAsync();
         for (var round = 0; round < 2; round++)
         {
@@ -161,7 +167,8 @@ public sealed class AgreementScenarios
             var committed = cluster.LastCommitted;
             cluster.World.Announce("the servers that were cut off return, and more commands follow");
             cluster.Reconnect(cutOff);
-            // In a group of four, the two returning servers can't win, because the other two have longer logs. So allow the longer time.
+            // With four servers, a majority is three. The two returning servers can't get a third vote, because the other two have longer
+            // logs. Their failed elections cost time, so use the longer limit.
             var next = await cluster.ProposeAsync(await cluster.LeaderAsync(Rules.LongElection));
             // Depending on who leads, the three uncommitted entries were either all dropped or all kept.
             Rules.Proposals.Check(
@@ -170,7 +177,8 @@ public sealed class AgreementScenarios
             await cluster.AgreeAsync();
         }
 
-        // Retries to unreachable followers must not pile up, so count the requests only after the outage has lasted for a while.
+        // Retries to unreachable followers must not pile up. So give them 30 s to do so, and then count the requests for the 8 s for which
+        // the rule states its limit.
         var lastLeader = await cluster.LeaderAsync(Rules.Election);
         cluster.World.Announce("three followers are cut off for 38 s, without new commands");
         cluster.Isolate(cluster.Except(lastLeader).TakeLast(3));
@@ -253,6 +261,7 @@ public sealed class AgreementScenarios
             foreach (var command in commands)
                 await cluster.ProposeAsync(oldLeader, command);
             var successor = await cluster.LeaderAsync(Rules.Election, cluster.Except(oldLeader));
+            // This loop runs only in the round with the same commands.
             foreach (var command in commands.Where(_ => withSameCommands))
                 await cluster.ProposeAsync(successor, command);
             await cluster.AgreeAsync(cluster.Except(oldLeader));
@@ -286,8 +295,9 @@ public sealed class AgreementScenarios
         await cluster.ProposeAsync(first, LongBacklog);
         await CommitBacklogAsync(cluster, others);
 
-        // One follower of the second leader changes sides. Now the second leader collects an uncommitted tail, while the defector, which
-        // alone can win on its side, has to overwrite the first tail. Converging then overwrites the second tail.
+        // A follower of the second leader, the defector, moves to the first leader's side. The defector has the newest log there, so only
+        // it can be elected, and it must overwrite the first tail. Meanwhile, the second leader collects an uncommitted tail of its own,
+        // which is overwritten in ConvergeAsync.
         var second = await cluster.LeaderAsync(Rules.Election, others);
         var defector = others.First(server => server != second);
         cluster.Partition([first, ally, defector], [.. cluster.Except(first, ally, defector)]);
@@ -309,8 +319,10 @@ public sealed class AgreementScenarios
         var leader = await cluster.LeaderAsync(Rules.Election);
         cluster.World.Announce("the leader gets 12 commands at once, and the requests are counted");
         var (callsBefore, start) = (cluster.Network.Calls, cluster.World.Now);
+        // All twelve are proposed in one event, so the leader can batch them.
         var last = await cluster.ProposeTogetherAsync(leader, 12);
         await cluster.CommittedAsync(last, Rules.Commit, cluster.Servers);
+        // HeartbeatsOfThree is the most heartbeats per second that a leader may send to its two followers together.
         var heartbeatAllowance = Rules.HeartbeatsOfThree * (cluster.World.Now - start).Ticks / TimeSpan.TicksPerSecond;
         Rules.BurstRequests.Plus(heartbeatAllowance).Check(
             cluster.World, cluster.Network.Calls - callsBefore, "requests to replicate 12 commands on 3 servers");
@@ -330,8 +342,8 @@ public sealed class AgreementScenarios
             cluster.World, cluster.Network.Calls - callsBefore, "requests in 5 s without commands, after a leader's messages had been slow");
     }
 
-    // Tries to make a server lead again before the delayed requests of its earlier term arrive. Each leader in turn is deposed by delaying
-    // its messages, until the original leader is reelected or its old requests are due.
+    // Tries to make the original leader lead again before the delayed requests of its earlier term arrive. The loop deposes one leader
+    // after another by delaying its messages. It ends when the original leader is reelected, or when those old requests are due.
     private static async Task ReplaceLeadersUntilReelectedAsync(RaftCluster cluster, RaftServer original)
     {
         var leader = original;
@@ -346,8 +358,8 @@ public sealed class AgreementScenarios
             }
             catch (FailureException) when (leader.Leads && cluster.Servers.All(server => server.Term == term))
             {
-                // The delay causes only a single gap of 3 to 4 s between heartbeats. A correct follower that sleeps for a whole timeout,
-                // and then checks whether any heartbeat came, can miss such a gap. So keeping the slow leader is not a failure.
+                // No server has started an election, which is not a failure. The delay causes just one gap of 3 to 4 s between heartbeats.
+                // A correct follower that sleeps for a whole timeout, and then checks whether any heartbeat came, can miss it.
                 cluster.World.Note("the followers have kept their slow leader");
             }
 
@@ -398,7 +410,7 @@ public sealed class AgreementScenarios
 
     // The request with one command is lost on its way to a follower, and more commands follow. The leader may wait seconds for the reply to
     // the lost request, but the follower must hear from the leader before it times out.
-    private static async Task MissCommandAsync(RaftCluster cluster)
+    private static async Task LoseOneRequestAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
         var follower = cluster.Except(leader)[0];
@@ -420,8 +432,8 @@ public sealed class AgreementScenarios
         await cluster.AgreeAsync();
     }
 
-    // New commands arrive faster than replies, so the leader is never idle. The stream lasts longer than the time limit for a commit, so
-    // the first command must be applied while commands are still arriving.
+    // New commands arrive faster than replies, so the leader is never idle. The stream must last longer than Rules.Commit allows (1 s), so
+    // that the first command has to be applied while commands are still arriving.
     private static async Task ProposeSteadilyAsync(RaftCluster cluster)
     {
         var leader = await cluster.LeaderAsync(Rules.Election);
@@ -449,9 +461,9 @@ public sealed class AgreementScenarios
         await cluster.CommittedAsync(last, Rules.CatchUp, majority, $"all servers to apply {LongBacklog} commands");
     }
 
-    // An old leader has more uncommitted entries than its successor sends it, so overwriting them one by one leaves stale entries at the
-    // end of its log. The old leader helps to commit a command, and then meets only the server that lacks this command. With a stale last
-    // entry, its log would look older than it is, and it would vote for that server.
+    // Finds a follower that overwrites conflicting entries, but keeps the stale ones after them. The old leader gets more uncommitted
+    // entries than its successor later sends it. It helps the successor to commit a command, and then meets only the third server, which
+    // lacks that command. Votes go by the last entry's term, so with a stale last entry the old leader would vote for that server.
     private static async Task ReplaceLongerTailAsync(RaftCluster cluster)
     {
         var oldLeader = await cluster.LeaderAsync(Rules.Election);

@@ -1,12 +1,16 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Short scripted checks of the handout's limits on time and requests, for parts B and C.</summary>
+/// <summary>Scripted checks of the README's limits on time and requests, in synchronous (part B) and asynchronous (part C) mode.</summary>
 /// <remarks>
-/// <para>A search can run them after its random faults, to find a solution that still answers correctly but has become slow or wasteful.
-/// Each public method needs a service that works and has no pending operation.</para>
-/// <para>Time limits are mostly implicit. Setting the cluster's <c>PatienceRule</c> makes later operations fail the run if they exceed that
-/// rule's limit, and setting <c>Patience</c> to null removes the limit. <see cref="Service.Operator"/> is the client that the tests use for
-/// their own operations.</para>
+/// <para>A search (randomized test) runs them after its faults, to find a solution that still answers correctly but has become slow or
+/// wasteful. Each public method needs a service that works and has no pending operation. <see cref="Service.Operator"/> is its first
+/// client.</para>
+/// <para>Servers ping a view service, which names the primary and the backup in a <i>view</i>. It replaces a server that is silent for
+/// <see cref="Pace.Death"/>, within <see cref="Rules.NextView"/>. Servers have no disk, so a restart empties them.</para>
+/// <para>Setting the cluster's <c>PatienceRule</c> makes later operations fail the trial if they exceed that rule's time limit, and setting
+/// <c>Patience</c> to null removes the limit. <c>service.FinishAsync</c> awaits operations within the generous
+/// <see cref="Rules.AfterFaults"/>. The counts and periods in the messages are also in the sentences of the <see cref="Rules"/>, so change
+/// both together.</para>
 /// </remarks>
 internal static class ServiceLimits
 {
@@ -15,22 +19,25 @@ internal static class ServiceLimits
     public static async Task CheckRequestsAsync(Service service, KvClient client)
     {
         var cluster = service.Cluster;
+        // SettleAsync waits for a stable view whose servers have the data.
         var view = await service.SettleAsync(hasBackup: service.Servers.Count > 1);
         // First measure the view service without operations, as a baseline. Turns counts the times that a node's code has run.
         var idleTurns = service.ViewService.Turns;
         await cluster.PassAsync(10.Seconds());
         idleTurns = service.ViewService.Turns - idleTurns;
 
+        // Calls counts the requests that a node has sent.
         var (serverCallsBefore, start) = (service.Servers.ToDictionary(node => node, node => node.Calls), cluster.World.Now);
-        var (before, turnsBefore) = (client.Node.Calls, service.ViewService.Turns);
+        var (clientCallsBefore, turnsBefore) = (client.Node.Calls, service.ViewService.Turns);
         for (var number = 0; number < 50; number++)
         {
             await client.PutAsync("k", $"{number}");
+            // GetsAsync also fails the trial unless the get returns this value.
             await client.GetsAsync("k", $"{number}");
         }
 
         Rules.ClientRequests.Check(
-            cluster.World, Math.Max(0, client.Node.Calls - before - 100), "extra requests from a client for 100 operations");
+            cluster.World, Math.Max(0, client.Node.Calls - clientCallsBefore - 100), "extra requests from a client for 100 operations");
         // The servers' limit and the baseline are per 10 s, so measure for at least that long.
         var left = 10.Seconds() - (cluster.World.Now - start);
         await cluster.PassAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero);
@@ -56,7 +63,7 @@ internal static class ServiceLimits
     public static async Task<TimeSpan> TimeAppendsAsync(Service service)
     {
         var cluster = service.Cluster;
-        var (primary, backup) = await SettleAsync(service);
+        var (primary, backup) = await RepairAndSettleAsync(service);
         cluster.Network.SetLatency(primary, backup, Durations.SlowLink, Durations.SlowLink);
         cluster.Network.SetLatency(backup, primary, Durations.SlowLink, Durations.SlowLink);
         cluster.PatienceRule = Rules.Operation;
@@ -71,26 +78,28 @@ internal static class ServiceLimits
     public static async Task CheckLonePrimaryAsync(Service service)
     {
         var (cluster, client) = (service.Cluster, service.Operator);
-        var (primary, backup) = await SettleAsync(service);
+        var (primary, backup) = await RepairAndSettleAsync(service);
         // Restarting the backup forces a view with an empty backup, and the cut keeps the primary from sending it the data.
         service.Cut(primary, service.Except(primary));
         backup.Crash();
         backup.Start();
         await cluster.PassAsync(Rules.NextView.Limit);
         cluster.PatienceRule = Rules.Operation;
-        // The key must be unused, but a handwritten plan of the search may have used any key.
+        // The get below expects only this append, so find an unused key. A hand-edited search may have used any key.
         var key = "alone";
         while (service.History.Keys.Contains(key))
             key += "'";
         await client.AppendAsync(key, "[1]");
 
         service.Cut(service.ViewService, primary, client.Node);
+        // Wait until all earlier calls have returned or timed out, and their callers have reacted.
         await cluster.PassAsync(Durations.CalmDown);
         await client.GetsAsync(key, "[1]");
     }
 
     /// <summary>Checks the limits of synchronous mode under a series of faults, one at a time. It needs at least two servers.</summary>
-    /// <remarks>The last fault crashes all servers, which stops the service forever.</remarks>
+    /// <remarks>Each check ends the faults of the previous one. <see cref="CheckCrashesAsync"/> must come last, because it stops the
+    /// service forever. <c>CheckHistory</c> then checks that all operations were linearizable.</remarks>
     public static async Task CheckFaultsAsync(Service service)
     {
         await TimeAppendsAsync(service);
@@ -104,7 +113,7 @@ internal static class ServiceLimits
     }
 
     // Ends all faults, removes the time limit, and waits until primary and backup both have the data. The operator then knows the primary.
-    private static async Task<(SimulatedNode Primary, SimulatedNode Backup)> SettleAsync(Service service)
+    private static async Task<(SimulatedNode Primary, SimulatedNode Backup)> RepairAndSettleAsync(Service service)
     {
         service.Cluster.EndFaults();
         service.Cluster.Patience = null;
@@ -112,11 +121,12 @@ internal static class ServiceLimits
         return (service.Node(view.Primary), service.Node(view.Backup));
     }
 
-    // Delays only the replies to the primary's pings. A primary that waits for each reply pings too rarely, and is taken for dead.
+    // Delays only the replies to the primary's pings, by more than Pace.Death. A primary that waits for each reply then pings too rarely,
+    // and is taken for dead.
     private static async Task CheckPingsAsync(Service service)
     {
         var (cluster, replyDelay) = (service.Cluster, 3 * Pace.Death);
-        var (primary, _) = await SettleAsync(service);
+        var (primary, _) = await RepairAndSettleAsync(service);
         var before = await service.ViewAsync();
         cluster.Network.SetLatency(service.ViewService, primary, replyDelay, replyDelay);
         await cluster.PassAsync(Rules.NextView.Limit);
@@ -132,7 +142,7 @@ internal static class ServiceLimits
     // Operations must return in time on a network that loses messages.
     private static async Task CheckLossesAsync(Service service)
     {
-        await SettleAsync(service);
+        await RepairAndSettleAsync(service);
         (service.Cluster.Profile, service.Cluster.PatienceRule) = (service.Cluster.Unreliable, Rules.UnreliableOperation);
         for (var number = 1; number <= 5; number++)
             await service.Operator.AppendAsync("lossy", $"[{number}]");
@@ -141,10 +151,12 @@ internal static class ServiceLimits
     // A primary that can't reach its backup must not answer, not even a get. It must answer once the link is back.
     private static async Task CheckCutBackupAsync(Service service)
     {
-        var (primary, backup) = await SettleAsync(service);
+        var (primary, backup) = await RepairAndSettleAsync(service);
         service.Cut(primary, backup);
+        // A cut doesn't stop messages that are already in flight, so let them arrive.
         await service.Cluster.PassAsync(5.Milliseconds());
         var get = service.Operator.GetAsync("lossy");
+        // StaysOpenAsync waits 3 s, and fails the trial if the operation has returned by then.
         await service.StaysOpenAsync(get, "the primary can't reach its backup", service.Operator);
         service.Cluster.EndFaults();
         await service.FinishAsync(get);
@@ -155,11 +167,14 @@ internal static class ServiceLimits
     private static async Task CheckReplacedPrimaryAsync(Service service)
     {
         var (cluster, staleClient, writer) = (service.Cluster, service.Operator, service.Clients[1]);
-        var (oldPrimary, backup) = await SettleAsync(service);
+        var (oldPrimary, backup) = await RepairAndSettleAsync(service);
+        // After this get, both clients know the old primary.
         await service.FinishAsync(writer.GetAsync("lossy"));
         service.Cut(oldPrimary, service.ViewService);
+        // ReachOnly cuts the client off from the other servers, but not from the view service.
         staleClient.ReachOnly(oldPrimary);
         cluster.Network.Cut(service.ViewService, staleClient.Node);
+        // Wait for a view that meets the condition. The text describes the wait if it times out.
         await service.ViewAsync("the backup to become the primary", view => service.Node(view.Primary) == backup);
         // Give the backup time to learn of its promotion. Until then, it may rightly confirm the old primary's operations.
         await cluster.PassAsync(3 * Pace.Ping);
@@ -174,13 +189,16 @@ internal static class ServiceLimits
         await service.FinishAsync(get);
     }
 
-    // On this network, a lost message costs the caller its whole timeout. A minimum throughput catches timeouts that are too long.
+    // Usually, a call fails soon after its message is lost. On the network LabrpcSilent, the caller has to wait for its whole timeout. So a
+    // minimum throughput catches timeouts that are too long.
     private static async Task CheckSilentLossesAsync(Service service)
     {
-        await SettleAsync(service);
+        await RepairAndSettleAsync(service);
+        // The rule's limit assumes three clients besides the operator.
         var clients = service.Clients.Skip(1).ToList();
         await service.FinishAsync([.. clients.Select(client => client.GetAsync("a"))]);
         service.Cluster.Profile = NetworkProfile.LabrpcSilent;
+        // Each client keeps doing random operations on these two keys.
         var load = new KvWorkload(service, "a", "b") { PauseMax = 50.Milliseconds() };
         load.Start(clients);
         await service.Cluster.PassUntilAsync(Durations.SilentLosses, () => load.Done >= Rules.SilentLosses.Limit);
@@ -197,7 +215,7 @@ internal static class ServiceLimits
     private static async Task CheckCrashesAsync(Service service)
     {
         var (cluster, client) = (service.Cluster, service.Operator);
-        var (primary, _) = await SettleAsync(service);
+        var (primary, _) = await RepairAndSettleAsync(service);
         primary.Crash();
         cluster.PatienceRule = Rules.Failover;
         await client.GetAsync("a");
@@ -205,9 +223,11 @@ internal static class ServiceLimits
         cluster.Patience = null;
         foreach (var server in service.Servers)
             server.Crash();
+        // This restarts the servers.
         cluster.EndFaults();
         var (get, before) = (client.GetAsync("a"), client.Node.Calls);
         await cluster.PassAsync(10.Seconds());
+        // WithHints selects the section of FAILURES.md to which the report points.
         Rules.Consent.WithHints("answer-without-data").Check(
             !get.IsCompleted, $"an operation returned, but all servers had crashed: {service.History.LastAnswer(client)}");
         Rules.RequestsWithoutPrimary.Check(cluster.World, client.Node.Calls - before, "requests from a client in 10 s without a primary");

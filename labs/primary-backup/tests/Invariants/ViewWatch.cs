@@ -1,7 +1,10 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Checks every view that the student's view service returns in part A against the handout's safety rules.</summary>
+/// <summary>Checks every view that the student's view service returns in part A against the safety rules in the lab's README.</summary>
 /// <remarks>
+/// <para>A <i>view</i> has a number, and names a primary and perhaps a backup. The primary <i>acknowledges</i> a view by pinging with its
+/// number, which means that the backup has all data. A server that restarts has lost its data, and pings with a new
+/// <see cref="ServerId"/>.</para>
 /// <para>In part A, the tests play the servers, so they know each ping that is sent (<see cref="Pings"/>) and each view that comes back
 /// (<see cref="Told"/>). A view is checked by itself, and against the views numbered just before and after it.</para>
 /// <para>Replies can be lost or overtake each other, so views may be seen out of order, or never. A change is checked as soon as both of
@@ -31,10 +34,11 @@ internal sealed class ViewWatch(World world)
     {
         _pinged.Add(ping.Server);
         Lives.Pings(ping.Server);
-        // The Add must come first, because it has to run even without logging. A primary's first acknowledgement is noted for the report.
+        // Log a primary's first acknowledgement of a view. Keep the Add first in the condition: it must run even without logging.
         if (_acknowledged.Add((ping.Server, ping.View)) && world.Tester.IsLogging
             && _views.TryGetValue(ping.View, out var view) && view.Primary == ping.Server)
         {
+            // Tell adds a milestone to the failure report.
             world.Tell($"{Say(ping.Server)} acknowledges view {ping.View}");
         }
 
@@ -43,15 +47,16 @@ internal sealed class ViewWatch(World world)
 
     /// <summary>Records a view that the view service has returned, and fails the run if the view breaks a rule.</summary>
     /// <param name="view">The view in the reply.</param>
-    /// <param name="floor">The value of <see cref="Highest"/> when the request was sent.</param>
-    /// <param name="asked">The time at which the request was sent.</param>
-    /// <param name="to">The caller's name, for the failure message.</param>
-    public void Told(View view, long floor, TimeSpan asked, string to)
+    /// <param name="highestAtRequest">The value of <see cref="Highest"/> when the request was sent.</param>
+    /// <param name="askedAt">The time at which the request was sent.</param>
+    /// <param name="caller">The caller's name, for the failure message.</param>
+    public void Told(View view, long highestAtRequest, TimeSpan askedAt, string caller)
     {
-        Lives.Told(view, asked);
-        if (view.Number < floor)
+        // Pass on even a known view, because Lives uses these times to narrow down when each view changed.
+        Lives.Told(view, askedAt);
+        if (view.Number < highestAtRequest)
             throw Broken(
-                $"{to} got view {view.Number}, but the service had already returned view {floor}",
+                $"{caller} got view {view.Number}, but the service had already returned view {highestAtRequest}",
                 Rules.ViewNumbers.WithHints("views-go-back"));
         if (_views.TryGetValue(view.Number, out var known))
         {
@@ -137,7 +142,8 @@ internal sealed class ViewWatch(World world)
     /// number.</summary>
     public static string Say(ServerId? server) => server is null ? "no server" : $"{server.Address} life {server.Life}";
 
-    // Shrinking reruns a failed trial with fewer faults. Rule.Fail counts even in such a run, which is right because a wrong view is a bug
-    // under any faults.
+    // Creates the failure to throw. A rule's WithHints only selects the section of FAILURES.md to which the report points.
+    // This uses Rule.Fail, because a wrong view is a bug under any faults. A failed Rule.Check may not count when a trial is rerun with
+    // fewer faults, to find those that matter.
     private FailureException Broken(string what, Rule rule) => rule.Fail(world, what);
 }

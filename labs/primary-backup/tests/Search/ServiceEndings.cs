@@ -1,24 +1,28 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The last phase of a trial in the search of parts B and C. After the random faults, it checks that the answers were right and
-/// that the service makes progress again.</summary>
+/// <summary>The last phase of a trial in the search (randomized test) of the key/value service, which checks that the answers were right
+/// and that the service makes progress again.</summary>
 /// <remarks>
-/// <para>Every trial runs the <i>usual end</i>, <see cref="FinishAsync"/>. Some trials add stricter checks, called <i>endings</i>. At most
-/// one ending comes before the usual end: without new operations, without one server, or over bad links. The healthy ending can follow the
-/// usual end, and checks that the faults have not left the service slow or wasteful.</para>
+/// <para>After the random steps, the framework runs these in order. <i>Endings</i> are stricter checks that only some trials get.</para>
+/// <list type="number">
+/// <item>At most one ending after a repair of all faults: without new operations, without one server, or over bad links.</item>
+/// <item>In every trial, the <i>usual end</i>, <see cref="FinishAsync"/>.</item>
+/// <item>Perhaps the healthy ending, which checks that the faults have not left the service slow or wasteful.</item>
+/// </list>
 /// <para>Servers have no disk, so crashes can destroy the data and stop even a correct service forever. No check may demand an answer if
 /// that may have happened (<see cref="MayHaveStopped"/>). Operations can then stay pending, so don't await them unconditionally.</para>
 /// </remarks>
-/// <param name="views">Polls the view service for its current view.</param>
-/// <param name="asynchronous">The checks of asynchronous mode (part C); <see langword="null"/> in synchronous mode (part B).</param>
+/// <param name="views">Polls the view service every <see cref="Pace.Ping"/>. A wait of twice that time lets the next poll finish.</param>
+/// <param name="asynchronous">The checks of asynchronous mode (part C), in which a primary answers before its backup has the operation;
+/// <see langword="null"/> in synchronous mode (part B).</param>
 /// <param name="operations">Returns a task that completes when all operations of the random steps have returned.</param>
 /// <param name="readAll">Waits for those operations, and then gets each key.</param>
 internal sealed class ServiceEndings(
     Service service, ViewObserver views, AsynchronousWatch? asynchronous, Func<Task> operations, Func<Task> readAll)
 {
     // The get that DemandProgressAsync has begun, which may still be pending.
-    private Task _getOfEnding = Task.CompletedTask;
-    private bool _checksFaults;
+    private Task _progressGet = Task.CompletedTask;
+    private bool _checksFaultLimits;
 
     // Whether the service has answered since the faults ended, and nothing has disturbed it. Only then may a later check demand answers.
     private bool _isKnownToWork;
@@ -27,17 +31,18 @@ internal sealed class ServiceEndings(
 
     private SimulatedNode? Primary => views.NodeOf(views.Newest.Primary);
 
-    /// <summary>Registers the endings. They demand progress only where the handout promises it.</summary>
+    /// <summary>Registers the endings, each with the percentage of trials that get it.</summary>
+    /// <remarks>They may demand progress only where the lab's README promises it.</remarks>
     public void Define(SearchEndings endings)
     {
         endings.Quiet(ServiceOdds.QuietEnding, QuietAsync);
-        // One server stays down, paused or cut off.
+        // Servers stay down, paused or cut off. The first lambda says which sets of servers may be "away", and the second is the check.
         endings.WithoutMinority(
             ServiceOdds.EndingWithoutServer,
             service.Servers,
             away => away.Count == 1 && service.Servers.Count > 1,
             away => DemandProgressAsync(Rules.AfterFaults, away[0]));
-        // The checks of part C must be told of each lost message, and this ending's faults aren't reported to them.
+        // Part B only: the checks of part C must be told of each lost message, and this ending doesn't report its losses to them.
         if (asynchronous is null)
             endings.OverBadLinks(
                 ServiceOdds.EndingOverBadLinks, service.Servers, Durations.SlowLink, _ => DemandProgressAsync(Rules.BadLinks));
@@ -45,7 +50,7 @@ internal sealed class ServiceEndings(
     }
 
     /// <summary>Makes the usual end also run <see cref="ServiceLimits.CheckFaultsAsync"/>.</summary>
-    public void CheckFaultsAtEnd() => _checksFaults = true;
+    public void CheckFaultsAtEnd() => _checksFaultLimits = true;
 
     /// <summary>Runs the usual end: checks the history, repairs all faults, and reads each key.</summary>
     /// <remarks>Part B may then check the limits under single faults. In part C, if the first primary was never replaced, it gets time to
@@ -59,7 +64,7 @@ internal sealed class ServiceEndings(
         if (asynchronous is not null)
             await Cluster.PassAsync(3 * Pace.Death);
         _isKnownToWork = await TryReadAllAsync();
-        if (_checksFaults && service.Servers.Count > 1 && await CalmDownAsync())
+        if (_checksFaultLimits && service.Servers.Count > 1 && await CalmDownAsync())
         {
             // These faults may stop the service.
             _isKnownToWork = false;
@@ -69,13 +74,15 @@ internal sealed class ServiceEndings(
         if (!_isKnownToWork || asynchronous is not { HasOnePrimary: true } || service.Servers.Count == 1)
             return;
 
-        // Part C: once the primary has had time to send everything, a failover must leave the whole history linearizable.
+        // Part C, still with the first primary (HasOnePrimary). CatchUp is the time within which it must send everything to its backup.
+        // After that, a failover must leave the whole history linearizable.
         await Cluster.PassAsync(asynchronous.CatchUp);
         if (!asynchronous.HasOnePrimary || MayHaveStopped())
             return;
         var primary = service.Node(views.Newest.Primary);
         primary.Crash();
         await service.ViewAsync("the backup to become the primary", view => service.Node(view.Primary) != primary);
+        // Service.FinishAsync awaits a task within the time limit of Rules.AfterFaults. CheckHistory checks linearizability.
         await service.FinishAsync(readAll());
         service.CheckHistory();
     }
@@ -86,11 +93,13 @@ internal sealed class ServiceEndings(
     {
         if (!await AwaitUnlessStoppedAsync(Rules.AfterFaults, operations(), null) || service.Servers.Count == 1)
             return;
-        // Allow time for the transfer. In both parts, Grace / 16 adds 25 ms per repeated operation; see AsynchronousWatch.CatchUp.
+        // Wait for as long as the backup may take to get the data. Grace is zero except in stress trials, where it grows by 400 ms per
+        // repeated operation. So this allows 25 ms per operation, as CatchUp does.
         await Cluster.PassAsync((asynchronous?.CatchUp ?? (Rules.Settled.Limit + (Cluster.Grace / 16))) + (2 * Pace.Ping));
         if (MayHaveStopped() || Primary is not { } primary)
             return;
         primary.Crash();
+        // Poll the view until the primary has changed. If that exceeds the rule's time limit, the trial fails.
         await Cluster.UntilAsync(
             Rules.Settled,
             "the backup to become the primary, after a long time without faults and operations",
@@ -109,7 +118,7 @@ internal sealed class ServiceEndings(
             return;
         // If the service has stopped, this get stays pending. So use the last client, because the usual end reads with the first.
         var client = service.Clients[^1];
-        await AwaitUnlessStoppedAsync(rule, _getOfEnding = Cluster.RunAsync(() => client.GetAsync("k")), away);
+        await AwaitUnlessStoppedAsync(rule, _progressGet = Cluster.RunAsync(() => client.GetAsync("k")), away);
     }
 
     // The healthy ending: the limits for a service without faults must hold again.
@@ -119,6 +128,7 @@ internal sealed class ServiceEndings(
             return;
         if (asynchronous is null)
         {
+            // From now on, each operation must return within this rule's time limit.
             Cluster.PatienceRule = Rules.Operation;
             await ServiceLimits.CheckRequestsAsync(service, service.Operator);
             service.CheckHistory();
@@ -141,11 +151,12 @@ internal sealed class ServiceEndings(
         Cluster.EndFaults();
         await Cluster.PassAsync(Durations.CalmDown);
         var get = Cluster.RunAsync(() => service.Operator.GetAsync("k"));
-        return _isKnownToWork = await AwaitUnlessStoppedAsync(Rules.AfterFaults, Task.WhenAll(_getOfEnding, get), null);
+        return _isKnownToWork = await AwaitUnlessStoppedAsync(Rules.AfterFaults, Task.WhenAll(_progressGet, get), null);
     }
 
-    // Returns true if the task completes, and false if the service may have stopped for good. If neither happens in time, the rule is
-    // broken. A view whose primary is the unavailable server ("away") may never be acknowledged, so that counts as stopped, too.
+    // Returns true if the task completes, and false if the service may have stopped for good. Fails the trial if neither happens within the
+    // rule's time limit. It also returns false if the unavailable server ("away") is the primary: that server may not have acknowledged its
+    // view, and the view service can't replace it until it does.
     private async Task<bool> AwaitUnlessStoppedAsync(TimeRule rule, Task task, SimulatedNode? away)
     {
         var detail = away is null ? "all clients" : $"without {away.Address}";
@@ -156,6 +167,7 @@ internal sealed class ServiceEndings(
     // Reads each key, and checks the history. Returns false if the reads are still pending, because the service may have stopped.
     private async Task<bool> TryReadAllAsync()
     {
+        // RunAsync starts the reads in the background.
         var reads = Cluster.RunAsync(readAll);
         await service.FinishAsync(Task.WhenAny(reads, UntilStoppedAsync(reads, null)));
         // Part C fully checks an answer only once a later poll has shown who the primary was.
@@ -173,9 +185,9 @@ internal sealed class ServiceEndings(
         while (!task.IsCompleted && !MayHaveStopped() && (away is null || away != Primary));
     }
 
-    // Whether the primary's node has ever restarted. A view identifies each start of a server by a random number, which this class can't
-    // match to the node's count of starts. So the view may mean the server from before the restart, whose data are gone. The view service
-    // may then have to wait forever.
+    // Whether the primary's node has ever restarted (Incarnation counts its starts). If so, the view may name the server from before the
+    // restart, whose data are gone, and the view service may have to wait for that server forever. This errs on the safe side: a view
+    // identifies each start by a random number, which this class can't match to an incarnation.
     private bool MayHaveStopped() => Primary is { Incarnation: > 1 };
 
     // Checks the safety rules, which hold even if the service has stopped.

@@ -4,10 +4,14 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// at.</summary>
 /// <remarks>
 /// <para>A number is a probability in percent, unless its name or comment gives a unit or a count. From an array, one element is picked at
-/// random, so a repeated element is more likely. Changing a value changes the steps that a seed generates.</para>
-/// <para>A trial consists of a few <i>rounds</i>, each with one pattern of faults. A <i>transfer</i> is the copy of all data to a new
-/// backup. Part B is synchronous mode, and part C is asynchronous mode, in which a primary answers before its backup has the
-/// operation.</para>
+/// random, so a repeated element is more likely. Changing a value changes the steps that a seed generates. So update <c>ChangedIn</c> in
+/// <see cref="SearchScenarios"/>, and check that the suite still fails the known faulty solutions (see Labs' CONTRIBUTING.md).</para>
+/// <para>A trial consists of a few <i>rounds</i>, each with one pattern of faults, and then final checks. A <i>transfer</i> is the copy of
+/// all data to a new backup, and "Part" in a name means one of its requests. A <i>failover</i> crashes the primary, so that the backup
+/// takes over. Servers ping every 100 ms (<see cref="Pace.Ping"/>), and count as dead after 500 ms of silence
+/// (<see cref="Pace.Death"/>).</para>
+/// <para>Part B of the lab is synchronous mode. Part C is asynchronous mode, in which a primary answers before its backup has the
+/// operation. There, a value whose name begins with "Asynchronous" replaces its namesake.</para>
 /// </remarks>
 internal static class ServiceOdds
 {
@@ -17,21 +21,20 @@ internal static class ServiceOdds
     public const int MovesMin = 6;
     public const int MovesMax = 16;
 
-    // The largest number of operations that look for a wrong answer, after view changes or while a write is held back.
+    // The most gets while a write is held back, and the most operations of a client that has been idle through several view changes.
     public const int LateOperationsMax = 2;
 
-    // How many times to wait for a backup that can take over. Each wait lasts for the time Reaction.
+    // How many times to wait for a backup that can take over. Reaction, below, is the length of each wait.
     public const int WaitsForSuccessor = 4;
 
-    // Stricter checks of progress at the end of a trial. They find a transfer that begins only with the next operation, and a primary that
-    // waits for a server that never returns.
-    public const int QuietEnding = 20;
-    public const int EndingWithoutServer = 12;
-    public const int EndingOverBadLinks = 6;
+    // Stricter checks of progress at the end. A trial gets at most one of these three, so their sum must not exceed 100.
+    public const int QuietEnding = 20; // No new operation begins. This finds a transfer that only an operation sets off.
+    public const int EndingWithoutServer = 12; // One server never returns. This finds a primary that waits for it.
+    public const int EndingOverBadLinks = 6; // Part B: one server's links stay slow or lossy.
 
-    // Checks of the handout's limits at the end. They find retry loops and backoffs that outlive a fault, and badly chosen timeouts.
-    public const int HealthyEnding = 6;
-    public const int EndingWithFaultLimits = 6;
+    // Final checks of the README's limits on time and requests.
+    public const int HealthyEnding = 6; // Without faults. This finds retry loops and backoffs that outlive a fault.
+    public const int EndingWithFaultLimits = 6; // Part B: under one fault at a time. This finds badly chosen timeouts.
 
     // Stress trials. They find duplicate detection that expires or overflows, and transfers or queues that hold only some entries.
     public const int Large = 12;
@@ -39,11 +42,11 @@ internal static class ServiceOdds
     // Trials with so many keys that a solution may transfer them in chunks, of which one is then lost, late or duplicated.
     public const int ManyKeys = 4;
 
-    // The largest number of keys in such a trial, and the number of failovers, each of which can cause a transfer.
-    public const int ManyKeysMax = 300;
-    public const int TransfersOfManyKeys = 6;
+    // Counts for such a trial.
+    public const int ManyKeysMax = 300; // Keys; the framework allows up to 3,000.
+    public const int TransfersOfManyKeys = 6; // Failovers, each of which can cause a transfer.
 
-    // A removed backup returns only after a long time. This finds a primary that sends it only the latest changes.
+    // Part B: a removed backup returns only after a long time. This finds a primary that sends it only the latest changes.
     public const int LongAbsence = 25;
     public static readonly TimeSpan AbsenceMax = 600.Seconds();
 
@@ -55,46 +58,42 @@ internal static class ServiceOdds
     public const int AnyCrashInLastRound = 40;
     public const int AnyCrashEarlier = 3;
 
-    // The special kinds of round, tried in this order: a backup that falls behind (part C only), a transfer that never arrives, and other
-    // faults in what the primary sends to its backup. The remaining rounds mostly change the view.
-    public const int Backlog = 25;
-    public const int BrokenTransfer = 4;
-    public const int Copies = 20;
+    // The special kinds of round. Each chance applies only if no earlier kind was chosen. The remaining rounds mostly change the view.
+    public const int Backlog = 25; // Part C: the backup falls behind.
+    public const int BrokenTransfer = 4; // The primary reaches no other server, so no transfer arrives.
+    public const int Copies = 20; // Transfers are delayed or broken off, or a primary is replaced before it has passed on a write.
     public const int AsynchronousCopies = 45;
 
-    // After a round, most nodes' faults end, and a client may read the keys. Part C reads more often, because only reads show its losses.
-    public const int Recovery = 90;
-    public const int Reads = 30;
-    public const int AsynchronousReads = 80;
+    // What happens after a round.
+    public const int Recovery = 90; // For each node with faults: its faults end.
+    public const int Reads = 30; // A client reads all keys.
+    public const int AsynchronousReads = 80; // Higher, because in part C only reads show which writes were lost.
 
     // A random fault of a node hits a server, and otherwise the view service.
     public const int FaultHitsServer = 80;
 
-    // How the first of several view changes comes about: the primary is replaced without knowing it, or a server, usually the backup,
-    // learns of the new view in the middle of an operation.
-    public const int PrimaryMissesViews = 45;
-    public const int ViewDuringOperation = 30;
-    public const int ViewSurprisesBackup = 80;
-    public const int FailoverAfterSurprise = 50;
+    // How the first view change of a series comes about. If neither of the first two is chosen, see ReplacedByCrash.
+    public const int PrimaryMissesViews = 45; // The primary is cut off from the view service, and replaced without knowing it.
+    public const int ViewDuringOperation = 30; // Otherwise: the same, but a server learns of the new view during an operation.
+    public const int ViewSurprisesBackup = 80; // In that second case: the server is the backup, and otherwise a random one.
+    public const int FailoverAfterSurprise = 50; // In that second case, in part B: a failover follows.
 
     // A primary that is cut off from the view service is also cut off from all other servers.
     public const int PrimaryIsAlone = 10;
     public const int AsynchronousPrimaryIsAlone = 60;
 
-    // What happens around a view change: new views, a backup's confirmations and old messages arrive late, and clients send requests to the
-    // old and the new primary. A "new client" has just restarted, so it has to look up the primary.
-    public const int WaitAtChange = 40;
-    public const int OperationDuringChange = 30;
-    public const int LateView = 20;
-    public const int LateConsent = 30;
-    public const int OldMessagesAtChange = 25;
-    public const int NewClientWrites = 80;
-    public const int NewClientReadsFirst = 60;
+    // What happens around each view change.
+    public const int WaitAtChange = 40; // A random wait comes before the change, or after the last change of a series.
+    public const int OperationDuringChange = 30; // An operation begins between the fault and the new view.
+    public const int LateView = 20; // The view service's replies to one server are delayed.
+    public const int LateConsent = 30; // The old backup's confirmations to the old primary are delayed.
+    public const int OldMessagesAtChange = 25; // A server gets duplicates or delayed messages after the change.
+    public const int NewClientWrites = 80; // A client restarts, so that it has to look up the new primary, and writes.
+    public const int NewClientReadsFirst = 60; // That client reads before it writes.
 
-    // A server leaves the view because it crashes, or else because it is cut off from the view service and perhaps from other servers. Only
-    // after a cut can it go on in its old role.
-    public const int ReplacedByCrash = 55;
-    public const int AlsoCutFromServer = 15;
+    // How a server is made to leave the view. Only after a cut can it go on in its old role.
+    public const int ReplacedByCrash = 55; // It crashes, and otherwise is cut off from the view service.
+    public const int AlsoCutFromServer = 15; // With such a cut, for each other server: that link is cut, too.
 
     // A fault on a link of the primary hits the link to its backup, and otherwise the link to a random server.
     public const int BackupIsHindered = 50;
@@ -103,24 +102,29 @@ internal static class ServiceOdds
     public const int ReadsBeforeFailover = 60;
     public const int OldMessagesBeforeFailover = 40;
 
-    // A get may wrongly see a write that only the primary has. The writer must often crash too, or its retry would hide the write's loss.
+    // When the primary crashes during a write, each waiting client restarts with this chance. The writer's retry would otherwise hide that
+    // a get has seen a write which only the primary had.
     public const int WriterCrashes = 70;
 
-    // The parts (requests) of a transfer are delayed, so that writes fall between them.
+    // The first requests of a transfer are delayed, so that writes fall between them.
     public const int SlowTransfer = 70;
 
-    // Counts, of which the first two are maximums: the writes that an isolated primary can't pass on, the first requests of a transfer or a
-    // backlog at which faults are aimed, and the transfers in a row that never arrive.
+    // Part C: the most writes that an isolated primary answers before it is replaced.
     public const int UnsentWritesMax = 3;
+
+    // How many of the first requests are targets: for the delays of a slow transfer, or for a crash while the primary sends its backlog.
     public const int DisturbedPartsMax = 4;
+
+    // The number of backups in a row that get no data, in a round of the kind BrokenTransfer.
     public const int BrokenTransfers = 2;
 
-    // The primary gets to send its whole backlog, and otherwise crashes partway. The minimum and maximum count the backlog's writes.
-    public const int BacklogArrives = 35;
+    // Part C: the writes that the backup has missed because of a cut are the backlog. BacklogMin and BacklogMax count them.
+    public const int BacklogArrives = 35; // The primary gets to send all of it, and otherwise crashes partway.
     public const int BacklogMin = 3;
     public const int BacklogMax = 8;
 
-    // A steady stream of writes with short gaps. This finds a primary that updates its backup only when its clients pause.
+    // Part C: a steady stream of writes, which finds a primary that updates its backup only when its clients pause. The first value is a
+    // count. Multiplied by the shortest pause, it must cover the stream's length, which is Durations.Lag + TransferTime (1.4 s).
     public const int WritesWithoutPauseMax = 60;
     public static readonly int[] PauseMilliseconds = [30, 70];
 
@@ -131,30 +135,38 @@ internal static class ServiceOdds
     public static readonly int[] Failovers = [0, 1];
     public static readonly int[] AsynchronousFailovers = [0, 1, 1, 2];
 
-    // The number of view changes that follow the first in a series, and of operations before each change.
-    public static readonly int[] FurtherChanges = [0, 0, 1, 1, 1, 2];
+    // Counts for view changes.
+    public static readonly int[] FurtherChanges = [0, 0, 1, 1, 1, 2]; // The changes that follow the first in a series.
     public static readonly int[] OperationsBeforeChange = [0, 1, 2, 3, 5];
 
-    // Several transfers in a row. All but the last break off after their first parts, whose leftovers may corrupt the next transfer.
-    public static readonly int[] Transfers = [1, 2, 2, 3];
-    public static readonly int[] PartsThatArrive = [1, 1, 1, 2];
+    // Several transfers in a row. All but the last break off after their first requests, whose leftovers may corrupt the next transfer.
+    public static readonly int[] Transfers = [1, 2, 2, 3]; // Their number.
+    public static readonly int[] PartsThatArrive = [1, 1, 1, 2]; // The number of requests before one breaks off.
     public static readonly int[] WritesDuringTransfer = [0, 2, 3];
-    public static readonly int[] SlowPartMilliseconds = [3, 10, 40];
+    public static readonly int[] SlowPartMilliseconds = [3, 10, 40]; // The delay of a request; see SlowTransfer.
 
-    // The waits at the start and after each round. The next step comes either before or after the servers have settled in their view.
+    // The waits at the start and after each round. The next step comes either before or after the servers have settled in their view. In
+    // part C, the longer wait also exceeds the 1 s by which a backup may lag.
     public static readonly int[] StartMilliseconds = [150, 450, 450, 450];
     public static readonly int[] RestMilliseconds = [1, 450, 800];
     public static readonly int[] AsynchronousRestMilliseconds = [450, 1200, 1200];
 
-    // How long a server stays crashed, cut off from the view service, or cut off from other servers. A fault may end before or after the
-    // view service notices anything.
+    // How long a server stays crashed. Zero is an immediate restart. Forever lasts until a later step or the final repair ends it.
     public static readonly TimeSpan[] DownTimes = [TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, 1.Seconds(), SearchFaults.Forever];
+
+    // How long a server stays cut off from the view service. Each time must exceed Pace.Death to cause a view change.
     public static readonly TimeSpan[] SilentTimes = [700.Milliseconds(), 1500.Milliseconds(), SearchFaults.Forever, SearchFaults.Forever];
+
+    // How long a link between the primary and another server stays cut.
     public static readonly TimeSpan[] HinderTimes =
         [150.Milliseconds(), 900.Milliseconds(), 2.Seconds(), SearchFaults.Forever, SearchFaults.Forever];
 
-    // The usual time in which the servers learn of a view and act on it, and in which a new backup gets its data.
+    // The usual time in which the servers learn of a view and act on it.
     public static readonly TimeSpan Reaction = 3 * Pace.Ping;
+
+    // The usual time in which a new backup gets its data.
     public static readonly TimeSpan TransferTime = 4 * Pace.Ping;
+
+    // The shortest wait between two view changes of a series. It must not exceed the longest wait, which is Pace.Death.
     public static readonly TimeSpan BetweenChangesMin = 2 * Pace.Ping;
 }

@@ -3,9 +3,17 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <content>
 /// <para>Generates the faults that aim at replication, to find a backup that lacks data when it takes over. They hit single operations, a
 /// backlog of operations, or a <i>transfer</i>, which is the copy of all data to a new backup.</para>
-/// <para>Students design their own messages, so any request from the primary to another server counts as replication. To <i>draw</i> is to
-/// choose steps at random and run them at once. A replay runs only the recorded steps, so this code must change the world only by calling
-/// steps. A crash with a duration of zero is an immediate restart, which empties the node.</para>
+/// <para>Students design their own messages, so any request from the primary to another server counts as replication. In part B, the
+/// primary answers only once its backup has the operation. In part C (<c>_asynchronous</c> is set), it answers first.</para>
+/// <para>To <i>draw</i> is to choose steps at random and run them at once. A replay runs only the recorded steps, so this code must change
+/// the world only by calling steps. A crash with a duration of zero is an immediate restart, which empties the node. These helpers
+/// recur:</para>
+/// <list type="bullet">
+/// <item><c>DrawOperation(AnyReady(), ...)</c> begins an operation of a free client, if any. It waits only if given a time.</item>
+/// <item><c>AwaitView</c> waits for the next view, and <c>AwaitSuccessor</c> for a backup that can take over. Both may give up.</item>
+/// <item><c>DrawRecovery(100)</c> ends all faults, even those that last <c>Forever</c>. <c>FailOver</c> does that too, and then crashes the
+/// primary. Like <c>CrashIfAllowed</c> in most rounds, it spares a primary that may have the only copy of the data.</item>
+/// </list>
 /// </content>
 internal sealed partial class ServiceSearch
 {
@@ -13,7 +21,8 @@ internal sealed partial class ServiceSearch
     private (SimulatedNode Primary, Action<SearchMessage, int> Act)? _interception;
     private int _interceptedRequests;
 
-    // Called in the middle of a step, for example just before a message arrives. Messages.Hold and Messages.Lose then act on that message.
+    // The base class calls this in the middle of a step: just before a message arrives, or just after a node has acted. Messages.Hold
+    // (delay) and Messages.Lose then act on that arriving message.
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
@@ -45,8 +54,9 @@ internal sealed partial class ServiceSearch
         // Usually restart the clients that are still waiting. Otherwise the writer would retry, and hide that its write was lost.
         foreach (var client in Clients.Where(client => !IsReady(client) && Dice.Chance(ServiceOdds.WriterCrashes)))
             Faults.Crash(client.Node, TimeSpan.Zero);
-        Crash(primary, TimeSpan.Zero);
+        CrashIfAllowed(primary, TimeSpan.Zero);
         AwaitView();
+        // A restarted client has to look up the new primary. DrawReads makes it get all keys.
         DrawReads(RestartClient());
     }
 
@@ -74,22 +84,23 @@ internal sealed partial class ServiceSearch
             return;
         for (var left = Dice.Pick(ServiceOdds.Transfers); left > 0 && Backup is { } backup; left--)
         {
-            var partsThatArrive = left > 1 ? Dice.Pick(ServiceOdds.PartsThatArrive) : int.MaxValue;
+            var requestsThatArrive = left > 1 ? Dice.Pick(ServiceOdds.PartsThatArrive) : int.MaxValue;
             var isSlow = Dice.Chance(ServiceOdds.SlowTransfer);
             InterceptReplication(
-                primary, (request, number) => Disturb(request, number, partsThatArrive, isSlow), () => ReplaceBackup(backup));
+                primary, (request, number) => DisturbRequest(request, number, requestsThatArrive, isSlow), () => ReplaceBackup(backup));
         }
 
         if (_asynchronous is null)
             FailOver();
     }
 
-    // Writes so many keys that a transfer may need several messages. Unless the trial is already a stress test, DrawFill also aims faults
-    // at the messages that carry much data. Then one primary after another crashes, so that the receiver of each transfer takes over.
+    // Writes so many keys that a transfer may need several messages. Then one primary after another crashes, so that the receiver of each
+    // transfer takes over.
     private void TransferManyKeys()
     {
         AwaitSuccessor();
         DrawOperation(AnyReady(), isWrite: true);
+        // Repeats that write with new keys. Unless the trial is already a stress test, it also aims faults at messages with much data.
         Scale.DrawFill(ServiceOdds.ManyKeysMax);
         if (Backup is { } backup)
             ReplaceBackup(backup);
@@ -99,7 +110,7 @@ internal sealed partial class ServiceSearch
             Time.Wait(Pace.Ping);
             DrawOperation(AnyReady(), isWrite: true, Pace.Death);
             Time.Wait(ServiceOdds.Reaction);
-            Crash(Primary ?? PickServer(), TimeSpan.Zero);
+            CrashIfAllowed(Primary ?? PickServer(), TimeSpan.Zero);
             AwaitView();
         }
     }
@@ -110,7 +121,8 @@ internal sealed partial class ServiceSearch
     {
         Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
         AwaitView();
-        // Sometimes the old backup misses a write, and returns only after all nodes have slept for a long time.
+        // Sometimes the old backup misses a write, and returns only after all nodes have been paused for a long time. Only part B allows
+        // pauses of servers.
         if (Faults.Allows(Harm.Pause, backup) && Dice.Chance(ServiceOdds.LongAbsence))
         {
             DrawOperation(AnyReady(), isWrite: true, ServiceOdds.Reaction);
@@ -123,11 +135,11 @@ internal sealed partial class ServiceSearch
         Time.Wait(ServiceOdds.TransferTime);
     }
 
-    // Breaks the link once the allowed number of requests has arrived. A slow transfer has its first requests delayed, with a write at
-    // each.
-    private void Disturb(SearchMessage request, int number, int partsThatArrive, bool isSlow)
+    // Breaks the link once the allowed number of requests has arrived. In a slow transfer, each of the first requests is delayed, and a
+    // write begins meanwhile.
+    private void DisturbRequest(SearchMessage request, int number, int requestsThatArrive, bool isSlow)
     {
-        if (number > partsThatArrive)
+        if (number > requestsThatArrive)
         {
             Messages.Lose();
             Faults.CutLink(request.From, request.To, SearchFaults.Forever);
@@ -140,7 +152,7 @@ internal sealed partial class ServiceSearch
     }
 
     // Part C: the backup misses some writes because of a cut. The primary may then crash in the middle of sending them.
-    private void Backlog()
+    private void CauseBacklog()
     {
         if ((Primary, Backup) is not ({ } primary, { } backup))
             return;
@@ -155,7 +167,7 @@ internal sealed partial class ServiceSearch
         void CrashAt(SearchMessage request, int number)
         {
             if (number == crashAtRequest)
-                Crash(request.From, TimeSpan.Zero);
+                CrashIfAllowed(request.From, TimeSpan.Zero);
         }
     }
 
@@ -170,6 +182,7 @@ internal sealed partial class ServiceSearch
         {
             Faults.Separate([backup], [_service.ViewService], SearchFaults.Forever);
             AwaitView();
+            // Recover ends only the cuts that name this node first, so the primary stays separated from the other servers.
             Faults.Recover(backup);
             Time.Wait(ServiceOdds.TransferTime);
         }
@@ -182,13 +195,13 @@ internal sealed partial class ServiceSearch
     private void WriteWithoutPause()
     {
         var (pause, end) = (Dice.Pick(ServiceOdds.PauseMilliseconds).Milliseconds(), World.Now + Durations.Lag + ServiceOdds.TransferTime);
-        // Late in a long run, a wait lets no time pass, so the number of operations needs a limit, too.
+        // Once the steps have used up their share of the trial's time, Time.Wait returns at once. So the count needs a limit, too.
         for (var left = ServiceOdds.WritesWithoutPauseMax; left > 0 && World.Now < end; left--)
         {
             DrawOperation(AnyReady(), isWrite: true);
             Time.Wait(pause);
         }
 
-        Crash(Primary ?? PickServer(), TimeSpan.Zero);
+        CrashIfAllowed(Primary ?? PickServer(), TimeSpan.Zero);
     }
 }

@@ -3,9 +3,16 @@ namespace Labs.PrimaryBackupLab.Tests;
 /// <content>
 /// <para>Generates the random steps of a trial: a few <i>rounds</i>, each with one pattern of faults, and often some final failovers. Bugs
 /// cluster around view changes. So most faults hit the servers of the current view, and operations come before, during and after each
-/// change. <see cref="ServiceOdds"/> has the probabilities.</para>
+/// change. <see cref="ServiceOdds"/> has the probabilities. <c>_asynchronous</c> is null in synchronous mode (part B), and set in part
+/// C.</para>
 /// <para>To <i>draw</i> is to choose steps at random and run them at once. A replay runs only the recorded steps, so this code must change
-/// the world only by calling steps. A crash with a duration of zero is an immediate restart, which empties the node.</para>
+/// the world only by calling steps: through <c>Faults</c>, <c>Time</c> and the <c>Draw...</c> methods. Any change to the use of <c>Dice</c>
+/// changes the trial that a seed produces. A choice that is listed twice is twice as likely.</para>
+/// <para><c>DrawOperation</c> begins an operation, and waits for the answer only if it is given a time. It does nothing for a null or busy
+/// client. <c>AnyReady</c> picks a free client, if any. <c>AwaitView</c> waits for the next view, but gives up after a while.
+/// <c>Primary</c> and <c>Backup</c> come from the last polled view, and may be null. A crash with a duration of zero is an immediate
+/// restart, which empties the node. A fault that lasts <c>Forever</c> needs <c>DrawRecovery</c>, which ends each node's faults with the
+/// given chance in percent.</para>
 /// </content>
 internal sealed partial class ServiceSearch
 {
@@ -15,16 +22,17 @@ internal sealed partial class ServiceSearch
     // This round's probability of HinderServers before a view change.
     private int _hinderPercent;
 
-    // The number of the last view in which the method Crash has hit the primary or the backup.
+    // The number of the last view whose primary or backup CrashIfAllowed has crashed.
     private long _lastCrashView;
 
+    // Called once per trial, unless a plan is replayed. Scale.Drawn says how a stress trial is to grow, and is None in other trials.
     protected override void Draw()
     {
-        // Apply MayCrash to the framework's random crashes, too. The exception is a stress trial that repeats steps: a replay doesn't have
-        // this filter, so a repeated crash that the filter had refused would happen in the replay.
+        // Apply MayCrash to the framework's random crashes, too, unless this trial repeats steps. A replay doesn't have this filter, so it
+        // would execute the repeated crashes that the filter has refused.
         if (Scale.Drawn != Dimensions.Repetitions)
             Faults.Permits = (harm, node, _) => harm != Harm.Crash || MayCrash(node);
-        // Part C identifies lost writes by their values, so its values must be unique.
+        // Choose the trial's keys and values. Part C identifies lost writes by their values, so its values must be unique.
         DrawInput(mayRepeat: _asynchronous is null);
         if (Dice.Chance(ServiceOdds.WaitAtStart))
             Time.Wait(Dice.Pick(ServiceOdds.StartMilliseconds).Milliseconds());
@@ -47,26 +55,35 @@ internal sealed partial class ServiceSearch
     private void DrawRound(bool isLast)
     {
         var isSynchronous = _asynchronous is null;
+        // Choose this round's mix of operations, and how often the framework injects random faults in the middle of steps.
         DrawStyle();
         _allowsAnyCrash = Dice.Chance(isLast ? ServiceOdds.AnyCrashInLastRound : ServiceOdds.AnyCrashEarlier);
         // The pivot is a node at which random faults are more likely.
         (_hinderPercent, RandomFaults.Pivot) = (Dice.Pick(ServiceOdds.Hinder), PickServer());
         if (!isSynchronous && Dice.Chance(ServiceOdds.Backlog))
-            Dice.OneOf<Action>(Backlog, Backlog, Backlog, WriteWithoutPause)();
+            Dice.OneOf<Action>(CauseBacklog, CauseBacklog, CauseBacklog, WriteWithoutPause)();
         else if (Dice.Chance(ServiceOdds.BrokenTransfer))
             BreakTransfer();
         else if (Dice.Chance(isSynchronous ? ServiceOdds.Copies : ServiceOdds.AsynchronousCopies))
             Dice.OneOf<Action>(DisturbTransfers, isSynchronous ? CrashDuringWrite : ReplaceAndReturn)();
         else
-            Dice.OneOf(MixAtRandom, Changes, Changes, Changes, () => DrawRetry(Dice.OneOf<Action>(Change, Change, Changes)))();
+            Dice.OneOf(
+                MixAtRandom,
+                ChangeViewRepeatedly,
+                ChangeViewRepeatedly,
+                ChangeViewRepeatedly,
+                // DrawRetry loses the reply to a client, and cuts the client off, so that its retry arrives after the view changes.
+                () => DrawRetry(Dice.OneOf<Action>(ChangeView, ChangeView, ChangeViewRepeatedly)))();
         DrawRecovery(ServiceOdds.Recovery);
         Time.Wait(Dice.Pick(isSynchronous ? ServiceOdds.RestMilliseconds : ServiceOdds.AsynchronousRestMilliseconds).Milliseconds());
+        // DrawReads lets a client get each key that has been used, until a get goes unanswered.
         if (Dice.Chance(isSynchronous ? ServiceOdds.Reads : ServiceOdds.AsynchronousReads))
             DrawReads();
     }
 
-    // For a stress trial: places the long wait or the many repeated operations (Scale.DrawNow) where they are likely to expose a bug. In
-    // part C, that is usually while the backup falls behind. Otherwise, it is between a client's request and its retry.
+    // For a stress trial: places its long wait or its many repeated operations where they are likely to expose a bug. In part C,
+    // Scale.DrawNow adds them while the backup is cut off. In part B, or without a backup, DrawLateRetry adds them between a request and
+    // its retry.
     private void DrawLargeRound()
     {
         AwaitSuccessor();
@@ -76,6 +93,7 @@ internal sealed partial class ServiceSearch
             DrawOperation(AnyReady(), isWrite: true);
             Scale.DrawNow();
             Faults.Recover(primary);
+            // After CatchUp, the backup must have all writes.
             Time.Wait(_asynchronous.CatchUp + (2 * Pace.Ping));
         }
         else
@@ -89,6 +107,8 @@ internal sealed partial class ServiceSearch
     }
 
     // Operations and faults in any order. Each round uses a random subset of the kinds of fault, so that these interact more often.
+    // DrawOldMessages delivers held messages or duplicates of earlier requests to a node. DrawSlowLink(from, to) delays some of the next
+    // messages on a link.
     private void MixAtRandom()
     {
         List<Action> moves = [DrawOperation, DrawOperation, DrawOperation, DrawWait, .. Dice.SomeOf<Action>(
@@ -104,34 +124,34 @@ internal sealed partial class ServiceSearch
     }
 
     // One client stays idle through a series of view changes, and then sends its requests to the primary that it remembers.
-    private void Changes()
+    private void ChangeViewRepeatedly()
     {
-        // An operation teaches each client the current primary. Reserving the sleeper then keeps AnyReady from picking it.
+        // An operation teaches each client the current primary. Reserving the idle client then keeps AnyReady from picking it.
         foreach (var client in Clients)
             DrawOperation(client);
-        var sleeper = Reserved = AnyReady();
+        var idleClient = Reserved = AnyReady();
         // The first primary may stay cut off from the view service during all changes, and never learn of them.
-        Change(Dice.Chance(ServiceOdds.PrimaryMissesViews) ? CutPrimaryFromViewService
+        ChangeView(Dice.Chance(ServiceOdds.PrimaryMissesViews) ? CutPrimaryFromViewService
             : Dice.Chance(ServiceOdds.ViewDuringOperation) ? ChangeViewDuringOperation
             : ReplaceServer);
         for (var left = Dice.Pick(ServiceOdds.FurtherChanges); left > 0; left--)
         {
             Time.Wait(Dice.Between(ServiceOdds.BetweenChangesMin, Pace.Death));
-            Change();
+            ChangeView();
         }
 
         if (Dice.Chance(ServiceOdds.WaitAtChange))
             DrawWait();
         for (var left = Dice.Between(1, ServiceOdds.LateOperationsMax); left > 0; left--)
-            DrawOperation(sleeper, within: ServiceOdds.Reaction);
+            DrawOperation(idleClient, within: ServiceOdds.Reaction);
         DrawReads(RestartClient());
         Reserved = null;
     }
 
-    private void Change() => Change(ReplaceServer);
+    private void ChangeView() => ChangeView(ReplaceServer);
 
     // One view change, with operations before, during and after it. "replace" injects the fault that should cause the change.
-    private void Change(Action replace)
+    private void ChangeView(Action replace)
     {
         if (Dice.Chance(_hinderPercent))
             HinderServers();
@@ -148,7 +168,7 @@ internal sealed partial class ServiceSearch
             DrawSlowLink(_service.ViewService, PickServer());
         AwaitView();
         // Sometimes delay the old backup's replies to the old primary, so that a confirmation arrives after its view has ended.
-        if (Dice.Chance(ServiceOdds.LateConsent) && (Role(before.Primary), Role(before.Backup)) is ({ } primary, { } backup))
+        if (Dice.Chance(ServiceOdds.LateConsent) && (NodeOf(before.Primary), NodeOf(before.Backup)) is ({ } primary, { } backup))
         {
             DrawSlowLink(backup, primary);
             DrawOperation();
@@ -197,7 +217,7 @@ internal sealed partial class ServiceSearch
         var server = PickServer();
         if (Dice.Chance(ServiceOdds.ReplacedByCrash) && Faults.Allows(Harm.Crash, server))
         {
-            Crash(server, Dice.Pick(ServiceOdds.DownTimes));
+            CrashIfAllowed(server, Dice.Pick(ServiceOdds.DownTimes));
             return;
         }
 
@@ -230,7 +250,7 @@ internal sealed partial class ServiceSearch
         return client;
     }
 
-    // Ends all faults, and crashes the primary if a successor turns up. Later reads then show what the successor lacks.
+    // Ends all faults, and crashes the primary if the backup becomes ready to take over. Later reads then show what that successor lacks.
     private void FailOver()
     {
         DrawRecovery(100);
@@ -240,12 +260,12 @@ internal sealed partial class ServiceSearch
             DrawReads();
         if (Dice.Chance(ServiceOdds.OldMessagesBeforeFailover))
             DrawOldMessages(Backup ?? PickServer());
-        Crash(Primary ?? PickServer(), TimeSpan.Zero);
+        CrashIfAllowed(Primary ?? PickServer(), TimeSpan.Zero);
         AwaitView();
     }
 
-    // Crashes a server, unless MayCrash or the allowed faults forbid that now.
-    private void Crash(SimulatedNode server, TimeSpan duration)
+    // Crashes a server and restarts it after the duration, unless MayCrash or the allowed faults forbid that now.
+    private void CrashIfAllowed(SimulatedNode server, TimeSpan duration)
     {
         if (!MayCrash(server) || !Faults.Allows(Harm.Crash, server, duration))
             return;
@@ -262,8 +282,8 @@ internal sealed partial class ServiceSearch
             Time.Wait(ServiceOdds.Reaction);
     }
 
-    // Guesses whether the backup can take over: it is up, the method Crash has hit no server of this view, and the view is old enough for
-    // the backup to have the data. A wrong guess only makes the trial less useful, because no check relies on it.
+    // Guesses whether the backup can take over: it is up, CrashIfAllowed has hit no server of this view, and the view is old enough for the
+    // backup to have the data. A wrong guess only makes the trial less useful, because no check relies on it.
     private bool HasSuccessor() =>
         Backup is { IsUp: true } && _views.Newest.Number > _lastCrashView && World.Now - _views.Since >= ServiceOdds.Reaction;
 

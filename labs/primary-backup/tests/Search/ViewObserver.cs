@@ -1,10 +1,10 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>Polls the view service in the background, so that the search of parts B and C can aim faults at the current primary and backup,
-/// and judge whether the service must still work.</summary>
+/// <summary>Polls the view service in the background, so that the search (randomized test) of parts B and C can aim faults at the current
+/// primary and backup, and judge whether the service must still work.</summary>
 /// <remarks>The polls are real requests, about one per <see cref="Pace.Ping"/>. So <see cref="Newest"/> lags behind the view service,
 /// especially while that is paused or cut off, and can skip short-lived views.</remarks>
-/// <param name="asynchronous">The checks of part C, which get the result of each poll; <see langword="null"/> in part B.</param>
+/// <param name="asynchronous">The checks of asynchronous mode (part C); <see langword="null"/> in part B.</param>
 internal sealed class ViewObserver(Service service, AsynchronousWatch? asynchronous)
 {
     /// <summary>The view that the latest poll returned.</summary>
@@ -30,6 +30,8 @@ internal sealed class ViewObserver(Service service, AsynchronousWatch? asynchron
                 (Newest, Since) = (view, world.Now);
             }
 
+            // Report even an unchanged view: it proves that the primary still had its role at the time "asked". NoteView also fails the
+            // trial if an operation is overdue.
             asynchronous?.NoteView(view, asked);
             await service.Cluster.PassAsync(Pace.Ping);
         }

@@ -1,12 +1,16 @@
 namespace Labs.PrimaryBackupLab.Tests;
 
-/// <summary>The search (randomized test) of the view service in part A. Servers played by the tests ping, fall silent, restart and withhold
-/// acknowledgements, while the clocks run. The view service suffers faults too, but never crashes.</summary>
+/// <summary>The search (randomized test) of the view service in part A, in which servers played by the tests ping, fall silent, restart and
+/// withhold acknowledgements.</summary>
 /// <remarks>
-/// <para>The cluster's <see cref="ViewWatch"/> checks throughout the run that no view is wrong. This class checks progress: at the end, the
-/// view service must have made every change that the rules demand.</para>
-/// <para><see cref="Draw"/> chooses <i>steps</i> at random, and runs them at once. A replay runs only the recorded steps, so that method
-/// must change the world only by calling steps.</para>
+/// <para>The view service names a primary and a backup in numbered <i>views</i>, and replaces a server that is silent for
+/// <see cref="Pace.Death"/>. Except to remove a dead backup, it may change a view only after the primary has <i>acknowledged</i> it, by
+/// pinging with its number. The cluster's <see cref="ViewWatch"/> checks throughout the run that no view is wrong. This class checks
+/// progress: at the end, the view service must have made every change that the rules demand.</para>
+/// <para>The base class calls <see cref="Draw"/>, then <see cref="FinishAsync"/>, and in some trials <see cref="HealthyAsync"/>.
+/// <c>Draw</c> chooses <i>steps</i> at random, and runs them at once. A replay runs only the recorded steps (the <i>plan</i>), so
+/// <c>Draw</c> must change the world only by calling steps. Students save plans as text, so don't change the text or the effect of a step
+/// that has been released.</para>
 /// </remarks>
 internal sealed class ViewSearch : PlanSearch
 {
@@ -26,11 +30,13 @@ internal sealed class ViewSearch : PlanSearch
         : base(cluster)
     {
         (_cluster, _servers) = (cluster, cluster.Servers);
+        // Random faults last for less than, about, or more than this time. Faults.Allow lists the faults that nodes may suffer in any plan:
+        // Messages loses, delays (Hold) or duplicates messages, and Drift and Jump affect the clock.
         RandomFaults.Timeout = Pace.Death;
         Faults.Allow(Harm.Crash | Harm.Cut | Harm.Messages, _servers.Select(server => server.Node));
         Faults.Allow(Harm.Pause | Harm.Cut | Harm.Drift | Harm.Jump, cluster.ViewService);
-        // A late ping makes a dead server look alive. So tell the checks until when such pings can arrive: indefinitely during a fault that
-        // delays messages, and otherwise until the last such fault ended.
+        // A late ping makes a dead server look alive. LateUntil tells the checks until when such pings can arrive: indefinitely during a
+        // fault that delays messages, and otherwise until the last such fault ended. Changed runs whenever a fault begins or ends.
         cluster.Watch.Lives.LateUntil = TimeSpan.Zero;
         Faults.Changed = (harm, _, _) =>
         {
@@ -39,6 +45,7 @@ internal sealed class ViewSearch : PlanSearch
                     Faults.InForce.Any(fault => CanDelayPings(fault.Harm)) ? TimeSpan.MaxValue : World.Now;
         };
 
+        // A step's text is its line in a plan, and a StepWord writes and parses the argument for {}. A passive step calls no node.
         var server = StepWord.Choice("SERVER", _servers, one => $"{one}");
         _startPingingStep = Steps.Define("{} starts pinging", server, one => one.IsPinging = true);
         _stopPingingStep = Steps.Define("{} stops pinging", server, one => one.IsPinging = false);
@@ -50,7 +57,8 @@ internal sealed class ViewSearch : PlanSearch
             Time.WaitUntil(time, () => Newest.Number > number);
         });
 
-        // Coverage goals: situations that some trials should reach. A "life" of a server lasts from a start to the next crash.
+        // Coverage goals: "labs soak" reports how often trials reach these situations. A "life" of a server lasts from a start to the next
+        // crash, and has its own Id.
         Sometimes("a backup has become the primary", _ =>
             Newest is { Number: > 2 } view && view.Primary?.Address != _servers[0].Node.Address);
         Sometimes("the primary of a view has crashed before it acknowledged it", _ =>
@@ -60,6 +68,7 @@ internal sealed class ViewSearch : PlanSearch
         // The framework also offers final checks without new operations, and without some servers. FinishAsync already covers both: there
         // are no operations, and a server that has stopped pinging normally stays silent.
         Endings.HealthyAgain(ViewOdds.HealthyEnding, HealthyAsync);
+        // Lets some trials grow into stress tests. This call must come last.
         Scale.Allow(Dimensions.Repetitions | Dimensions.Losses | Dimensions.Durations, ViewOdds.Large);
 
         static bool CanDelayPings(Harm harm) => harm is Harm.Hold or Harm.Duplicate or Harm.Pause;
@@ -77,9 +86,11 @@ internal sealed class ViewSearch : PlanSearch
 
         for (var rounds = Dice.Between(1, ViewOdds.RoundsMax); rounds > 0; rounds--)
         {
+            // Choose the kinds, rate and number of the faults that the framework injects in the middle of this round's steps.
             RandomFaults.DrawStyle();
             (RandomFaults.PerMille, RandomFaults.Left) = (Dice.Pick(ViewOdds.FaultsPerMille), Dice.Pick(ViewOdds.FaultCounts));
-            // Each round uses a random subset of the faults, so that these interact more often.
+            // Each round uses a random subset of the faults, so that these interact more often. A move that is listed twice is more likely.
+            // A crash with a duration of zero is an immediate restart, and HarmNode picks any allowed fault.
             List<Action> moves = [() => _startPingingStep(Dice.Pick(_servers)), .. Dice.SomeOf<Action>(
                 () => _stopPingingStep(PickServer()),
                 () => _stopPingingStep(PickServer()),
@@ -114,11 +125,12 @@ internal sealed class ViewSearch : PlanSearch
 
     protected override async Task FinishAsync()
     {
+        // This ends the framework's faults, but not the effects of this class's steps: silent or frozen servers stay so.
         Repair();
         if (!_servers.Any(server => server.IsPinging))
             _servers[0].IsPinging = true;
         // Late pings can keep a dead server alive for a moment. After that, one change can make up to two more necessary, so allow time for
-        // three.
+        // three. UntilAsync polls the view, and fails the trial if the condition doesn't hold within that time.
         await _cluster.PassAsync(Pace.Death);
         await _cluster.UntilAsync(
             Rules.NextView.Plus(2 * Rules.NextView.Limit),
@@ -147,7 +159,8 @@ internal sealed class ViewSearch : PlanSearch
     }
 
     // Returns why the rules demand a change of this view, as a phrase for the failure message; null if the view may stay. It assumes that
-    // the faults have ended, so that exactly the pinging servers are alive.
+    // the faults have ended, so that exactly the pinging servers are alive. It uses Lives.IsAcknowledged, which means that the
+    // acknowledgement has certainly arrived. Watch.IsAcknowledged only means that it was sent, which is too little to demand a change.
     private string? WhyChangeIsDue(View view)
     {
         var alive = _servers.Where(server => server.IsPinging).ToList();
@@ -199,8 +212,10 @@ internal static class ViewOdds
     // Stress trials. They find acknowledgements and waits that expire, and tables that can hold only a limited number of restarts.
     public const int Large = 10;
 
-    // The waits after a move, tried in this order. The next move then comes right after a new view, around the time at which a silent
-    // server counts as dead, or after the view service must have noticed all deaths.
+    // The waits after a move. Each chance applies only if no earlier wait was chosen. The next move then comes:
+    // - WaitForView: right after a new view.
+    // - ShortWait: around the time at which a silent server counts as dead (Pace.Death, 500 ms).
+    // - LongWait: after all deaths must have been noticed. So LongWaitTime must exceed Pace.Death + Rules.NextView.Limit (3 s).
     public const int WaitForView = 30;
     public const int ShortWait = 60;
     public const int LongWait = 40;
@@ -210,10 +225,13 @@ internal static class ViewOdds
     // The wait after each server starts pinging. The next server comes either before or after the view is acknowledged.
     public static readonly int[] StartMilliseconds = [100, 100, 250, 400];
 
-    // These test failure detection. Short cuts (in ping intervals) find a death that is declared too early, clock jumps find a timeout that
-    // is measured by the time of day, and duplicates (a count) find a death that an old ping undoes.
+    // The longest cut of a server, in ping intervals. Short cuts find a view service that declares a death too early.
     public static readonly int[] LostPingsMax = [2, 2, 9];
+
+    // Jumps of the view service's clock find a timeout that is measured by the time of day.
     public static readonly int[] JumpSeconds = [-3600, -1, 1, 3600];
+
+    // The number of old pings that are delivered again at once. They find a death that an old ping undoes.
     public static readonly int[] OldPings = [1, 3, 6];
 
     // The rate and the maximum number of random faults in the middle of steps, such as lost pings. Each round picks one value of each.
