@@ -1,11 +1,13 @@
 namespace Labs.RaftLab.Tests;
 
 /// <summary>Registers the Raft checks that run on a server after each event in which its code ran.</summary>
-/// <remarks>There are two kinds. An <i>invariant</i> can fail the trial, and uses only what a service on top of Raft could observe. An
-/// <i>explanation</i> reads the server's internal state through the optional <see cref="IRaftProbe"/>, and only adds a cause to the report
-/// of a failure. No points may depend on the probe, so a check that reads it must be an explanation.</remarks>
+/// <remarks>There are two kinds. An <i>invariant</i> can fail the trial, and uses only what a server's <i>service</i>, the state machine on
+/// top of Raft, could observe. An <i>explanation</i> reads the server's internal state through the optional <see cref="IRaftProbe"/>, and
+/// only adds a cause to the report of a failure. No points may depend on the probe, so a check that reads it must be an
+/// explanation.</remarks>
 internal sealed class Watch
 {
+    // All proposals, and the entries that any server has applied so far.
     private readonly CommittedLog _committedLog;
 
     public Watch(World world, IReadOnlyList<RaftServer> servers, CommittedLog committedLog)
@@ -19,16 +21,19 @@ internal sealed class Watch
         world.AddExplanation(node => logs.Check(servers[node.Id]));
     }
 
+    /// <summary>The invariant that checks terms and leaders, and records who has led in which term.</summary>
     public ElectionWatch Elections { get; }
 
     private void Check(RaftServer server)
     {
+        // This count lets another check prove that a server can't have received a command: it has had no event since the proposal.
         server.Events++;
-        // If the service has proposed a command from inside Apply, the check of Raft's answer was deferred until now.
+        // A service may call Propose from inside Apply, which may itself run inside an outer Propose. The outer result must be checked
+        // first, so the check of the inner result has waited until now.
         _committedLog.CheckInnerAnswer();
         var status = server.Status;
-        // Entries that were first applied in this event are stamped with the server's term, since all leaders of later terms must have
-        // them. The status is null if the server has crashed during the event.
+        // The entries from Dated to Count were first applied in this event. They were committed no later than in the server's current term,
+        // so Date records that all leaders of later terms must have them. The status is null if the server has crashed during the event.
         if (_committedLog.Dated < _committedLog.Count)
             _committedLog.Date(status?.Term);
         if (status is not null)

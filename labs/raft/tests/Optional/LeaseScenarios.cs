@@ -4,11 +4,14 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>A lease is a period in which no other leader can be elected, because a majority has promised not to vote. It is most likely to
 /// last too long if the leader's clock is slow, the followers' clocks are fast, and the next leader commits at once. The scenarios on stale
-/// reads first check that the solution has a lease at all, then arrange this worst case, and ask the old leader for a read.</para>
-/// <para>Most assertions are implicit: <see cref="ReadWatch"/> fails the trial if any read index misses an earlier commit.
-/// <c>OvertakeAsync</c> waits for a successor, lets it commit a command, and begins a read at the old leader. <c>ResumeReadsAsync</c> ends
-/// all faults, and waits until reads work. Numbers such as 6.2 are sections of Ongaro's dissertation, which describes leases in
-/// 6.4.1.</para>
+/// reads arrange this worst case, and then ask the old leader for a read. Numbers such as 6.2 are sections of Ongaro's dissertation, which
+/// describes leases in 6.4.1.</para>
+/// <para>Most assertions are implicit. A read returns a log index, and <see cref="ReadWatch"/> fails the trial if that index misses an
+/// earlier commit. <c>BeginRead</c> starts a read without waiting, whereas <c>ReadsAsync</c> requires an index in time.
+/// <c>OvertakeAsync</c> waits up to the given time for a successor, lets it commit a command, and begins a read at the old leader.
+/// <c>ResumeReadsAsync</c> ends all faults, commits a command, and requires that reads work. Waits fail the trial on a timeout, except for
+/// <c>OvertakeAsync</c> and <c>PassUntilAsync</c>.</para>
+/// <para><c>UseLeases</c> must come before a scenario's first wait, because the servers are told of it when they boot.</para>
 /// </remarks>
 public sealed class LeaseScenarios
 {
@@ -20,7 +23,7 @@ public sealed class LeaseScenarios
         cluster.UseLeases();
         await cluster.ResumeReadsAsync();
         var leader = await cluster.LeaderAsync(Rules.Election);
-        using var story = cluster.World.Announce("the leader gets a read every 20 ms, and may use a lease; each message takes 5 ms");
+        using var phase = cluster.World.Announce("the leader gets a read every 20 ms, and may use a lease; each message takes 5 ms");
         cluster.SlowDown(delay, delay);
         var slowReads = 0;
         for (var i = 0; i < 100; i++)
@@ -32,6 +35,7 @@ public sealed class LeaseScenarios
             await cluster.PassAsync(20.Milliseconds());
         }
 
+        // Fails the trial if the count exceeds the rule's limit. The rule's sentence repeats this scenario's numbers, so change both.
         Rules.LeaseReads.Check(
             cluster.World, slowReads, "of 100 reads took a round trip or longer", "check whether the lease is renewed in time");
     }
@@ -42,12 +46,13 @@ public sealed class LeaseScenarios
     [Scenario(Part = "E", Needs = typeof(IRaftReads), ServersFrom = [3, 3, 5], LimitSeconds = 600, ChangedIn = "1.8.0")]
     public async Task A_lease_ends_before_the_next_leader_commits(RaftCluster cluster)
     {
+        // Enable leases, and check that the solution really uses one. Then try each of four faults twice.
         await A_leader_with_a_lease_answers_at_once(cluster);
         for (var round = 0; round < 8; round++)
         {
             var leader = await SettleAsync(cluster, round);
             var (term, followers) = (leader.Term, cluster.Except(leader).ToList());
-            using var story = cluster.World.Announce(
+            using var phase = cluster.World.Announce(
                 $"clocks drift; {DescribeFault(round)}, and it gets a read after the next election");
             switch (round % 4)
             {
@@ -56,8 +61,8 @@ public sealed class LeaseScenarios
                     cluster.Partition([leader, .. followers.Skip(cluster.Majority)], [.. followers.Take(cluster.Majority)]);
                     break;
                 case 1:
-                    // The followers stop hearing the leader, but their slow replies to earlier requests still reach it. News of the
-                    // successor is just as slow, and so comes too late.
+                    // Delay the replies, and wait until the first of them have arrived. Then the followers stop hearing the leader, but
+                    // their replies to earlier requests keep reaching it. News of the successor is just as slow, and so comes too late.
                     followers.ForEach(
                         follower => cluster.Network.SetLatency(follower.Node, leader.Node, 150.Milliseconds(), 150.Milliseconds()));
                     cluster.BeginRead(leader);
@@ -65,12 +70,13 @@ public sealed class LeaseScenarios
                     followers.ForEach(follower => cluster.CutOneWay(leader, follower));
                     break;
                 case 2:
-                    // The read waits, and is the first thing that the leader handles when it resumes.
+                    // Pause the leader. The read waits for it, and is the first thing that it handles when the next round resumes it.
                     leader.PauseOrResume();
                     cluster.BeginRead(leader);
                     break;
                 default:
                     cluster.Isolate(leader);
+                    // This changes only the time of day, and not the leader's timers or timestamps.
                     leader.Node.JumpClock(-3600.Seconds());
                     break;
             }
@@ -93,10 +99,11 @@ public sealed class LeaseScenarios
         {
             var leader = await SettleAsync(cluster, round);
             var (term, rival, voter) = (leader.Term, cluster.Except(leader)[0], cluster.Except(leader)[1]);
-            using var story = cluster.World.Announce(round % 2 == 0
+            using var phase = cluster.World.Announce(round % 2 == 0
                 ? "clocks drift; the leader loses one follower, then the other, and gets a read after the next election"
                 : "clocks drift; the leader loses one follower, then the other, which restarts; it gets a read after the next election");
-            // Cut the rival off from the leader, and wait until it sends a request, which means that it has begun to ask for votes.
+            // Cut the rival off from the leader, and wait until it sends a request, which means that it has begun to ask for votes. The
+            // wait polls every millisecond, so the latency must be longer than that for the request to be still in flight afterwards.
             cluster.Separate(leader, rival);
             cluster.Network.SetLatency(rival.Node, voter.Node, 5.Milliseconds(), 5.Milliseconds());
             var callsBefore = rival.Node.Calls;
@@ -131,6 +138,7 @@ public sealed class LeaseScenarios
         others[3].Crash();
         cluster.Separate(leader, others[1]);
         cluster.Separate(leader, others[2]);
+        // Wait until any server has led in a later term. The two texts describe this wait in a failure report.
         await cluster.UntilAsync(
             Rules.LeaseElection,
             "a leader that can reach a majority",
@@ -153,9 +161,10 @@ public sealed class LeaseScenarios
         for (var round = 0; round < 4; round++)
         {
             var leader = await cluster.LeaderAsync(Rules.LeaseElection);
-            using var story = cluster.World.Announce(
+            using var phase = cluster.World.Announce(
                 "a paused follower misses an election; it resumes, and meets only the winner, which has been cut off");
-            // Freeze one follower in the current term, and make the other two servers hold a new election.
+            // Freeze one follower in the current term, once the messages in flight have arrived. Then restart the leader, so that the other
+            // two servers hold a new election.
             var pausedFollower = cluster.Except(leader)[round % 2];
             cluster.Isolate(pausedFollower);
             await cluster.PassAsync(2.Milliseconds());
@@ -169,6 +178,7 @@ public sealed class LeaseScenarios
             await cluster.PassUntilAsync(Rules.Election.Limit, () => !leader.Leads);
             cluster.ConnectOnly(leader, pausedFollower);
             pausedFollower.Node.Resume();
+            // The cluster checks after every event that no term has two leaders, so waiting is enough.
             await cluster.PassAsync(600.Milliseconds());
             cluster.EndFaults();
         }
@@ -178,13 +188,15 @@ public sealed class LeaseScenarios
 
     /// <summary>Prepares a round: ends all faults, gives the leader the slowest clock and all others the fastest, and returns that
     /// leader.</summary>
-    /// <remarks>It ends with a read, which gives the leader a chance to renew its lease. <paramref name="round"/> selects the random wait
-    /// before that read. A solution without part E gets no reads, so that scenarios of part F can use this too.</remarks>
+    /// <remarks>It waits for longer than a heartbeat interval (at most 200 ms), so that the followers' promises are renewed under this
+    /// drift. It ends with a read, which gives the leader a chance to renew its lease. <paramref name="round"/> only seeds the length of
+    /// the wait. A solution without part E gets no reads, so that scenarios of part F can use this too.</remarks>
     internal static async Task<RaftServer> SettleAsync(RaftCluster cluster, int round)
     {
         await (cluster.HasReads ? cluster.ResumeReadsAsync() : cluster.ConvergeAsync());
         var leader = await cluster.LeaderAsync(Rules.Election);
-        using var story = cluster.World.Announce(
+        // With line 0, a failure report points to the calling scenario instead of this helper.
+        using var phase = cluster.World.Announce(
             "the leader's clock runs 10 % slow, and the others 10 % fast, without other faults", line: 0);
         cluster.DriftAgainst(leader);
         await cluster.PassAsync(cluster.RandomFor(round).Between(300.Milliseconds(), 500.Milliseconds()));

@@ -2,14 +2,19 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>Tests membership changes, which add or remove one server at a time while the group keeps working (optional part G).</summary>
 /// <remarks>
-/// <para>All servers run from the start, but only the <i>members</i> count towards a majority. <c>BeginWith</c> makes the servers with the
-/// lowest ids the first members; the others are spares. A <i>change</i> is a log entry with the new member set, and takes effect on a
-/// server as soon as it is in that server's log. <c>cluster.Members</c> follows only the changes that have been applied.</para>
+/// <para>All servers run from the start, but only the <i>members</i> count towards a majority. <c>BeginWith</c> must come before the first
+/// wait, and makes the servers with the lowest ids the first members. A <i>change</i> is a log entry with the new member set, and takes
+/// effect on a server as soon as it is in that server's log. <c>cluster.Members</c> follows only the changes that have been applied, and
+/// <c>cluster.Except</c> includes non-members. Numbers such as 4.1 are sections of Ongaro's dissertation.</para>
 /// <para>Most assertions are implicit. <see cref="MemberWatch"/> checks each accepted change, and the members that a server reports after
-/// each event. <c>MembersAgreeAsync</c> fails unless the members (those that are up, or those listed) apply a new command in time, and
-/// returns their leader. <c>MembersConvergeAsync</c> ends all faults first. <c>AddAsync</c> and <c>RemoveAsync</c> retry until the change
-/// is applied, and also return the leader. <c>AcceptsChangeAsync</c> only requires that a leader accepts a change, and
-/// <c>LacksMajorityAsync</c> that an entry stays uncommitted. Numbers such as 4.1 are sections of Ongaro's dissertation.</para>
+/// each event. The helpers fail the trial, too, unless what they wait for happens in time:</para>
+/// <list type="bullet">
+/// <item><c>MembersAgreeAsync</c>: the members that are up, or those listed, apply a new command. It returns their leader, which is then
+/// ready to accept a change. <c>MembersConvergeAsync</c> does the same after ending all faults, including crashes.</item>
+/// <item><c>AddAsync</c>, <c>RemoveAsync</c>: these members apply the change, which is retried if necessary. Both return the leader.</item>
+/// <item><c>AcceptsChangeAsync</c>: a leader accepts the given member set, which need not commit. In contrast, a server's own
+/// <c>ChangeAsync</c> allows a refusal, and then returns null.</item>
+/// </list>
 /// </remarks>
 public sealed class MembershipScenarios
 {
@@ -49,6 +54,7 @@ public sealed class MembershipScenarios
         cluster.ConnectOnly(pair);
         leader = await cluster.MembersAgreeAsync(pair);
         // The two servers are a majority of the three old members, but not of the four new ones, so the change must not commit.
+        // LacksMajorityAsync waits for a while, and fails the trial if the entry has been applied.
         var change = await cluster.AcceptsChangeAsync(leader, [.. members, newcomer]);
         await cluster.LacksMajorityAsync(change, "only two of the four new members were connected");
         cluster.World.Announce("all servers are connected again, and a fourth member is added and removed");
@@ -66,7 +72,8 @@ public sealed class MembershipScenarios
         leader.Crash();
         leader.Restart();
         await cluster.PassAsync(Waits.NoCommit);
-        // While a failure is being shrunk, the partition may be left out, and an election is then legitimate.
+        // LastLedTerm is the highest term in which any server has led. Labs shrinks a failed trial by rerunning it with some faults
+        // suppressed, and an election may be legitimate in such a run. WithHints picks the section of FAILURES.md for the report.
         Rules.Elected.WithHints("majority-of-the-members").Check(
             cluster.LastLedTerm == term || cluster.World.IsFaultSuppressed,
             $"a leader was elected in term {cluster.LastLedTerm}, but no two members were connected");
@@ -82,8 +89,8 @@ public sealed class MembershipScenarios
         var leader = await cluster.MembersAgreeAsync();
         var followers = cluster.Members.Except([leader]).ToList();
         cluster.World.Announce("a follower is asked for a change, and the leader for five that are not allowed");
-        // ChangeAsync fails the trial if any of these is accepted. The leader is asked to change nothing, to add two servers, to swap a
-        // server, to remove two, and to add an id that doesn't exist.
+        // ChangeAsync fails the trial if any of these is accepted. The members are 0, 1 and 2, so the leader is asked to change nothing, to
+        // add two servers, to swap a server, to remove two, and to add an id that doesn't exist.
         await followers[0].ChangeAsync([0, 1, 2, 3]);
         foreach (var members in new int[][] { [0, 1, 2], [0, 1, 2, 3, 4], [0, 1, 3], [leader.Id], [0, 1, 2, cluster.Servers.Count] })
             await leader.ChangeAsync(members);
@@ -92,7 +99,7 @@ public sealed class MembershipScenarios
         cluster.Isolate(leader);
         await cluster.AcceptsChangeAsync(leader, [leader, followers[0]]);
         // The first removal can't commit. A leader that accepted the second would be a majority by itself, and would commit a command that
-        // conflicts with the followers' command.
+        // conflicts with the followers' command. The refusal is checked last, so that the report shows this damage if it happens.
         var secondChange = await leader.ChangeAsync([leader.Id]);
         await cluster.ProposeToLeadersAsync([leader], 1);
         await cluster.MembersAgreeAsync(followers);
@@ -103,9 +110,10 @@ public sealed class MembershipScenarios
         // With part F, a leader must also refuse a change during a transfer. Cutting it off keeps the transfer from finishing.
         if (cluster.HasTransfers)
         {
+            // An empty text ends the previous phase, so that a failure report doesn't quote it.
             cluster.World.Announce("");
             leader = await cluster.MembersAgreeAsync();
-            using var story = cluster.World.Announce("the leader is cut off, and is asked for a transfer, and then for a change");
+            using var phase = cluster.World.Announce("the leader is cut off, and is asked for a transfer, and then for a change");
             cluster.Isolate(leader);
             await leader.TransferAsync(cluster.Members.First(member => member != leader).Id);
             var change = await leader.ChangeAsync(RaftCluster.Ids([.. cluster.Members, cluster.Servers[3]]));
@@ -130,18 +138,19 @@ public sealed class MembershipScenarios
         cluster.BeginWith(members: 3, spares: 1);
         for (var round = 0; round < 4; round++)
         {
-            // In the first two rounds, new entries overwrite the change. In the last two, the others take a snapshot after each command, so
-            // the old leader is sent a snapshot instead.
+            // In the first two rounds, there are no snapshots, and new entries overwrite the change. In the last two, the others take a
+            // snapshot after each command, so the old leader is sent a snapshot instead.
             cluster.SnapshotEvery(round < 2 ? 0 : 1);
             var leader = await cluster.MembersAgreeAsync();
             var (members, followers) = (cluster.Members, cluster.Members.Except([leader]).ToList());
-            using var story = cluster.World.Announce(round % 2 == 0
+            using var phase = cluster.World.Announce(round % 2 == 0
                 ? "the leader is cut off, and is asked to add a server, while the others get commands"
                 : "the leader is cut off, and is asked to remove itself, while the others get commands");
             cluster.Isolate(leader);
             await cluster.AcceptsChangeAsync(leader, round % 2 == 0 ? [.. members, cluster.Servers[3]] : followers);
             await cluster.MembersAgreeAsync(followers);
             await cluster.MembersAgreeAsync(followers);
+            // The old leader returns and loses its change. MemberWatch fails the trial if it still reports the changed members.
             await cluster.MembersConvergeAsync();
         }
     }
@@ -292,10 +301,11 @@ public sealed class MembershipScenarios
         cluster.Isolate(removed);
         foreach (var server in removed)
             leader = await cluster.RemoveAsync(server, members);
-        // Give the removed servers time to begin elections, which raise their terms.
+        // Wait for the longest allowed election timeout, so that the removed servers begin elections, which raise their terms.
         await cluster.PassAsync(2.Seconds());
         cluster.World.Announce("two servers that don't know of their removal are connected again");
         cluster.EndFaults();
+        // Fails the trial if the members' leader or term changes during this time.
         await cluster.KeepsLeadingAsync(leader, 5.Seconds(), members);
         cluster.World.Announce("a server that has missed its removal is added again");
         // After all its failed elections, this server can be many terms ahead of the leader.
@@ -342,9 +352,11 @@ public sealed class MembershipScenarios
     public async Task Changes_survive_a_storm(RaftCluster cluster)
     {
         cluster.BeginWith(members: Math.Min(3, cluster.Servers.Count));
+        // Between its faults, the storm runs this callback for each server that believes it leads.
         await Storm.RunAsync(cluster, (leader, random) =>
         {
-            // Toggle the membership of a random server, without waiting for the answer. Shrinking a failure may leave this request out.
+            // Toggle the membership of a random server, in the background. With isNeeded: false, a rerun that shrinks a failed trial may
+            // leave this request out.
             var (members, id) = (leader.Members, random.Next(cluster.Servers.Count));
             int[] next = [.. members.Contains(id) ? members.Except([id]) : members.Append(id)];
             cluster.World.Tester.Start(() => leader.ChangeAsync(next, isNeeded: false));

@@ -1,10 +1,11 @@
 namespace Labs.RaftLab.Tests;
 
-/// <summary>Randomized tests of the optional parts, which look for bugs that no hand-written scenario anticipates.</summary>
+/// <summary>Lists the <i>searches</i> (randomized tests) of the optional parts, which look for bugs that no hand-written scenario
+/// anticipates.</summary>
 /// <remarks>Each trial generates a sequence of elections, commands and faults from its seed, while the usual safety checks run, and then
-/// requires the group to recover. The seed also picks the group's size from <c>ServersFrom</c>, where a repeated size is more likely. The
-/// searches of parts F and G also use the earlier optional parts, if the solution has them. Numbers such as 6.4 are sections of Ongaro's
-/// dissertation.</remarks>
+/// requires the group to recover. The seed also picks the group's size from <c>ServersFrom</c>, where a repeated size is more likely. A
+/// search runs only if the solution implements the interface in <c>Needs</c>. The searches of parts F and G also use the earlier optional
+/// parts, if the solution has them. Numbers such as 6.4 are sections of Ongaro's dissertation.</remarks>
 public sealed class OptionalSearchScenarios
 {
     /// <summary>No read index is too old or uncommitted, whichever replies are late, and whatever the clocks do (6.4).</summary>

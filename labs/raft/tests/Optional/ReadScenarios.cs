@@ -6,12 +6,15 @@ namespace Labs.RaftLab.Tests;
 /// is implicit: <see cref="ReadWatch"/> checks that every returned index is committed, and no lower than any index that was committed
 /// before the call. Most scenarios tempt a leader with outdated knowledge into answering.</para>
 /// <para><c>ReadsAsync</c> requires an index in time, <c>ReadSoonAsync</c> also accepts null, and <c>BeginRead</c> doesn't wait.
-/// <c>OvertakeAsync</c> waits for a successor, lets it commit a command, and begins a read at the old leader. <c>ResumeReadsAsync</c> ends
-/// all faults, and requires that all reads return and that a leader returns indexes again.</para>
+/// <c>OvertakeAsync</c> waits up to the given time for a successor, lets it commit a command, and begins a read at the old leader.
+/// <c>ResumeReadsAsync</c> ends all faults, and requires that all reads return and that a leader returns indexes again.</para>
+/// <para>A leader has no read index until it has committed a command of its own term. <c>AgreeAsync</c> and <c>ResumeReadsAsync</c> both
+/// commit a command, and <c>CommittedAsync</c> requires that the listed servers apply a given proposal in time.</para>
 /// </remarks>
 public sealed class ReadScenarios
 {
-    private static readonly TimeSpan LateReplies = 4.Seconds();
+    // Long enough for the followers to elect a successor and commit meanwhile. An election timeout may be as long as 2 s.
+    private static readonly TimeSpan ReplyDelay = 4.Seconds();
 
     /// <summary>A leader that has committed a command returns a read index, even if a minority is down. A follower returns none.</summary>
     /// <remarks>Usual bugs: the leader waits for all followers, or for a reply although it is a majority by itself.</remarks>
@@ -22,6 +25,7 @@ public sealed class ReadScenarios
         var leader = await cluster.LeaderAsync(Rules.Election);
         cluster.World.Announce("each server is asked for a read index, without faults");
         await cluster.ReadsAsync(leader);
+        // ReadWatch fails the trial if a follower returns anything but null.
         foreach (var follower in cluster.Except(leader))
             await cluster.ReadSoonAsync(follower);
 
@@ -57,6 +61,7 @@ public sealed class ReadScenarios
         }
 
         await Task.WhenAll(reads);
+        // Each Check fails the trial if the count exceeds the rule's limit. The rules' sentences repeat this scenario's numbers.
         Rules.ReadRequests.Check(cluster.World, cluster.Network.Calls - callsBefore, "requests for 100 reads");
         Rules.ReadSaves.Check(cluster.World, Saves() - savesBefore, "saves during 100 reads", "check which node saves");
         cluster.World.Announce("the leader gets a command after 100 reads");
@@ -78,7 +83,7 @@ public sealed class ReadScenarios
         {
             var leader = await cluster.LeaderAsync(Rules.Election);
             var (term, others) = (leader.Term, cluster.Except(leader));
-            using var story = cluster.World.Announce(DescribeDeposedLeader(round));
+            using var phase = cluster.World.Announce(DescribeDeposedLeader(round));
             if (round == 0)
                 cluster.Isolate(leader);
             else if (round == 1)
@@ -86,6 +91,7 @@ public sealed class ReadScenarios
             else
                 leader.PauseOrResume();
             await cluster.OvertakeAsync(leader, term, Rules.Election.Limit);
+            // Give the old leader time to return a stale index. A paused leader gets the read only when ResumeReadsAsync resumes it.
             await cluster.PassAsync(300.Milliseconds());
             await cluster.ResumeReadsAsync();
         }
@@ -98,6 +104,7 @@ public sealed class ReadScenarios
     [Scenario(Part = "E", Needs = typeof(IRaftReads), LimitSeconds = 300)]
     public async Task A_new_leader_returns_no_old_index(RaftCluster cluster)
     {
+        // Half of the trials allow leases. This must be decided before the first wait, because the servers are told when they boot.
         if (cluster.RandomFor(0).Next(2) == 0)
             cluster.UseLeases();
         for (var round = 0; round < 4; round++)
@@ -107,7 +114,7 @@ public sealed class ReadScenarios
             // Wait only until the leader has applied the command, so that it crashes before the followers learn of the commit. In the odd
             // rounds, all servers crash, and so all forget their commit index.
             await cluster.CommittedAsync(await cluster.ProposeAsync(oldLeader), Rules.Commit, [oldLeader]);
-            using var story = cluster.World.Announce(round % 2 == 0
+            using var phase = cluster.World.Announce(round % 2 == 0
                 ? "the leader restarts just after a commit, and the next leader is asked for a read index"
                 : "all servers restart just after a commit, and the next leader is asked for a read index");
             if (round % 2 == 0)
@@ -135,11 +142,12 @@ public sealed class ReadScenarios
             await cluster.ResumeReadsAsync();
             var leader = await cluster.LeaderAsync(Rules.Election);
             var term = leader.Term;
-            using var story = cluster.World.Announce(
+            using var phase = cluster.World.Announce(
                 "replies reach the leader 4 s late; its own messages are cut, and it gets a read after the next election");
-            // The followers confirm a first read, but their replies stay in flight for seconds.
+            // The followers confirm a first read, but their replies stay in flight for seconds. The wait exceeds the longest allowed
+            // heartbeat interval, 200 ms, in case the leader asks for confirmations only with its next heartbeat.
             foreach (var follower in cluster.Except(leader))
-                cluster.Network.SetLatency(follower.Node, leader.Node, LateReplies, LateReplies);
+                cluster.Network.SetLatency(follower.Node, leader.Node, ReplyDelay, ReplyDelay);
             cluster.BeginRead(leader);
             await cluster.PassAsync(250.Milliseconds());
 
@@ -147,7 +155,7 @@ public sealed class ReadScenarios
             foreach (var follower in cluster.Except(leader))
                 cluster.CutOneWay(leader, follower);
             await cluster.OvertakeAsync(leader, term, Rules.Election.Limit);
-            await cluster.PassAsync(LateReplies);
+            await cluster.PassAsync(ReplyDelay);
         }
 
         await cluster.ResumeReadsAsync();
@@ -157,6 +165,7 @@ public sealed class ReadScenarios
     [Scenario(Part = "E", Needs = typeof(IRaftReads), Servers = 5)]
     public async Task Reads_survive_a_storm(RaftCluster cluster)
     {
+        // Between its faults, the storm runs this callback for each server that believes it leads.
         await Storm.RunAsync(cluster, (leader, _) => cluster.BeginRead(leader));
         await cluster.ResumeReadsAsync();
     }

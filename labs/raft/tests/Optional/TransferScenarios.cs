@@ -4,10 +4,12 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>The leader stops accepting commands, brings the target's log up to date, and sends it <c>TimeoutNow</c>, the order to begin an
 /// election at once. Numbers such as 4.2.3 are sections of Ongaro's dissertation, which describes transfers in 3.10.</para>
-/// <para>Two helpers share a name. <c>server.TransferAsync(id)</c> only makes the request: it checks the returned value, and that a server
-/// which begins a transfer refuses a command. <c>cluster.TransferAsync(leader, target)</c> also requires that the target is the next
-/// leader, within the time limit. <c>AgreeAsync</c> waits until all servers have applied a new command, and <c>ConvergeAsync</c> ends all
-/// faults first.</para>
+/// <para>Two helpers share a name. <c>server.TransferAsync(id)</c> only makes the request, and returns whether a transfer has begun. It
+/// fails the trial if that answer is wrong, or if the server accepts a command right after beginning.
+/// <c>cluster.TransferAsync(leader, target)</c> also requires that the transfer begins, and that the target leads next, in time.</para>
+/// <para><c>CommittedAsync</c> requires that the listed servers apply a given proposal in time. <c>AgreeAsync</c> proposes commands until
+/// all servers have applied one, and <c>ConvergeAsync</c> does the same after ending all faults. A cut, or a new latency, doesn't affect
+/// messages that were already sent, so scenarios wait for <c>Waits.InFlight</c> to let them arrive.</para>
 /// </remarks>
 public sealed class TransferScenarios
 {
@@ -23,7 +25,7 @@ public sealed class TransferScenarios
             // In the first round, the logs are empty.
             var leader = await cluster.LeaderAsync(Rules.Election);
             var others = cluster.Shuffled(cluster.RandomFor(round)).Except([leader]).ToList();
-            using var story = cluster.World.Announce("servers are asked for transfers that are impossible");
+            using var phase = cluster.World.Announce("servers are asked for transfers that are impossible");
             // All three must be refused: a follower is asked, the target is the leader itself, and the target doesn't exist.
             await others[0].TransferAsync(others[1].Id);
             await leader.TransferAsync(leader.Id);
@@ -47,11 +49,11 @@ public sealed class TransferScenarios
             // First, the target lacks committed entries.
             await TransferToLaggardAsync(cluster);
 
-            // Then it lacks only an uncommitted entry, which is lost on its way to the target. The other follower gets the entry, but its
-            // reply is slow, so the leader hasn't committed it when the transfer begins.
+            // Then the target lacks only an uncommitted entry, which is lost on the cut link. The other follower gets the entry, but its
+            // reply takes longer than the wait below. So the entry is still uncommitted when the link is restored for the transfer.
             var leader = await cluster.LeaderAsync(Rules.Election);
             var (target, other) = (cluster.Except(leader)[round], cluster.Except(leader)[1 - round]);
-            using var story = cluster.World.Announce(
+            using var phase = cluster.World.Announce(
                 "a transfer begins while its target lacks the newest command, which isn't committed yet");
             cluster.CutOneWay(leader, target);
             cluster.Network.SetLatency(other.Node, leader.Node, 20.Milliseconds(), 20.Milliseconds());
@@ -86,7 +88,7 @@ public sealed class TransferScenarios
             var leader = await cluster.LeaderAsync(Rules.Election);
             var (dead, other) = (cluster.Except(leader)[0], cluster.Except(leader)[1]);
             await cluster.PassAsync(Waits.InFlight);
-            using var story = cluster.World.Announce(round == 0
+            using var phase = cluster.World.Announce(round == 0
                 ? "the leader is asked for a transfer to a server that has just crashed"
                 : "the leader is asked for a transfer to a server that is down, and has missed a command");
             dead.Crash();
@@ -94,7 +96,8 @@ public sealed class TransferScenarios
             if (round == 1)
                 await cluster.CommittedAsync(await cluster.ProposeAsync(leader), Rules.Commit, [leader]);
             await leader.TransferAsync(dead.Id);
-            // Keep proposing. The leader shows that it has given up by accepting a command.
+            // Propose again and again, and fail the trial after the rule's time limit. The leader shows that it has given up by accepting a
+            // command. Unlike the cluster's ProposeAsync, the server's allows a refusal, and then returns null.
             var proposal = await cluster.UntilAsync(
                 Rules.GiveUp,
                 "a leader to give up a transfer",
@@ -121,13 +124,14 @@ public sealed class TransferScenarios
             await cluster.ConvergeAsync();
             var leader = await cluster.LeaderAsync(Rules.Election);
             var (term, target) = (leader.Term, cluster.Except(leader)[round]);
-            using var story = cluster.World.Announce(
+            using var phase = cluster.World.Announce(
                 "during a transfer over a slow link, the leader gets commands, and is asked for impossible transfers");
             cluster.Network.SetLatency(leader.Node, target.Node, 40.Milliseconds(), 40.Milliseconds());
+            // TransferAsync has already failed the trial if the leader refused without a reason.
             if (!await leader.TransferAsync(target.Id))
                 continue;
 
-            // These requests take 15 ms in all, so the target can't have heard of the transfer yet.
+            // These requests take 15 ms in all, which must stay below the link's latency, so that the target hasn't heard of the transfer.
             foreach (int invalidTarget in new[] { leader.Id, cluster.Servers.Count, -1 })
             {
                 await cluster.PassAsync(5.Milliseconds());
@@ -137,7 +141,8 @@ public sealed class TransferScenarios
                     $"{leader} accepted a command during its transfer to {target}, after it had refused a transfer to server {invalidTarget}");
             }
 
-            // This scenario is not about speed, so the transfer over the slow link gets twice the usual time.
+            // TakesOverAsync requires that the target leads next, within Rules.Transfer. This scenario is not about speed, so the wait
+            // before it doubles that time.
             await cluster.PassAsync(Rules.Transfer.Limit);
             await cluster.TakesOverAsync(target, term);
         }
@@ -155,13 +160,15 @@ public sealed class TransferScenarios
         var first = await cluster.LeaderAsync(Rules.Election);
         var (second, third) = (cluster.Except(first)[0], cluster.Except(first)[1]);
         cluster.World.Announce("two transfers follow each other; each request during the first one arrives again 3 s later");
+        // Duplicate every request of the first transfer. The delay leaves time for the second transfer to finish before the copies arrive.
         cluster.Profile = cluster.Reliable with { DuplicateRequestPerMille = 1000, DuplicateDelay = new(3.Seconds(), 3.Seconds()) };
         await cluster.TransferAsync(first, second);
         cluster.Profile = cluster.Reliable;
         await cluster.CommittedAsync(await cluster.ProposeAsync(second), Rules.Commit, cluster.Servers);
         await cluster.TransferAsync(second, third);
         await cluster.CommittedAsync(await cluster.ProposeAsync(third), Rules.Commit, cluster.Servers);
-        // The duplicate of the first TimeoutNow reaches the second server during this wait, and must not make it depose the third.
+        // The duplicate of the first TimeoutNow reaches the second server during this check, which must therefore outlast the duplicates'
+        // delay. The check fails the trial if the leader or the term changes.
         await cluster.KeepsLeadingAsync(third, 4.Seconds(), cluster.Servers);
     }
 
@@ -205,31 +212,34 @@ public sealed class TransferScenarios
     public async Task A_transfer_ends_the_lease(RaftCluster cluster)
     {
         // Long enough that the leader must have given up the transfer by the time its TimeoutNow arrives.
-        var orderDelay = Rules.GiveUp.Limit + 1.Seconds();
+        var timeoutNowDelay = Rules.GiveUp.Limit + 1.Seconds();
         cluster.RequireServers(3);
         if (cluster.HasReads)
             cluster.UseLeases();
         for (var round = 0; round < 4; round++)
         {
+            // End all faults, and set the worst clock drift for a lease: slow at the leader, and fast at the followers.
             var leader = await LeaseScenarios.SettleAsync(cluster, round);
             var (term, target) = (leader.Term, cluster.Except(leader)[round % 2]);
-            using var story = cluster.World.Announce(round < 3
+            using var phase = cluster.World.Announce(round < 3
                 ? "clocks drift; the leader is asked for a transfer, and is the last to learn of the election"
                 : "clocks drift; the first messages of a transfer reach its target seconds late");
             // Slow down all messages to the leader, so that it is the last to learn of the election.
             foreach (var follower in cluster.Except(leader))
                 cluster.Network.SetLatency(follower.Node, leader.Node, 30.Milliseconds(), 30.Milliseconds());
-            // In the last round, delay what the leader sends to the target in the first millisecond of the transfer.
+            // In the last round, delay what the leader sends to the target in the first millisecond of the transfer, such as TimeoutNow.
             if (round == 3)
-                cluster.Network.SetLatency(leader.Node, target.Node, orderDelay, orderDelay);
+                cluster.Network.SetLatency(leader.Node, target.Node, timeoutNowDelay, timeoutNowDelay);
             await leader.TransferAsync(target.Id);
             await cluster.PassAsync(1.Milliseconds());
             cluster.Network.SetLatency(leader.Node, target.Node, 1.Milliseconds(), 1.Milliseconds());
-            await cluster.OvertakeAsync(leader, term, round == 3 ? orderDelay + Rules.Transfer.Limit : Rules.Transfer.Limit);
+            // Wait up to this time for a successor, let it commit, and begin a read at the old leader. A stale index fails the trial.
+            await cluster.OvertakeAsync(leader, term, round == 3 ? timeoutNowDelay + Rules.Transfer.Limit : Rules.Transfer.Limit);
             if (round < 3)
                 await cluster.TakesOverAsync(target, term);
         }
 
+        // End the last round's faults, and wait for the answer to its read. The number of the round only seeds a random wait.
         await LeaseScenarios.SettleAsync(cluster, round: 4);
     }
 
@@ -239,6 +249,8 @@ public sealed class TransferScenarios
     public async Task Transfers_survive_a_storm(RaftCluster cluster)
     {
         cluster.RequireServers(2);
+        // Between its faults, the storm runs this callback for each server that believes it leads. The request runs in the background, and
+        // with isNeeded: false, a rerun that shrinks a failed trial may leave it out.
         await Storm.RunAsync(cluster, (leader, random) =>
         {
             if (random.Next(3) == 0)
@@ -257,7 +269,7 @@ public sealed class TransferScenarios
         var leader = await cluster.LeaderAsync(Rules.Election);
         var target = cluster.Except(leader)[0];
         await cluster.PassAsync(Waits.InFlight);
-        using var story = cluster.World.Announce(
+        using var phase = cluster.World.Announce(
             "a follower is down and misses 20 commands; it restarts, and is at once the target of a transfer");
         target.Crash();
         await cluster.CommittedAsync(await cluster.ProposeAsync(leader, commands: 20), Rules.Commit, cluster.Except(target));

@@ -7,19 +7,22 @@ namespace Labs.RaftLab.Tests;
 /// and lets its requests reach only the listed servers.</remarks>
 internal sealed class Contests(RaftSteps steps, Dice dice)
 {
+    // Bounds the loop in CatchUp. Each election raises the server's term by at most one.
     private const int CatchUpElectionsMax = 4;
 
-    /// <summary>Sometimes lets a rival run first in the candidate's next term, and ask for all the votes that the candidate can
-    /// spare.</summary>
+    /// <summary>Sometimes lets a rival run first in the candidate's next term, and take votes that the candidate can replace.</summary>
+    /// <remarks>The caller runs the candidate's own election afterwards.</remarks>
     /// <param name="candidate">The server that is about to run for election.</param>
     /// <param name="voters">The other servers that the candidate was going to ask.</param>
-    /// <param name="members">All servers that may vote. The rival is the first that is not the candidate, a voter or a leader.</param>
+    /// <param name="members">All servers that may vote. The rival is the first of them that isn't the candidate, isn't in
+    /// <paramref name="voters"/>, and doesn't lead.</param>
     /// <returns>The servers that the candidate should ask instead, which are as many as <paramref name="voters"/>.</returns>
     public IReadOnlyList<RaftServer> MaybeContest(RaftServer candidate, IReadOnlyList<RaftServer> voters, IReadOnlyList<RaftServer> members)
     {
         int largestMinority = (members.Count - 1) / 2;
         var outsiders = members.Except([candidate, .. voters]).ToList();
         var rival = outsiders.Find(server => !server.Leads);
+        // Groups of five or more have their own probability, because only there can the rival get a vote besides its own.
         if (rival is null || !dice.Chance(largestMinority > 1 ? Odds.Election.ContestedInALargeGroup : Odds.Election.Contested))
             return voters;
 

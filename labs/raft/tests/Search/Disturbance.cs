@@ -2,8 +2,9 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>An event that a randomized search aims at one server, to find out whether the server then forgets a vote or a log
 /// entry.</summary>
-/// <remarks><see cref="Disturbances.Disturb"/> turns each kind into steps. It falls back to a heartbeat if, for example, there is no old
-/// message to deliver.</remarks>
+/// <remarks>The search stops all clocks and holds messages back, so a timer fires or a message arrives only when the search says so. A new
+/// kind needs a case in <see cref="Disturbances.Disturb"/>, and a place in a <see cref="DisturbanceMix"/>. Without a case it acts as a
+/// heartbeat, and so does a kind that is impossible at the moment, such as an old message when there is none.</remarks>
 internal enum Disturbance
 {
     /// <summary>An earlier request or reply reaches the server late, or a request reaches it again.</summary>
@@ -32,7 +33,9 @@ internal enum Disturbance
 }
 
 /// <summary>A weighted choice among the disturbances that suit a situation.</summary>
-/// <param name="SnapshotPercent">The chance of choosing one of the two kinds of snapshot, if the tested part has snapshots.</param>
+/// <remarks>Changing a list, even only its order, changes the trial that a seed produces.</remarks>
+/// <param name="SnapshotPercent">The chance of choosing one of the two kinds of snapshot. It is ignored in the parts of the lab that have
+/// no snapshots.</param>
 /// <param name="Others">The disturbances to choose from otherwise. A disturbance that is listed twice is twice as likely.</param>
 internal sealed record DisturbanceMix(int SnapshotPercent, params Disturbance[] Others)
 {

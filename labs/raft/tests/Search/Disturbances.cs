@@ -3,18 +3,22 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Generates the disturbances of <see cref="RaftSearch"/>: stale messages, rival candidates, snapshots and crashes that try to
 /// make a server forget a vote or a log entry.</summary>
 /// <remarks>
-/// <para>The search lets two majorities take <i>turns</i> at electing a leader and committing. They overlap in the <i>witness</i> (see
-/// <see cref="Sides"/>), so safety depends on what that server remembers, and most disturbances are aimed at it.</para>
+/// <para>The search splits the servers into two <see cref="Sides"/>, which take <i>turns</i> at electing a leader and committing. Both need
+/// one shared server, the <i>witness</i>, for a majority. So safety depends on what that server remembers, and most disturbances are aimed
+/// at it. <c>Sides.Waiting</c> is the side whose turn is next, and <c>Sides.Quorum(a)</c> is the rest of a's side plus the witness.</para>
 /// <para>All clocks are stopped, and messages are <i>held</i> until a step delivers them. A step lists the servers that it reaches:
 /// <c>Steps.TimeOut(a, [b])</c> fires the timer of a, which sends heartbeats or begins an election, and only b gets the requests. To
-/// <i>draw</i> a step is to choose it at random and run it at once.</para>
-/// <para>Chances are in percent, and <c>Style</c> holds those of the current round. The order of the calls to <c>Dice</c> decides which
-/// trial a seed produces, so even reordering a condition changes the trials.</para>
+/// <i>draw</i> a step is to choose it at random and run it at once. A replay runs only the recorded steps, so this class may change servers
+/// and messages only through steps, such as those of <c>Steps</c>, <c>Messages</c> and <c>Time</c>, or the inherited <c>Restart</c>.</para>
+/// <para>Chances are in percent. <c>Odds</c> holds the fixed ones, and <c>Style</c> those that the search picks anew for each round of
+/// turns. The order of the calls to <c>Dice</c> decides which trial a seed produces, so even reordering a condition changes the
+/// trials.</para>
 /// </remarks>
 internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
 {
+    // How many of the newest held messages are searched for replies to deliver after a stall.
     private const int RecentHeldAfterStall = 4;
-    private const int BacklogMax = 5;
+    private const int BacklogRequestsMax = 5;
 
     // The crash that is planned for the current step, if Node is not null. It happens when the node has had EffectsLeft more effects
     // (externally visible actions, such as sending or saving). With AtSave, only saves count.
@@ -23,6 +27,8 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
 
     /// <summary>May inject a fault in the middle of a step: the planned crash just after a node's effect, or a random fault just before a
     /// message arrives.</summary>
+    /// <remarks>The search calls this at each such moment. <c>point.Message</c> is null after an effect, and <c>point.What</c> then names
+    /// the effect. <c>HoldAll</c> and <c>HoldReplies</c> apply to the rest of the current step.</remarks>
     public void DrawAt(SearchPoint point)
     {
         if (point.Message is not { } message)
@@ -44,6 +50,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
         }
         else if (Dice.Chance(Style.Race))
         {
+            // Let a disturbance at the message's receiver or sender overtake the message.
             Disturb(All[(Dice.Chance(Odds.Disturbing.RaceAtTheReceiver) ? message.To : message.From).Id], Draw(DisturbanceMix.ForEntries));
         }
     }
@@ -74,6 +81,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
     /// such a wait, so that a disturbance or a crash can hit it while the work is half done.</remarks>
     public void MaybeCrashDuring(RaftServer server, Action step)
     {
+        // Calm is the style of a round without faults. HasShortWaits says whether the solution has been seen to wait in this way.
         bool isStalled = Style != RoundStyle.Calm
             && Dice.Chance(Time.HasShortWaits ? Odds.Disturbing.StallIfItWaits : Odds.Disturbing.Stall);
         if (isStalled)
@@ -82,10 +90,11 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
             _plannedCrash = (server.Node, Dice.Chance(Odds.Disturbing.CrashAtSave), Dice.Pick(Odds.Disturbing.EffectsBeforeCrash));
         step();
         _plannedCrash = default;
-        // The rest applies only if the stall has really caught the server at a wait.
+        // Stop here unless the stall has really caught the server at a wait, which is what IsWorking tells.
         if (!isStalled || !Time.IsWorking(server.Node))
             return;
 
+        // HasCrashes, like HasCommands and HasSnapshots, says what the tested part of the lab allows.
         if (!Steps.HasCrashes || Dice.Chance(Odds.Disturbing.DisturbWhileStalled))
             Disturb(server, Draw(DisturbanceMix.ForWaits));
         if (Steps.HasCrashes && (Time.IsWorking(server.Node) || Dice.Chance(Odds.Disturbing.RestartAfterStall)))
@@ -103,6 +112,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
     public void Disturb(RaftServer server, Disturbance disturbance, RaftServer? usual = null)
     {
         var (leader, other) = (Drawing.Leader, Dice.Chance(Odds.Disturbing.UsualOtherServer) ? usual ?? Sides.Waiting[0] : Dice.Pick(All));
+        // How far back to look for old or held messages, counting the messages between all servers.
         int recentMessages = Dice.Pick(Odds.Disturbing.RecentMessages);
         switch (disturbance)
         {
@@ -119,7 +129,8 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
                 Steps.TimeOut(other, Dice.Chance(Odds.Disturbing.CandidateReachesOne) ? [server] : Sides.Quorum(other));
                 break;
             case Disturbance.Timeout:
-                // The other server may first begin a few elections, so that the server's request meets a higher term.
+                // The other server may first begin a few elections, so that the disturbed server's request meets a higher term. Stand
+                // raises a server's term like TimeOut, but holds its vote requests.
                 for (int left = other.Leads ? 0 : Dice.Between(0, Odds.Disturbing.EarlierElectionsMax); left > 0; left--)
                     Steps.Stand(other, Sides.Quorum(other));
                 Steps.TimeOut(server, Dice.Chance(Odds.Disturbing.TimeoutReachesNobody) ? [] : [other]);
@@ -131,6 +142,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
                 Snapshot(server);
                 break;
             case Disturbance.LeadersSnapshot when leader is not null:
+                // Snapshot does nothing until the leader has applied a command, so first give it a chance to do that.
                 if (leader.LastApplied == 0)
                     Steps.TimeOut(leader, []);
                 Snapshot(leader);
@@ -143,8 +155,9 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
         }
     }
 
-    /// <summary>Delivers an earlier message. Sometimes a request is delivered twice, and its caller then gets the reply to the
-    /// duplicate.</summary>
+    /// <summary>Delivers a held message, or a copy of a request that has arrived before.</summary>
+    /// <remarks>If the sender of a request still awaits its reply, the request sometimes arrives a second time, and the sender then gets
+    /// the reply to that copy.</remarks>
     public void Deliver(SearchMessage message)
     {
         Messages.Deliver(message);
@@ -156,8 +169,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
             Messages.Deliver(replyToCopy);
     }
 
-    /// <summary>Delivers held requests to a server: either all of them in order, or a few in random order. The list must not be
-    /// empty.</summary>
+    /// <summary>Delivers a nonempty list of held requests to a server, either all of them in order, or a few in random order.</summary>
     public void DeliverBacklog(RaftServer server, List<SearchMessage> backlog)
     {
         var requests = Dice.Chance(Odds.Disturbing.BacklogInOrder)
@@ -183,6 +195,7 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
     {
         if (Drawing.Leader is not { } leader || Sides.Waiting[0] is not { Leads: false } rival)
             return;
+        // First, the leader's heartbeat reaches all servers.
         Steps.TimeOut(leader, Cluster.Except(leader));
         var steps = Dice.Shuffled<Action>([() => Propose(leader, Sides.Quorum(leader)), () => Steps.TimeOut(rival, Sides.Quorum(rival))]);
         Time.Stall(Witness.Node);
@@ -196,9 +209,10 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
         ? Dice.OneOf(Disturbance.Snapshot, Disturbance.LeadersSnapshot)
         : Dice.Pick(mix.Others);
 
-    // Looks for state that wrongly expires. The cheap way is to jump the server's clock ahead, but the server then times out at once. It
-    // stays in one term for long only if it keeps hearing its leader, so the other way is to run the clocks of the leader's majority. That
-    // is costly, and so happens at most once in a trial.
+    // Lets a long time pass, to find state that wrongly expires. There are two ways:
+    // - DrawSleep jumps the server's clock ahead. That is cheap, but the server then times out at once.
+    // - DrawRun runs the clocks of the leader and its quorum, so that they stay in one term for a long time. That is costly, and so happens
+    //   at most once in a trial.
     private void LetTimePass(RaftServer server)
     {
         if (_hasRunClocks || Drawing.Leader is not { } leader || !Dice.Chance(Odds.Disturbing.LeaderGoesOn))
@@ -214,6 +228,6 @@ internal sealed class Disturbances(Drawing drawing) : Moves(drawing)
     // Returns the newest held requests to the server that are of one randomly chosen type; empty if no request is held.
     private List<SearchMessage> PickBacklog(RaftServer server, int recentMessages) =>
         HeldRequests(server, recentMessages).GroupBy(request => request.Type).ToList() is [_, ..] types
-            ? [.. Dice.Pick(types).TakeLast(BacklogMax)]
+            ? [.. Dice.Pick(types).TakeLast(BacklogRequestsMax)]
             : [];
 }

@@ -2,8 +2,9 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>The context that the generators of <see cref="RaftSearch"/> share while they <i>draw</i> one trial, that is, choose its steps
 /// at random and run them.</summary>
-/// <remarks>It bundles the available steps with the generators' current choices. The steps are recorded as a plan, which can be replayed
-/// and shrunk without the generators. So a step itself must never depend on the mutable state of this record.</remarks>
+/// <remarks>It bundles the available steps with the generators' current choices. The steps are recorded as the trial's <i>plan</i>, which
+/// can be replayed, or shortened after a failure, without the generators. So a step itself must never depend on the mutable state of this
+/// record. The order of the calls to <c>Dice</c> decides which trial a seed produces.</remarks>
 internal sealed record Drawing(
     RaftCluster Cluster,
     RaftSteps Steps,
@@ -35,12 +36,14 @@ internal sealed record Drawing(
     /// <summary>The chances of the faults in the current round of the trial.</summary>
     public RoundStyle Style { get; set; } = RoundStyle.Calm;
 
-    /// <summary>The chances, in percent, of letting a long time pass, of long commands, and of an unusual command text.</summary>
+    /// <summary>The chances, in percent, of three rare events: a long time passes, a leader gets long commands, or a command has an unusual
+    /// text.</summary>
     /// <remarks>They are set once for the whole trial, and are 0 in most trials.</remarks>
     public (int LongTime, int LongCommands, int UnusualCommand) Rare { get; set; }
 
     /// <summary>Whether a step may propose long commands, or many at once.</summary>
-    /// <remarks>Some trials repeat steps many times. Their time limits grow by only enough for one short command per repetition.</remarks>
+    /// <remarks>It may not in a stress test that repeats steps many times, because the time limits of such a trial grow by only enough for
+    /// one short command per repetition. <c>Scale.Drawn</c> says which kind of stress test this trial is, if any.</remarks>
     public bool AllowsBulk => Scale.Drawn != Dimensions.Repetitions;
 
     /// <summary>Of the servers that believe that they lead, the one with the highest term; null if there is none.</summary>

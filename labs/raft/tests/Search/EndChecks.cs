@@ -1,9 +1,15 @@
 namespace Labs.RaftLab.Tests;
 
 /// <summary>The liveness and performance checks with which a trial of a randomized Raft search can end.</summary>
-/// <remarks>While a search injects faults, it checks only safety. It then repairs the faults, and requires progress. Merely committing one
-/// more command would hide some damage, such as a follower that catches up only when a new command arrives. So some trials end with one of
-/// these stricter checks.</remarks>
+/// <remarks>
+/// <para>While a search injects faults, it checks only safety. It then repairs the faults, and requires that one more command commits. That
+/// alone would hide some damage, such as a follower that catches up only when a new command arrives. So some trials also run one of these
+/// stricter checks. The <c>Quiet</c> and <c>BadLinks</c> checks run before that command, and the <c>Healthy</c> checks after it.</para>
+/// <para>The cluster's waits, except <c>PassAsync</c>, fail the trial if they exceed the time limit of their rule. <c>AgreeAsync</c>
+/// proposes commands until the given servers (by default, all) have applied one. <c>SnapshotEvery(1)</c> makes the servers compact their
+/// logs after each command, and <c>SnapshotEvery(0)</c> stops that. The sentences in <see cref="Rules"/> repeat
+/// <see cref="SlowLink"/> and the extra time for catching up, so change them together.</para>
+/// </remarks>
 internal static class EndChecks
 {
     private const int IdleSeconds = 5;
@@ -40,7 +46,8 @@ internal static class EndChecks
 
     /// <summary>Requires that all servers apply a new command while the links of one server stay slow or lossy, as the caller has set
     /// them.</summary>
-    /// <remarks>With <paramref name="hasSnapshots"/>, that server must then also receive a snapshot over these links.</remarks>
+    /// <remarks>With <paramref name="hasSnapshots"/>, that server must then also receive a snapshot over these links. The rule is only
+    /// advice, so a timeout here gives a warning and costs no points.</remarks>
     public static async Task BadLinksAsync(RaftCluster cluster, RaftServer server, bool hasSnapshots)
     {
         await cluster.AgreeAsync(Rules.BadLinks, cluster.Servers);
@@ -59,9 +66,9 @@ internal static class EndChecks
     }
 
     /// <summary>Checks that a group that has recovered from faults meets the same limits for time and messages as a fresh group.</summary>
-    /// <remarks>After committing a command, it runs one randomly chosen check: either a hand-written scenario from
-    /// <paramref name="checks"/> that is meant for this number of servers, or the idle check followed by an election.
-    /// <paramref name="hasCommands"/> is false in part A, which has only elections.</remarks>
+    /// <remarks>After committing a command, it runs one randomly chosen check: either the idle check followed by an election, or a
+    /// hand-written scenario from <paramref name="checks"/> that is meant for this number of servers. <paramref name="hasCommands"/> is
+    /// false in part A, which has only elections.</remarks>
     public static async Task HealthyAsync(RaftCluster cluster, bool hasCommands, IReadOnlyList<HealthyCheck> checks)
     {
         cluster.SnapshotEvery(0);
@@ -71,7 +78,7 @@ internal static class EndChecks
         // A server count of 0 marks the idle check, which suits a group of any size.
         List<HealthyCheck> candidates = [new(0, IdleAsync), .. checks.Where(check => check.Servers == cluster.Servers.Count)];
         var chosen = candidates[cluster.World.RandomFor("healthy").Next(candidates.Count)];
-        // Compact away the entries that the search has left in the logs.
+        // A scenario that limits the size of the saved state needs the search's entries to be compacted away first.
         if (chosen.NeedsShortLog)
         {
             cluster.SnapshotEvery(1);
@@ -82,14 +89,14 @@ internal static class EndChecks
         if (chosen.Servers > 0)
             cluster.World.Tell($"the scenario {chosen.Name} begins");
         await chosen.Run(cluster);
-        // Test an election only after the idle check. A scenario has its own faults, and may leave calls behind that take seconds to fail.
-        // With fewer than three servers, the followers alone are no majority.
+        // Only the idle check is followed by an election, because a scenario may leave calls behind that take seconds to fail. And the
+        // followers alone are a majority only in a group of at least three.
         if (chosen.Servers == 0 && cluster.Servers.Count > 2)
             await ReplaceLeaderAsync(cluster, leader);
     }
 
-    /// <summary>Requires that a majority of the members works without the rest, and that a healthy leader can remove itself in
-    /// time.</summary>
+    /// <summary>Requires of a group whose members change that a bare majority of them can commit, and that a healthy leader can remove
+    /// itself in time.</summary>
     public static async Task MembersHealthyAsync(RaftCluster cluster)
     {
         if (cluster.Members.Take((cluster.Members.Count - 1) / 2).ToList() is [_, ..] minority)
@@ -103,6 +110,7 @@ internal static class EndChecks
         var leader = await cluster.MembersAgreeAsync();
         if (cluster.Members.Count < 2)
             return;
+        // The leader must accept its own removal, and must still accept a command until that removal is committed.
         var change = await cluster.AcceptsChangeAsync(leader, cluster.Members.Except([leader]));
         await cluster.ProposeAsync(leader);
         await cluster.UntilAsync(
@@ -112,6 +120,8 @@ internal static class EndChecks
             () => cluster.LastCommitted >= change.Index && !leader.LeadsIn(change.Term));
     }
 
+    // Waits until the followers have applied everything that the leader has applied, or has accepted in its term. Offers is the number of
+    // commands proposed so far, and so bounds the length of the log.
     private static Task CatchUpAsync(RaftCluster cluster, RaftServer leader) =>
         cluster.CatchUpAsync(leader, Rules.CatchUp.Plus(TimeSpan.FromTicks(((cluster.Offers / 50) + 1) * TimeFor50Entries.Ticks)));
 
@@ -131,6 +141,7 @@ internal static class EndChecks
         // The renewal of a lease may take further requests.
         if (cluster.UsesLeases)
             return;
+        // The rule's limit is per server and second. Check fails the trial if the count exceeds the multiplied limit.
         Rules.IdleRequests.Times(cluster.Servers.Count * IdleSeconds).Check(
             cluster.World, cluster.Network.Calls - callsBefore, $"requests from {cluster.Servers.Count} idle servers in {IdleSeconds} s");
     }

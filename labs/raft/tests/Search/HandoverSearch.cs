@@ -7,8 +7,11 @@ namespace Labs.RaftLab.Tests;
 /// elects one leader after another, each by the smallest possible majority and mostly behind the previous leader's back. A subclass decides
 /// in <see cref="Lead"/> what each new leader does.</para>
 /// <para>All clocks are stopped, and each step lists the servers that its messages <i>reach</i>. The other messages are held, and can be
-/// delivered late. To <i>draw</i> a step is to choose it at random and run it at once. A <i>move</i> is a method that draws a few steps. A
-/// replay runs only the recorded steps, so a move must not change the servers in any other way.</para>
+/// delivered late. For example, <c>_steps.TimeOut(a, [b])</c> fires the timer of a, which sends heartbeats or begins an election, and only
+/// b gets the requests. The base class provides these Raft steps, the <c>_cluster</c>, and the list of its servers, <c>_all</c>.</para>
+/// <para>A trial runs <see cref="Draw"/> and then <see cref="FinishAsync"/>, while the cluster checks safety after every event. To
+/// <i>draw</i> a step is to choose it at random, record it and run it at once. A <i>move</i> is a method that draws a few steps. A replay
+/// runs only the recorded steps, so a move must not change the servers in any other way, and a step must not use <c>Dice</c>.</para>
 /// <para>With membership changes, servers can disagree about who the members are. So a majority is always counted among the members that
 /// the acting server knows (<see cref="RaftServer.Voters"/>).</para>
 /// </remarks>
@@ -30,9 +33,12 @@ internal abstract class HandoverSearch : StoppedClockSearch
     protected HandoverSearch(RaftCluster cluster, char part)
         : base(cluster, part)
     {
+        // Define returns a delegate that records a step as this sentence, and then runs the method. The arguments in between print and
+        // parse the values for each {}. Saved trials contain the sentences, so don't reword them.
         var server = StepWord.OneOf(_all);
         _readStep = Steps.Define("{} is asked for a read index, and reaches {}", server, _steps.Group, DoRead);
         _transferStep = Steps.Define("{} begins a transfer to {}, and reaches {}", server, server, _steps.Group, DoTransfer);
+        // A coverage goal, which doesn't affect a trial's result.
         Sometimes("two servers believe that they lead", _ => _cluster.Leaders.Count > 1);
     }
 
@@ -46,6 +52,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
             _percent = (
                 Dice.Pick(HandoverOdds.LateReplies), Dice.Pick(HandoverOdds.Twice), Dice.Pick(HandoverOdds.Crash),
                 Dice.Pick(HandoverOdds.Snapshot), Dice.Pick(HandoverOdds.OldMessage), Dice.Pick(HandoverOdds.OneServerShort));
+            // Set the size of the round's snapshots, and after how many commands the servers take one by themselves (0 for never).
             _steps.SnapshotEvery(Odds.Style.SmallSnapshotBytes, Dice.Pick(Odds.Style.CommandsBetweenSnapshots));
             DrawStyle();
             for (int left = Dice.Between(2, HandoverOdds.LeadersMax); left > 0; left--)
@@ -57,8 +64,9 @@ internal abstract class HandoverSearch : StoppedClockSearch
         }
     }
 
-    // Injects faults in the middle of a step. A point is the moment just before a message arrives or, if it has no message, just after a
-    // node's effect.
+    // Injects faults in the middle of a step. The base class calls this at each point: the moment just before a message arrives or, if the
+    // point has no message, just after a node's effect. A crash with a duration of zero restarts the node at once, and HoldReplies applies
+    // to the rest of the step.
     protected sealed override void DrawAt(SearchPoint point)
     {
         if (point.Message is not { } message)
@@ -76,6 +84,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
         }
     }
 
+    // Ends all faults and restarts the clocks. Then all servers must apply a new command, and all reads must return.
     protected override async Task FinishAsync()
     {
         Repair();
@@ -88,13 +97,15 @@ internal abstract class HandoverSearch : StoppedClockSearch
     {
     }
 
-    /// <summary>Draws what a leader does during its time in office. Usually it has just been elected, and has committed nothing
-    /// yet.</summary>
+    /// <summary>Draws what a leader does during its time in office.</summary>
+    /// <remarks>Usually the leader has just been elected, no other server has heard that it won, and it has committed nothing
+    /// yet.</remarks>
     protected abstract void Lead(RaftServer leader);
 
     // ---- Moves ---------------------------------------------------------------------------------------------------------------
 
     /// <summary>Proposes a new command to a leader, whose requests reach the given servers.</summary>
+    /// <remarks>Messages stop arriving as soon as a command is committed, so the followers don't learn of that commit yet.</remarks>
     protected void Command(RaftServer leader, IReadOnlyList<RaftServer> reached) =>
         _steps.Propose($"c{++_commandCount}", leader, reached);
 
@@ -125,6 +136,7 @@ internal abstract class HandoverSearch : StoppedClockSearch
     /// term, and the held replies to its earlier requests.</remarks>
     protected void AskOldLeaders()
     {
+        // Leaders is ordered by term, so its last server is the current leader.
         foreach (var old in _cluster.Leaders.SkipLast(1).Where(_ => _cluster.HasReads && Dice.Chance(HandoverOdds.OldLeaderIsAsked)))
         {
             var loyal = _cluster.Except(old).Where(server => server.Term <= old.Term).ToList();
@@ -153,7 +165,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
     /// loss.</remarks>
     protected void ElectWithoutCommit(IReadOnlyList<RaftServer> missed)
     {
-        // Try only candidates for which these servers are a majority of the members. Sometimes accept a candidate that is one vote short.
+        // Try at most three candidates, and only those that count these servers as a majority of their members. To catch a solution that
+        // miscounts, sometimes accept a candidate that is one vote short.
         var candidates = missed.Where(server =>
             server.Voters(_all).Intersect(missed).Count() + (Dice.Chance(HandoverOdds.MinorityRuns) ? 1 : 0) >= Majority(server));
         foreach (var candidate in Dice.Shuffled(candidates).Take(3))
@@ -182,8 +195,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
     private int Majority(RaftServer server) => (server.Voters(_all).Count / 2) + 1;
 
     // Elects a new leader, mostly without the votes of the old leaders. These then still believe that they lead, and keep the entries that
-    // only they have. If no candidate wins, it falls back on the current leader, or else lets each server ask all others for votes. Returns
-    // null if there is still no leader.
+    // only they have. If none of up to four candidates wins, it falls back on the current leader, or else lets each server ask all others
+    // for votes. Returns null if there is still no leader.
     private RaftServer? ElectNextLeader()
     {
         var previousLeader = Leader;
@@ -210,8 +223,10 @@ internal abstract class HandoverSearch : StoppedClockSearch
             : [Leader is { } leader && Dice.Chance(HandoverOdds.LeaderIsDisturbed) ? leader : Dice.Pick(_all)];
         foreach (var server in victims)
         {
+            // The snapshot may leave out the last few applied commands, but covers at least one.
             if (server.LastApplied > 0 && Dice.Chance(_percent.Snapshot))
                 _steps.Snapshot(server, Math.Min(server.LastApplied - 1, Dice.Pick(HandoverOdds.CommandsAfterSnapshot)));
+            // An old message is a held reply that the server still awaits, or an earlier request, which may have arrived before.
             if (Dice.Chance(_percent.OldMessage) && RandomFaults.OldMessage(server.Node, Dice.Pick(HandoverOdds.RecentMessages)) is { } old)
                 Messages.Deliver(old);
             if (Dice.Chance(_percent.Crash))
@@ -225,6 +240,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
 
     // ---- Steps ---------------------------------------------------------------------------------------------------------------
 
+    // Starts the read in the background. Replicate then fires the server's timers if necessary, and lets its requests to the reached
+    // servers and their replies arrive, until the read has returned.
     private void DoRead(RaftServer server, IReadOnlyList<RaftServer> reached)
     {
         if (!_cluster.HasReads)
@@ -238,7 +255,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
         _steps.Replicate(server, reached, () => isDone);
     }
 
-    // Messages stop arriving as soon as any server, normally the target, has won a later term.
+    // Like DoRead, but messages stop arriving as soon as any server, normally the target, has won a later term. LastLedTerm is the highest
+    // term in which any server has led.
     private void DoTransfer(RaftServer leader, RaftServer target, IReadOnlyList<RaftServer> reached)
     {
         if (!_cluster.HasTransfers)
@@ -251,8 +269,8 @@ internal abstract class HandoverSearch : StoppedClockSearch
 
 /// <summary>The probabilities of <see cref="HandoverSearch"/>, chosen to find bugs that need an old leader or too small a
 /// majority.</summary>
-/// <remarks>A single number is a chance in percent, unless its name says that it is a count. From an array, one value is picked at
-/// random.</remarks>
+/// <remarks>A single number is a chance in percent, unless it is called a count or a maximum. From an array, one value is picked at random.
+/// Changing any value changes the trial that a seed produces.</remarks>
 file static class HandoverOdds
 {
     // The number of rounds in a trial, and the largest number of leaders in a round.

@@ -6,8 +6,8 @@ namespace Labs.RaftLab.Tests;
 /// servers slow or wasteful.</summary>
 /// <remarks>The scenario runs on the servers as the search left them, after all faults have ended. So it must not assume an empty log or a
 /// particular term.</remarks>
-/// <param name="Servers">The group size for which the handout states the scenario's limits. The check runs only in a group of that size.
-/// The value 0 marks the check of an idle group in <see cref="EndChecks"/>, which suits any size.</param>
+/// <param name="Servers">The group size for which the lab's README states the scenario's limits. The check runs only in a group of that
+/// size. The value 0 marks the check of an idle group in <see cref="EndChecks"/>, which suits any size.</param>
 /// <param name="Run">The scenario. Pass it as a method group, because <see cref="Name"/> is cut from the end of this argument's
 /// text.</param>
 /// <param name="Code">The source text of <paramref name="Run"/>, which the compiler fills in.</param>
@@ -17,10 +17,13 @@ internal sealed record HealthyCheck(int Servers, Func<RaftCluster, Task> Run, [C
     /// state.</summary>
     public bool NeedsShortLog { get; init; }
 
+    /// <summary>The name of the scenario's method, which the account of a failed trial shows.</summary>
     public string Name => Code[(Code.LastIndexOf('.') + 1)..];
 }
 
 /// <summary>Lists, for each search, the scenarios from which a trial may pick one as its <see cref="HealthyCheck"/>.</summary>
+/// <remarks>The trial picks at random among those for its number of servers, so changing a list changes the trial that a seed
+/// produces.</remarks>
 internal static class HealthyChecks
 {
     /// <summary>Returns the checks for <see cref="LeaseSearch"/>.</summary>

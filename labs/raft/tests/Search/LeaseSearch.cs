@@ -5,17 +5,21 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>A lease rests on the followers' promise not to vote for a while, so it is safe only if it ends before those promises do. Each
 /// round gives a leader a lease, cuts the leader off or has it hand over, lets a successor commit as early as possible, and then asks the
-/// old leader for a read index. The cluster checks every index that is returned.</para>
-/// <para>Unlike in the other Raft searches, the clocks run, because leases may rely on them. They must stay within the handout's bound on
-/// drift, 10 %, or a correct solution would fail.</para>
-/// <para>With transfers (part F), the leader sends its target an <i>order</i> to begin an election (<c>TimeoutNow</c>). Voters answer in
-/// that election despite their promises, and the order can arrive late.</para>
+/// old leader for a read index. The cluster fails the trial if any index misses an earlier commit.</para>
+/// <para>Unlike in the other Raft searches, the clocks run, because leases may rely on them. They must stay within the README's bound on
+/// drift, 10 %, or a correct solution would fail. With transfers (part F), the leader sends its target an <i>order</i> to begin an election
+/// (<c>TimeoutNow</c>). Voters answer in that election despite their promises, and the order can arrive late.</para>
+/// <para>A trial runs <see cref="Draw"/>, which chooses <i>steps</i> at random, and then <see cref="FinishAsync"/>. The steps are recorded
+/// as the trial's <i>plan</i>, and a replay runs only that plan. So <see cref="Draw"/> may change the world only through steps: this
+/// class's delegates, <c>Time.Wait</c>, and the actions of <c>Faults</c> and <c>Messages</c>. A step itself must not use <c>Dice</c>. A
+/// <i>held</i> message stays in the network until a step delivers it.</para>
 /// </remarks>
 internal sealed class LeaseSearch : PlanSearch
 {
     private const int Rounds = 3;
 
-    // The highest latency that a step may give a link. It needs a bound, because slow messages are still in flight when all faults end.
+    // The highest latency that a step may give a link; SlowDown ignores a higher one. It needs a bound, because HealthyAsync must wait for
+    // the slow messages that are still in flight when all faults end.
     private static readonly TimeSpan LatencyMax = 2500.Milliseconds();
 
     private readonly RaftCluster _cluster;
@@ -23,12 +27,11 @@ internal sealed class LeaseSearch : PlanSearch
     private readonly bool _hasTransfers;
     private readonly List<RaftServer> _transferTargets = [];
 
-    // Calling one of these records the step in the trial's plan and then runs it. Draw must use them rather than the methods behind them,
-    // or a replay would miss the step.
+    // Calling one of these records the step in the trial's plan, and then runs it. The methods behind them record nothing.
     private readonly Action<int, TimeSpan> _commitAfterTermStep;
     private readonly Action<int> _waitForLeaderStep;
     private readonly Action<RaftServer> _readStep;
-    private readonly Action<RaftServer> _waitForCallStep;
+    private readonly Action<RaftServer> _waitForRequestStep;
     private readonly Action<RaftServer, IReadOnlyList<RaftServer>, TimeSpan> _slowDownStep;
     private readonly Action<RaftServer, RaftServer> _transferStep;
 
@@ -43,10 +46,14 @@ internal sealed class LeaseSearch : PlanSearch
         (_cluster, _all, _hasTransfers) = (cluster, cluster.Servers, hasTransfers);
         if (cluster.HasReads)
             cluster.UseLeases();
+        // A call to an unreachable server fails quickly here, instead of after up to 7 s.
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, 100.Milliseconds()) };
         Faults.Allow(Harm.All, _all);
+        // Fail the trial if a command is applied before a majority has saved it.
         cluster.DemandCopies(onDisk: true);
 
+        // A step is recorded as its sentence, and a StepWord prints and parses the value for each {}. Saved plans contain the sentences, so
+        // don't reword them. Passive marks a step that calls no server.
         var server = StepWord.OneOf(_all);
         _commitAfterTermStep = Steps.Define(
             "a leader after term {} commits a command, if one is elected within {}",
@@ -58,13 +65,14 @@ internal sealed class LeaseSearch : PlanSearch
             StepWord.Number(0, 100_000),
             term => Time.WaitUntil(Rules.Election.Limit, () => _cluster.LastLedTerm > term));
         _readStep = Steps.Define("{} is asked for a read index", server, Read);
-        _waitForCallStep = Steps.Passive.Define("wait until {} sends a request", server, WaitForCall);
+        _waitForRequestStep = Steps.Passive.Define("wait until {} sends a request", server, WaitForRequest);
         _slowDownStep = Steps.Passive.Define(
             "from now on, messages to {} from {} take {}", server, StepWord.ListOf(server), StepWord.Time, SlowDown);
         _transferStep = Steps.Define("{} begins a transfer to {}", server, server, Transfer);
-        // A coverage goal, which doesn't affect a trial's result.
+        // A coverage goal, which doesn't affect a trial's result. Leaders lists the servers that believe they lead, ordered by term.
         Sometimes("a leader has committed while another server still believes that it leads", _ =>
             _cluster.Leaders is [var old, .., var newest] && newest.LastApplied > old.LastApplied);
+        // The numbers are percentages of the trials. Scale.Allow turns some trials into stress tests, and must come last.
         Endings.Quiet(Odds.Ending.Quiet, QuietAsync);
         Endings.HealthyAgain(LeaseOdds.Healthy, HealthyAsync);
         Scale.Allow(Dimensions.All, LeaseOdds.Large);
@@ -74,14 +82,14 @@ internal sealed class LeaseSearch : PlanSearch
     {
         for (int round = 0; round < Rounds; round++)
         {
-            // 1. Wait for any leader, and for a commit.
+            // 1. Wait for any leader (one after term 0), and for a commit.
             _commitAfterTermStep(0, Rules.Election.Limit);
             if (_cluster.Leaders is not [.., var leader] || _all.Count < 2)
                 continue;
 
-            // others[0] will be the rival: the target of a transfer, or the first server to lose contact with the leader. Prefer the target
-            // of an earlier transfer, because it may wrongly keep its right to be answered despite promises. Within both groups, a server
-            // with held requests comes last.
+            // others[0] will be the rival: the target of a transfer, or the first server to lose contact with the leader. Targets of
+            // earlier transfers come first, because their vote requests may wrongly still override the voters' promises. Among equals, a
+            // server with held requests comes last.
             var (term, others) = (leader.Term, Dice.Shuffled(_cluster.Except(leader)).ToArray());
             others = [.. others.OrderBy(other => !_transferTargets.Contains(other)).ThenBy(HasHeldRequests)];
             bool isTransfer = _hasTransfers && Dice.Chance(round < Rounds - 1 ? LeaseOdds.Transfer : LeaseOdds.TransferInTheLastRound);
@@ -93,8 +101,8 @@ internal sealed class LeaseSearch : PlanSearch
             Wait(LeaseOdds.MillisecondsBeforeReadMax);
             _readStep(leader);
 
-            // 3. The leader loses its followers, or hands over. One way to lose them is that its requests are held. They are then delivered
-            // in a later round, while another server leads.
+            // 3. The leader loses its followers, or hands over. Sometimes it loses them because DrawAt holds its requests. DeliverAmong
+            // delivers those requests in a later round, when their sender is one of the others.
             bool hasSlowReplies = SlowRepliesAndStartRival(leader, others, isTransfer);
             if (!isTransfer && round < Rounds - 1 && !_all.Any(HasHeldRequests) && Dice.Chance(LeaseOdds.HoldRequests))
                 _leaderWhoseRequestsAreHeld = leader;
@@ -109,8 +117,8 @@ internal sealed class LeaseSearch : PlanSearch
             _commitAfterTermStep(term, Dice.Pick(LeaseOdds.MillisecondsForSuccessor).Milliseconds());
             _readStep(leader);
 
-            // 5. End the faults, but keep the clocks' drift. Recover would also release a server's held requests, so skip a server that has
-            // no other fault.
+            // 5. End the faults, but keep the clocks' drift and the held requests. Recover would deliver a server's held requests, so call
+            // it only for servers that have another fault.
             _leaderWhoseRequestsAreHeld = null;
             foreach (var server in _all.Where(server => Faults.InForce.Any(fault => fault.Node == server.Node && fault.Harm != Harm.Hold)))
                 Faults.Recover(server.Node);
@@ -120,13 +128,14 @@ internal sealed class LeaseSearch : PlanSearch
         }
     }
 
-    // Called in the middle of a step, for example just before a message arrives.
+    // Runs in the middle of each step, for example just before a message arrives. It replaces the base class's random faults.
     protected override void DrawAt(SearchPoint point)
     {
         if (point.Message is { IsReply: false } request && request.From == _leaderWhoseRequestsAreHeld?.Node)
             Messages.Hold(SearchFaults.Forever);
     }
 
+    // Ends all faults. Then all servers must apply a new command, and all reads must return.
     protected override async Task FinishAsync()
     {
         Repair();
@@ -134,14 +143,14 @@ internal sealed class LeaseSearch : PlanSearch
         await _cluster.ReadsReturnAsync();
     }
 
-    // An extra check at the end of some trials: the servers must catch up, and reads must return, without any new command.
+    // Some trials run this before FinishAsync: the servers must catch up, and reads must return, without any new command.
     private Task QuietAsync()
     {
         _cluster.EndFaults();
         return EndChecks.QuietAsync(_cluster);
     }
 
-    // An extra check at the end of some trials: the limits of a group without faults must hold again.
+    // Some trials run this after FinishAsync: the limits on time and messages for a group without faults must hold again.
     private async Task HealthyAsync()
     {
         // An order may still be in flight, and would depose the leader in the middle of the check.
@@ -167,7 +176,8 @@ internal sealed class LeaseSearch : PlanSearch
 
         if (isTransfer)
         {
-            // Slow down the link only while the transfer begins, so that the order may arrive after the leader has given up.
+            // Slow down the link from the leader to the target only while the transfer begins, so that the order may arrive after the
+            // leader has given up. Two of three transfers get no delay.
             var delay = Dice.OneOf(0, 0, Dice.Between(1, LeaseOdds.OrderMillisecondsMax)).Milliseconds();
             _slowDownStep(others[0], [leader], delay);
             _transferStep(leader, others[0]);
@@ -180,17 +190,19 @@ internal sealed class LeaseSearch : PlanSearch
         {
             // The largest minority stops hearing from the leader, and keeps asking for votes.
             Faults.Separate([leader.Node], Nodes(others.Take(_all.Count - _cluster.Majority)), SearchFaults.Forever);
-            // Delay the rival's vote requests to an old leader, so that the old leader's held requests and their replies can overtake them.
+            // A server with held requests is the leader of an earlier round. Delay the rival's vote requests to that server, so that its
+            // held requests and their replies can overtake them.
             foreach (var voter in others.Skip(1).Where(HasHeldRequests))
                 _slowDownStep(voter, [others[0]], LeaseOdds.VoteDelayMilliseconds.Milliseconds());
-            _waitForCallStep(others[0]);
+            // A follower that sends a request has begun to ask for votes.
+            _waitForRequestStep(others[0]);
         }
 
         return hasSlowReplies;
     }
 
-    // Pauses the leader, partitions it from a majority, or cuts all its links. Then adds faults that a lease must survive: jumps in the
-    // time of day, in seconds, and restarts, in which a wrong follower forgets its promise.
+    // Pauses the leader, partitions it from a majority, or cuts its outgoing links, until the end of the round. Then adds faults that a
+    // lease must survive: jumps in the time of day (in seconds), and instant restarts, in which a buggy follower forgets its promise.
     private void CutOffOrPause(RaftServer leader, RaftServer[] others)
     {
         var majority = others.Take(_cluster.Majority).ToList();
@@ -219,9 +231,11 @@ internal sealed class LeaseSearch : PlanSearch
 
     private static SimulatedNode[] Nodes(IEnumerable<RaftServer> servers) => [.. servers.Select(server => server.Node)];
 
+    // Lets a random time pass.
     private void Wait(int millisecondsMax) => Time.Wait(Dice.Between(1, millisecondsMax).Milliseconds());
 
-    // Waits for a leader of a term later than the given one and, if there is one in time, for it to commit a new command.
+    // Waits for a leader of a term later than the given one and, if there is one in time, for it to commit a new command. LastLedTerm is
+    // the highest term in which any server has led. WaitUntil just gives up after its time, and never fails the trial.
     private void CommitAfterTerm(int term, TimeSpan atMost)
     {
         Time.WaitUntil(atMost, () => _cluster.LastLedTerm > term && _cluster.Leaders.Count > 0);
@@ -247,7 +261,7 @@ internal sealed class LeaseSearch : PlanSearch
         Time.Wait(TimeSpan.Zero);
     }
 
-    private void WaitForCall(RaftServer server)
+    private void WaitForRequest(RaftServer server)
     {
         long calls = server.Node.Calls;
         Time.WaitUntil(Rules.Election.Limit, () => server.Node.Calls > calls);
@@ -262,7 +276,8 @@ internal sealed class LeaseSearch : PlanSearch
 
 /// <summary>The probabilities of <see cref="LeaseSearch"/>, chosen to find leases that last too long, and promises that a follower
 /// forgets.</summary>
-/// <remarks>A number is a chance in percent, unless its name has a unit. From an array, one value is picked at random.</remarks>
+/// <remarks>A number is a chance in percent, unless its name has a unit. From an array, one value is picked at random. Changing any value
+/// changes the trial that a seed produces. A latency above <c>LeaseSearch.LatencyMax</c> has no effect.</remarks>
 file static class LeaseOdds
 {
     // The shares of the trials that end with HealthyAsync, and that become stress tests.
