@@ -3,12 +3,16 @@ namespace Labs.ShardKvLab.Tests;
 /// <summary>Tests of parts B and C: a configuration change must survive a controller that crashes, stalls or competes with
 /// others.</summary>
 /// <remarks>
-/// <para>A controller moves a shard with three commands, called <i>orders</i>: freeze at the old owner, install at the new owner, and
-/// delete at the old owner. It keeps the configuration in the <i>store</i>, together with its <i>plan</i>, the change that it has
-/// begun.</para>
-/// <para>Every scenario ends with <see cref="ShardCluster.ConcludeAsync"/>, which crashes each group's leader, reads all keys, and checks
-/// that the clients' operations are linearizable. <c>Patience = null</c> lifts the time limit on single operations. "6.5840" names the
-/// matching tests of MIT's course.</para>
+/// <para>A <i>change</i> is a join, a leave or a move of a shard. The controller first writes its <i>plan</i>, the intended change, to the
+/// <i>store</i>. It then moves each shard with three <i>orders</i>: freeze at the old owner, install at the new owner, and delete at the
+/// old owner. Finally, it stores the new configuration. In a <i>recovery</i>, another controller completes the stored plan.</para>
+/// <para><c>StartAsync(groups, clients)</c> joins the groups, puts all keys at version 1, and returns a controller.
+/// <c>controller.JoinAsync</c> and the like only call the student's code, whereas <c>cluster.JoinAsync</c> and the like also limit the time
+/// and check the new configuration. <c>ChangedAsync</c>, <c>FinishAsync</c> and <c>WithinAsync</c> fail the trial if a task is late, and
+/// their strings name what was awaited. <c>Patience</c> limits each client operation (null: no limit), and <c>PatienceRule</c> sets it
+/// from a rule. <c>ConcludeAsync</c> ends all faults, crashes each group's leader, reads all keys, and checks linearizability.</para>
+/// <para><c>Announce</c> names the current phase for failure reports. With <c>using</c>, the phase ends with the block. After you change a
+/// scenario's steps, set its <c>ChangedIn</c> to the next release. "6.5840" names the matching tests of MIT's course.</para>
 /// </remarks>
 public sealed class ControllerScenarios
 {
@@ -45,6 +49,7 @@ public sealed class ControllerScenarios
             await cluster.MoveAsync(controller, cluster.RandomFor(round).Next(Shards.Count), otherGroup);
         }
 
+        // Crashes a controller while it moves a shard to this group, which is down, and demands that a recovery completes the move.
         await InterruptedMove.RecoverAsync(cluster, cluster.Groups[1]);
         cluster.World.Announce("a controller crashes during a change; while another one recovers, groups are down for minutes");
         await LongRecovery.RunAsync(cluster, cluster.RandomFor(4));
@@ -74,7 +79,7 @@ public sealed class ControllerScenarios
     [Scenario(Part = "B", ChangedIn = "1.10.0")]
     public async Task Another_controller_completes_an_interrupted_change(ShardCluster cluster)
     {
-        cluster.LogLimit = 2000;
+        cluster.LogLimit = 2000; // Bytes of Raft state at which a server takes a snapshot. It is low, so that restarts use snapshots.
         cluster.World.Announce("a controller recovers before the first change, while the store is empty");
         var early = cluster.AddController();
         await cluster.ChangedAsync($"{early}", early.RecoverAsync());
@@ -98,6 +103,7 @@ public sealed class ControllerScenarios
                 await CrashAtTheEndAsync(cluster, crashing, ChangeAsync);
             else
             {
+                // Crash at the controller's n-th request from now. Moving six shards takes 18 orders, plus the calls to the store.
                 crashing.CrashAt(EffectKind.Send, random.Next(1, 24), random.Next(2) == 0 ? Boundary.Before : Boundary.After);
                 await UnlessItCrashesAsync(ChangeAsync());
             }
@@ -141,7 +147,7 @@ public sealed class ControllerScenarios
     {
         cluster.LogLimit = 500;
         await cluster.StartAsync(2, 4);
-        var observer = cluster.Clients[3];
+        var observer = cluster.Clients[3]; // The only client outside the workload.
         cluster.Patience = null;
         // The first four keys are in shards 0 and 1, which are the shards that move.
         var load = new KvWorkload(cluster) { Keys = [.. ShardCluster.Keys.Take(4)], PauseMax = 60.Milliseconds() };
@@ -188,7 +194,7 @@ public sealed class ControllerScenarios
     [Scenario(Part = "B", AddedIn = "1.4.0", ChangedIn = "1.10.0")]
     public async Task A_recovery_removes_moved_content(ShardCluster cluster)
     {
-        cluster.LogLimit = 4000;
+        cluster.LogLimit = 4000; // The limit in CheckDisks assumes this value, and twelve values of 1,000 bytes in each group.
         var crashing = await cluster.StartAsync(1, 1);
         var (oldOwner, joining, random) = (cluster.Groups[0], cluster.AddGroup(), cluster.RandomFor(0));
         await PutLongValuesAsync(version: 1);
@@ -229,6 +235,7 @@ public sealed class ControllerScenarios
         cluster.CheckDisks();
         await cluster.ConcludeAsync();
 
+        // PutsAsync fails the trial unless the put succeeds, so the version must be the keys' current version.
         async Task PutLongValuesAsync(int version)
         {
             cluster.PatienceRule = Rules.FirstOperation;
@@ -248,7 +255,7 @@ public sealed class ControllerScenarios
         List<Task> joins = [.. founders.Select(group => cluster.RunAsync(() => JoinAsync(cluster.AddController(), group)))];
         await cluster.WithinAsync(Rules.SlowChange, "the first two joins", "at the same time", Task.WhenAll(joins));
         cluster.World.Announce("");
-        await cluster.StartAsync(0, 3);
+        await cluster.StartAsync(0, 3); // The two founders are the only groups so far.
         cluster.Patience = null;
         if (cluster.RandomFor(0).Next(2) == 0)
             cluster.Profile = cluster.Unreliable;
@@ -264,8 +271,8 @@ public sealed class ControllerScenarios
     /// <summary>A controller that was paused or cut off during a change does no harm when it resumes, although a successor has completed
     /// that change and made further changes.</summary>
     /// <remarks>6.5840: TestPartitionControllerJoin5C, TestPartitionRecovery...5C (four tests). Usual bugs: the old controller overwrites
-    /// newer configurations; a group obeys its outdated orders; a controller carries out its plan although its put to the store returned
-    /// Maybe.</remarks>
+    /// newer configurations; a group obeys its outdated orders; a controller carries out a plan that may not be in the store, because its
+    /// put returned <c>Maybe</c> (outcome unknown).</remarks>
     [Scenario(Part = "C", ChangedIn = "1.13.0")]
     public async Task An_old_controller_that_resumes_does_no_harm(ShardCluster cluster)
     {
@@ -359,6 +366,7 @@ public sealed class ControllerScenarios
             cluster.World.Announce($"{leaving} has left and is shut down; the paused controller that began this change resumes");
             leaving.CrashAll();
             old.Node.Resume();
+            // WithHints picks the section of FAILURES.md to which a timeout refers the student.
             await cluster.WithinAsync(
                 Rules.AfterFaults.WithHints("no-change"), "a completed change to return", $"{old}; {leaving} has left", change);
             cluster.World.Announce($"{leaving} restarts, and joins again");
@@ -377,7 +385,7 @@ public sealed class ControllerScenarios
     {
         var (crashing, successor) = (cluster.AddController(), cluster.AddController());
         string[] keys = [.. ShardCluster.Keys.DistinctBy(Shards.Of).Take(2)];
-        var copyDelay = 1500.Milliseconds();
+        var copyDelay = 1500.Milliseconds(); // The copies should arrive only after the move back and the puts below.
         cluster.Profile = cluster.Reliable with { DuplicateRequestPerMille = 1000, DuplicateDelay = new(copyDelay, copyDelay) };
         foreach (var key in keys)
             await cluster.ChangedAsync($"{crashing}", MoveToOtherGroupAsync(cluster, crashing, Shards.Of(key)));

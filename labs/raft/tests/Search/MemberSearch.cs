@@ -2,11 +2,15 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>The search (randomized test) for part G, which looks for membership changes that split the group into two majorities.</summary>
 /// <remarks>
-/// <para>The base class elects one leader after another. This class asks each leader for changes, whether or not a change is safe at that
-/// moment. A change then either stays on a minority, or is committed by the smallest majority. After a commit, the remaining servers try to
-/// elect a leader of their own, which must fail.</para>
-/// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, so
-/// <c>Command(leader, [])</c> appends an entry that only the leader has.</para>
+/// <para>A leader may only add or remove one server at a time, and only after it has committed the previous change and an entry of its own
+/// term. The cluster's invariants fail the trial if a leader accepts any other change, or if a committed entry is lost.</para>
+/// <para>A trial has a few rounds. In each, the base class calls <see cref="DrawStyle"/>, and then elects one leader after another and
+/// passes it to <see cref="Lead"/>. That method asks for changes, safe or not. A change either stays on a minority, or is committed by the
+/// smallest majority. After the last round, <see cref="FinishAsync"/> ends the faults and demands progress.</para>
+/// <para>All clocks are stopped. Servers act only in <i>steps</i>, which are recorded for replay, and whose last argument lists the servers
+/// that their messages reach. Other messages are held back. So <c>Command(leader, [])</c> appends an entry that only the leader has, and
+/// <c>_steps.TimeOut(leader, [a])</c> sends a heartbeat that only a gets. <c>Quorum(leader, avoided)</c> picks just enough followers for a
+/// majority (now and then one too few), if possible without the avoided servers.</para>
 /// </remarks>
 internal sealed class MemberSearch : HandoverSearch
 {
@@ -22,16 +26,19 @@ internal sealed class MemberSearch : HandoverSearch
         // possible, but leave a server that can be added.
         cluster.BeginWith(members: Math.Clamp(_all.Count - 1, 1, 4));
         var server = StepWord.OneOf(_all);
+        // Calling _changeStep records this sentence, and runs Change. Saved trials are replayed from their sentences, so don't reword it.
         _changeStep = Steps.Define(
             "{} is asked to change the members to {}, and reaches {}", server, StepWord.ListOf(server), _steps.Group, Change);
-        // Coverage goals, which don't affect a trial's result.
+        // Coverage goals, which don't affect a trial's result. Leaders lists all servers that believe they lead, by ascending term.
         Sometimes("a leader is not a member", _ => _cluster.Leaders.Any(leader => !leader.Members.Contains(leader.Id)));
         Sometimes("two servers lead with different members", _ =>
             _cluster.Leaders is [var old, .., var newest] && !old.Members.SequenceEqual(newest.Members));
-        // Endings are extra checks of progress after the faults. There is none in which a minority stays down right away, because any
-        // uncommitted change could decide which servers are a majority. HealthyAgain checks that later, when the members have settled.
+        // An ending is an extra check that the given percentage of the trials runs after the faults. Quiet demands progress without a new
+        // command. HealthyAgain comes last, and demands progress while a minority is cut off. That check must wait until the members have
+        // settled, because an uncommitted change could decide which servers are a majority.
         Endings.Quiet(Odds.Ending.Quiet, () => EndChecks.MembersQuietAsync(cluster));
         Endings.HealthyAgain(MemberOdds.Healthy, () => EndChecks.MembersHealthyAsync(cluster));
+        // Turns a few trials into stress tests. This call must come last in the constructor.
         Scale.Allow(Dimensions.All, Odds.Trial.Large('G'));
     }
 
@@ -41,8 +48,8 @@ internal sealed class MemberSearch : HandoverSearch
     protected override void Lead(RaftServer leader)
     {
         var leaders = _cluster.Leaders;
-        // A leader must refuse changes until it has committed an entry of its own term. Try both cases: commit a command first, or else
-        // leave the leader with an uncommitted command or none. But always try to commit the trial's first command.
+        // Ask for changes both after and before the leader has committed an entry of its own term. If nothing at all is committed yet
+        // (LastCommitted is the highest index that any server has applied), always try to commit first.
         if (Dice.Chance(_percent.CommandFirst) || _cluster.LastCommitted == 0)
             Command(leader, Dice.Chance(MemberOdds.CommandReachesAll) ? _cluster.Except(leaders) : Quorum(leader, leaders));
         else if (Dice.Chance(MemberOdds.UncommittedCommandFirst))
@@ -57,6 +64,7 @@ internal sealed class MemberSearch : HandoverSearch
                 Commit(leader);
         }
 
+        // A leadership transfer to a random server. This does nothing if the solution lacks part F.
         if (leader.Leads && Dice.Chance(MemberOdds.Transfer))
             Transfer(leader, Dice.Pick(_all), Dice.Chance(MemberOdds.TransferReachesNobody) ? [] : _cluster.Except(leader));
     }
@@ -74,6 +82,7 @@ internal sealed class MemberSearch : HandoverSearch
     // reaches no other server yet.
     private void DrawChange(RaftServer leader)
     {
+        // Voters returns the members according to this leader's own log.
         var (members, nonMembers) = (leader.Voters(_all), _cluster.Except(leader.Voters(_all)));
         if (Dice.Chance(MemberOdds.AnySet))
             _changeStep(leader, _cluster.Draw(Dice.Random, Dice.Between(0, _all.Count)), []);
@@ -83,8 +92,8 @@ internal sealed class MemberSearch : HandoverSearch
             _changeStep(leader, [.. members.Except([Dice.Chance(_percent.RemoveSelf) ? leader : Dice.Pick(members)])], []);
     }
 
-    // Tries to commit with the smallest majority. If anything is committed, the remaining servers must not be able to elect a leader, and
-    // old leaders must not return a read index.
+    // Tries to commit with the smallest majority, and then challenges the commit. AskOldLeaders asks replaced leaders for a read index,
+    // which would now be stale. ElectWithoutCommit lets the servers that missed the commit try to elect a leader, which must fail.
     private void Commit(RaftServer leader)
     {
         var (committedBefore, quorum) = (_cluster.LastCommitted, Quorum(leader, _cluster.Leaders));
@@ -99,7 +108,8 @@ internal sealed class MemberSearch : HandoverSearch
         ElectWithoutCommit(_cluster.Except([leader, .. quorum]));
     }
 
-    // Implements _changeStep. Messages stop arriving as soon as anything is committed, so the followers don't learn of the commit.
+    // Implements _changeStep. Replicate runs the simulation, and lets the leader exchange messages with the reached servers. It stops as
+    // soon as anything is committed, so the followers don't learn of the commit.
     private void Change(RaftServer leader, IReadOnlyList<RaftServer> members, IReadOnlyList<RaftServer> reached)
     {
         int committedBefore = _cluster.LastCommitted;

@@ -2,9 +2,13 @@ namespace Labs.RaftLab.Tests;
 
 /// <summary>The base class of the code that generates the random plans of <see cref="RaftSearch"/>. It only provides shorthands for the
 /// state that this code shares, the <see cref="Drawing"/>.</summary>
-/// <remarks>A <i>move</i> is a method that looks at the servers and <i>draws</i> a few steps: it chooses them at random, and runs each at
-/// once. Only the steps are recorded, and a replay doesn't run the moves. So a move may change the servers and the network only by calling
-/// steps.</remarks>
+/// <remarks>
+/// <para>A <i>move</i> is a method that looks at the servers and <i>draws</i> a few steps: it chooses them at random, and runs each at
+/// once. The steps are recorded as the trial's <i>plan</i>, and a replay runs only that plan, not the moves. So a move may change the
+/// servers and the network only by calling steps.</para>
+/// <para>All clocks are stopped, and a message is held back unless a step lets it arrive. Most moves split the servers into two
+/// <see cref="Sides"/>, which compete to elect a leader and commit.</para>
+/// </remarks>
 internal abstract class Moves(Drawing drawing)
 {
     protected Drawing Drawing => drawing;
@@ -40,6 +44,7 @@ internal abstract class Moves(Drawing drawing)
     /// one.</summary>
     protected void Snapshot(RaftServer server)
     {
+        // The step's second argument is the number of applied commands to leave out.
         if (server.LastApplied > 0)
             Steps.Snapshot(server, Math.Min(server.LastApplied - 1, Dice.Pick(Odds.Disturbing.CommandsAfterSnapshot)));
     }

@@ -3,10 +3,13 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Generates contested elections for a random Raft test, to catch voters and candidates that confuse two rivals, or the loser with
 /// the winner.</summary>
 /// <remarks>
-/// <para>Most other kinds of round in <see cref="Rounds"/> split the servers into two sides. These elections are <i>open</i>: several
-/// candidates ask all servers for votes in the same term, before any server hears of a winner.</para>
-/// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, so this class can
-/// collect the vote requests of all candidates, and then deliver them in any order.</para>
+/// <para>These elections are <i>open</i>: several candidates ask all servers for votes in the same term, before any server hears of a
+/// winner. This class checks nothing itself. The cluster's invariants notice when a server goes wrong.</para>
+/// <para>All clocks are stopped. Servers act only in <i>steps</i>, whose last argument lists the servers that their messages reach. So
+/// <c>Steps.TimeOut(a, [b])</c> makes a send heartbeats or vote requests, of which only b's arrives. The other messages are held, so this
+/// class can collect the vote requests of all candidates, and then deliver them in any order.</para>
+/// <para>The numbers in <see cref="Odds"/> are chances in percent, or lists of counts. The order of the calls to <c>Dice</c> decides which
+/// steps a seed generates.</para>
 /// </remarks>
 internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, Turns turns) : Moves(drawing)
 {
@@ -17,7 +20,8 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
     {
         for (int left = Dice.Pick(Odds.OpenElection.Elections); left > 0; left--)
         {
-            // Usually make the logs differ first, so that the voters have to compare them.
+            // Usually make the logs differ first, so that the voters have to compare them. AnyLeader lets servers run for election until
+            // one leads. It begins with the newest leader or, if there is none, with the Witness, which is just a random server here.
             var leader = Steps.HasCommands ? turns.AnyLeader(Drawing.Leader ?? Witness) : null;
             if (leader is not null && Dice.Chance(Odds.OpenElection.LogsConflict))
                 LetLogsConflict(leader);
@@ -56,8 +60,8 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
             requests = [.. Dice.Shuffled(requests)];
 
         int messagesBefore = Messages.All.Count;
-        // Messages that are caused by a delivery are held in turn. So the replies need a delivery of their own, and the requests that are
-        // held after that are the winner's first heartbeats.
+        // Any message that a delivery causes is held too. So the votes need a delivery of their own, which may elect a winner and leave its
+        // first heartbeats held.
         requests.ForEach(Deliver);
         foreach (var candidate in Dice.Shuffled(candidates))
             Messages.DeliverReplies(candidate.Node);
@@ -76,6 +80,7 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
     }
 
     // Brings the candidates to the same term, and lets each begin an election. Returns their held vote requests, grouped by candidate.
+    // CatchUp raises a server's term by timeouts that reach nobody. Stand lets only pre-votes through, and holds the real vote requests.
     private List<SearchMessage> StartCandidacies(List<RaftServer> candidates)
     {
         foreach (var leader in candidates.Where(server => server.Leads))
@@ -101,6 +106,7 @@ internal sealed class OpenElections(Drawing drawing, Disturbances disturbances, 
         Steps.TimeOut(leader, [other]);
     }
 
+    // Usually delivers a held request. Depending on the round's faults, it may arrive twice, or its receiver may crash while handling it.
     private void Deliver(SearchMessage request)
     {
         if (Dice.Chance(Odds.OpenElection.RequestStaysHeld))

@@ -3,9 +3,13 @@ namespace Labs.RaftLab.Tests;
 /// <summary>The search (randomized test) for parts A to D, which looks for bugs in elections, replication, persistence and snapshots that
 /// no scripted scenario provokes.</summary>
 /// <remarks>
-/// <para>Each trial <i>draws</i> a plan: it chooses steps at random, and runs and records them. <see cref="Rounds"/> makes those choices,
-/// with the probabilities in <see cref="Odds"/>. This class sets the search up: it adds a few steps to those of <see cref="RaftSteps"/>,
-/// and defines the coverage goals and the final check of progress.</para>
+/// <para>Each trial <i>draws</i> a plan: it chooses steps at random, and runs and records them. All clocks are stopped meanwhile, and a
+/// message is held back unless a step lets it <i>reach</i> its receiver. <see cref="Rounds"/> makes the choices, with the probabilities in
+/// <see cref="Odds"/>. Afterwards, <see cref="FinishAsync"/> ends all faults and demands progress. This class only sets the search
+/// up.</para>
+/// <para><c>_steps</c> has the usual steps of Raft, such as <c>Elect</c>. <c>Steps.Define</c> adds a kind of step, and returns a delegate
+/// that records the sentence in the plan and runs the action. (<c>Passive</c> labels a step that calls no server.) Saved plans are parsed
+/// by these sentences, so don't reword them.</para>
 /// <para>A replay runs only the recorded steps, and not <see cref="Draw"/>. So anything that affects the final check must be set by a
 /// step.</para>
 /// </remarks>
@@ -25,9 +29,10 @@ internal sealed class RaftSearch : StoppedClockSearch
     public RaftSearch(RaftCluster cluster, char part)
         : base(cluster, part)
     {
+        // When a command is applied, a majority must have it. If servers can crash, only saved copies count.
         cluster.DemandCopies(onDisk: _steps.HasCrashes);
         var server = StepWord.OneOf(_all);
-        // No new plan has this step, because the ending WithoutMinority covers the case. It is defined so that saved plans still replay.
+        // Only old saved plans have this step. New plans get the same check from DefineEndings.
         Steps.Passive.Define("after the repair, the others must first work without {}", _steps.Group, absent => _absent = absent);
         _demandSnapshotStep = Steps.Passive.Define(
             "at the end, a follower must have needed a snapshot", () => cluster.DemandsSnapshots = CanNeedSnapshot);
@@ -45,8 +50,9 @@ internal sealed class RaftSearch : StoppedClockSearch
         _disturbances = new Disturbances(_drawing);
         DefineStarts();
         DefineCoverageGoals();
+        // Gives some trials extra final checks, such as progress without a minority, or a rerun of one of the part's scripted scenarios.
         DefineEndings(HealthyChecks.Of(part), Odds.Ending.Healthy(part));
-        // A few trials become stress tests. Part A has no commands, and so nothing whose length could grow.
+        // A few trials become stress tests. Part A has no commands, and so nothing whose length could grow. This call must come last.
         Scale.Allow(_steps.HasCommands ? Dimensions.All : Dimensions.All & ~Dimensions.Lengths, Odds.Trial.Large(part));
     }
 
@@ -56,13 +62,14 @@ internal sealed class RaftSearch : StoppedClockSearch
     protected override void Draw()
     {
         new Rounds(_drawing, _disturbances).Draw();
+        // A generator of its own, so that this choice doesn't depend on how many random numbers the rounds have used.
         var dice = new Dice(World.RandomFor("needed snapshot"));
         if (CanNeedSnapshot && dice.Chance(Odds.Ending.NeededSnapshot))
             _demandSnapshotStep();
     }
 
     // Called in the middle of a step, where a fault can be injected: before a message arrives, or after a server has sent or saved
-    // something.
+    // something. The base class draws the framework's generic faults, and _disturbances those that are specific to Raft.
     protected override void DrawAt(SearchPoint point)
     {
         base.DrawAt(point);
@@ -72,6 +79,7 @@ internal sealed class RaftSearch : StoppedClockSearch
     protected override async Task FinishAsync()
     {
         Repair();
+        // WorksAsync demands that the given servers apply a new command or, in part A, agree on a leader.
         if (_absent.Count > 0 && _cluster.Except(_absent) is var rest && rest.Count >= _cluster.Majority)
         {
             _cluster.Isolate(_absent);
@@ -80,7 +88,7 @@ internal sealed class RaftSearch : StoppedClockSearch
         }
 
         await WorksAsync(_all);
-        // This does nothing unless the plan contains _demandSnapshotStep.
+        // Forces a follower to catch up from a snapshot, but only if the plan contains _demandSnapshotStep.
         await Demand.InstallAsync(_cluster);
     }
 
@@ -93,8 +101,8 @@ internal sealed class RaftSearch : StoppedClockSearch
             _steps.Propose($"b{++_batchedCommandCount}", server, []);
     }
 
-    // Defines the fixed openings from which an exhaustive search tries out combinations of faults. In each of them, "first" and "second"
-    // compete, and either of them makes a majority with "rest".
+    // Defines short fixed plans for the exhaustive search, a separate mode that replays each with every placement of a few faults. In both
+    // plans, "first" and "second" compete, and either of them makes a majority with "rest".
     private void DefineStarts()
     {
         if (_all.Count < 3)
@@ -111,7 +119,7 @@ internal sealed class RaftSearch : StoppedClockSearch
         {
             _steps.Elect(first, rest);
             _steps.Propose("a", first, rest);
-            _steps.Snapshot(first, 0);
+            _steps.Snapshot(first, 0); // Leaves out no command. It does nothing before part D.
             _steps.Elect(second, rest);
             _steps.Propose("b", second, rest);
             Messages.DeliverAmong(World.Nodes);
@@ -129,6 +137,8 @@ internal sealed class RaftSearch : StoppedClockSearch
     }
 
     // Names situations that some trials should reach, so that "labs soak" can report how often they do. They don't affect a trial's result.
+    // A condition is evaluated at each point at which DrawAt could run, and with null after each step. point.Message is the message that is
+    // about to arrive, if any. Probe reads a server's fields, and returns the default value if the server is down.
     private void DefineCoverageGoals()
     {
         Sometimes("two servers believe that they lead", _ => _all.Count(server => server.Leads) > 1);

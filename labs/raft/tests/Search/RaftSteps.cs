@@ -5,10 +5,14 @@ namespace Labs.RaftLab.Tests;
 /// <remarks>
 /// <para>A step makes one server act, and lists the servers that it <i>reaches</i>. Messages among these servers arrive, and all others
 /// stay held until a later step delivers them. For example, <c>TimeOut(a, [b])</c> fires a's timer and lets b answer, while a's request to
-/// c waits. Calling one of the delegates here records the step in the trial's plan, and then runs the matching <c>Do</c> method.</para>
+/// c waits. Calling one of the delegates here records the step in the trial's <i>plan</i>, and then runs the matching <c>Do</c>
+/// method.</para>
 /// <para>The steps must work with every correct design. So they see only each server's status, what it has applied, and the types of its
-/// messages. Plans are shrunk and edited, so a step must also be harmless in any state. Saved plans contain the steps' sentences: don't
-/// reword them.</para>
+/// messages. Any step can be removed from a plan to minimize a failure, so each step must be harmless in any state. Saved plans contain the
+/// steps' sentences: don't reword them, or narrow the range of a number.</para>
+/// <para>The steps are built from three calls. <c>_messages.Exchange(nodes, begin, until)</c> runs <c>begin</c>, and then delivers the
+/// messages among the nodes until none is left or <c>until</c> holds. <c>_time.TimeOut(node, atMost)</c> advances one node's clock until
+/// the node sends a request, or the time is over. <c>_time.Settle()</c> lets the nodes finish the work that they have begun.</para>
 /// </remarks>
 internal sealed class RaftSteps
 {
@@ -24,8 +28,10 @@ internal sealed class RaftSteps
         // Part A tests elections, with crashes. Part B adds commands, but has no crashes, because logs need not be saved before part C.
         // Snapshots begin with part D.
         (HasCommands, HasCrashes, HasSnapshots) = (part != 'A', part != 'B', part >= 'D');
+        // Services (the state machines on top of Raft) pass on even outdated snapshots, and expect their snapshot back after a restart.
         cluster.HandOverOldSnapshots();
         cluster.DemandRestore();
+        // A StepWord prints and parses the value of one {} in a step's sentence.
         var (server, size) = (StepWord.OneOf(cluster.Servers), StepWord.Number(0, 100_000));
         Group = StepWord.ListOf(server, "no other server");
         Elect = steps.Define("{} runs for election, and reaches {}", server, Group, DoElect);
@@ -57,6 +63,7 @@ internal sealed class RaftSteps
     public Action<RaftServer, IReadOnlyList<RaftServer>> TimeOut { get; }
 
     /// <summary>The step in which a server becomes a candidate in a new term, but its vote requests are held.</summary>
+    /// <remarks>The listed servers get only its pre-vote requests, if it sends any.</remarks>
     public Action<RaftServer, IReadOnlyList<RaftServer>> Stand { get; }
 
     /// <summary>The step that proposes a command to a server, which replicates it to the given followers.</summary>
@@ -95,11 +102,12 @@ internal sealed class RaftSteps
             // has not adopted the candidate's term or, with pre-votes, as a candidate whose term has not risen.
             var ignoringVoters =
                 voters.Where(voter => !voter.Leads && (candidate.Term == termBefore || voter.Term < candidate.Term)).ToList();
-            // Try again only if a voter has ignored the candidate, or the candidate began in an outdated term. Don't retry an election that
-            // a fault has interrupted.
+            // Stop if the candidate has won, if an injected fault has lost or held a message (WasCutShort), or if the candidate has lost
+            // fairly: no voter ignored it, and it didn't begin in an outdated term.
             if (candidate.Leads || _messages.WasCutShort || (ignoringVoters.Count == 0 && termBefore >= highestVoterTerm))
                 return;
-            // First move these voters' clocks to just before their next timer. If that isn't enough, let them time out.
+            // Make these voters forget their leader. At first, Age only moves their clocks to just before their next timer. If that isn't
+            // enough, let them time out.
             ignoringVoters.ForEach(attempt == 0 ? voter => _time.Age(voter.Node) : voter => DoTimeOut(voter, []));
         }
     }
@@ -125,6 +133,7 @@ internal sealed class RaftSteps
         if (!HasCommands)
             return;
         int committed = _cluster.LastCommitted;
+        // This only queues the call, which runs when Replicate lets the simulation go on.
         _cluster.World.Tester.Start(() => server.ProposeAsync(Commands.OfText(command)));
         Replicate(server, followers, () => _cluster.LastCommitted > committed);
     }
@@ -137,8 +146,9 @@ internal sealed class RaftSteps
 
     /// <summary>Fires a leader's timers until it has sent something to each of the followers, and lets those messages and their replies
     /// arrive. Call it inside a step.</summary>
-    /// <param name="until">The condition that ends the step early, after which further messages are held. Pass null for a plain heartbeat.
-    /// With a condition, the caller has just given the leader work, so no timer fires if the leader sends its requests at once.</param>
+    /// <param name="until">Null for a plain heartbeat, which always fires a timer. Otherwise, the caller has just given the leader work,
+    /// such as a command, and this tells when that work is done. Further messages are then held. If the leader sends its requests for the
+    /// work at once, no timer fires.</param>
     public void Replicate(RaftServer leader, IReadOnlyList<RaftServer> followers, Func<bool>? until)
     {
         int messagesBefore = _messages.All.Count;
@@ -154,7 +164,8 @@ internal sealed class RaftSteps
                 var unreached = followers.Where(follower => follower != leader && !WasSentTo(follower)).ToList();
                 if (unreached.Count == 0 && (beat > 0 || until is not null))
                     return;
-                // A leader may also allow only one call at a time to each follower, and be waiting for a held call. Fail such calls.
+                // If the first timeout has sent nothing to a follower, the leader may allow only one call at a time, and be waiting for a
+                // held call. Fail such calls.
                 if (beat == 1)
                     unreached.ForEach(follower => _messages.FailCalls(leader.Node, follower.Node));
                 _time.TimeOut(leader.Node, Rules.Commit.Limit);

@@ -1,9 +1,13 @@
 namespace Labs.RaftLab.Tests;
 
 /// <summary>The probabilities of faults, in percent, during one round of the random plan that <see cref="Rounds"/> generates.</summary>
-/// <remarks>Each round picks new values, and many of them are 0. This is swarm testing: a round with only a few kinds of fault combines
-/// them more often. In most rounds, two sides take <i>turns</i> at leading, and both depend on one shared server, the <i>witness</i> (see
-/// <see cref="Sides"/>).</remarks>
+/// <remarks>
+/// <para>Each round picks new values, and many of them are 0. This is swarm testing: a round with only a few kinds of fault combines them
+/// more often.</para>
+/// <para>A round consists of <i>steps</i>, such as one server's timeout with the messages that follow from it. In most rounds, two sides
+/// take <i>turns</i> at leading, and both depend on one shared server, the <i>witness</i>. A <i>disturbance</i>, such as an old message or
+/// a rival's vote request, tries to make a server forget a vote or an entry.</para>
+/// </remarks>
 /// <param name="CutShort">The chance, at each message, that it and all remaining messages of the current step are held back.</param>
 /// <param name="LateReplies">The chance, at each reply, that it and all remaining replies of the current step are held back.</param>
 /// <param name="Twice">The chance that a request arrives twice in a row.</param>
@@ -27,8 +31,8 @@ internal sealed record RoundStyle(
     int OldReplies,
     int EqualCommands)
 {
-    /// <summary>The style without any faults. Some code compares a style with this value, to skip faults that have no probability
-    /// here.</summary>
+    /// <summary>The style without any faults.</summary>
+    /// <remarks>A style that equals this value also turns off faults that have no probability here, such as contested elections.</remarks>
     public static RoundStyle Calm { get; } = new(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     /// <summary>Picks a random style. Adding or reordering picks changes which plan a seed generates.</summary>

@@ -4,28 +4,35 @@ namespace Labs.RaftLab.Tests;
 /// is easy to get wrong.</summary>
 /// <remarks>
 /// <para>A server that forgets a vote or an entry usually gets away with it, because other servers remember. So most rounds make a decision
-/// depend on a single server, the <i>witness</i>, then disturb that server with crashes or old messages, and then challenge the
-/// decision.</para>
-/// <para><see cref="Sides"/> splits the servers for this. With five servers in the order 0 to 4, server 0 is the witness, 1 and 2 are the
-/// active side, and 3 and 4 are the waiting side. Neither side has a majority without the witness. With an even number of servers, the
-/// sides share one more server. In a <i>turn</i>, the active side tries to win an election and to commit.</para>
+/// depend on a single server, the <i>witness</i>, then disturb that server with crashes or old messages, and then challenge the decision.
+/// This class checks nothing itself: the cluster's invariants notice when a server goes wrong.</para>
+/// <para><c>Sides.Assign([0, 1, 2, 3, 4])</c> makes server 0 the witness, 1 and 2 the active side, and 3 and 4 the waiting side. Only a
+/// server's first place in that list counts. Neither side has a majority without the witness, and <c>Sides.Quorum(a)</c> is the rest of a's
+/// side plus the witness. In a <i>turn</i>, the active side tries to win an election and to commit.</para>
 /// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, and can be delivered
 /// late. So <c>Steps.TimeOut(leader, [])</c> sends heartbeats that nobody gets yet. To <i>draw</i> a step is to choose it at random and run
-/// it at once. This class checks nothing itself: the cluster's invariants notice when a server goes wrong.</para>
-/// <para>The order of the calls to <c>Dice</c> decides which steps a seed generates. If you change it, set <c>ChangedIn</c> on the
-/// scenarios in <see cref="SearchScenarios"/>.</para>
+/// it at once.</para>
+/// <para><see cref="Odds"/> has the chances, in percent. The order of the calls to <c>Dice</c> decides which steps a seed generates. If you
+/// change it, set <c>ChangedIn</c> to the next release on the scenarios in <see cref="SearchScenarios"/>.</para>
 /// </remarks>
 internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {
+    // Generates elections and commands, with the round's faults mixed in:
+    // - Win(candidate, voters) runs an election unless the candidate already leads, and returns whether it leads afterwards. The voters
+    //   default to Sides.Quorum. Turn() runs a whole turn, and returns whether the active side won.
+    // - AnyLeader(first) lets one server after another run until one leads, and returns that server, or null.
+    // - Lead sends one command or heartbeat within the leader's Sides.Quorum. ProposeSome proposes one command, sometimes several.
     private readonly Turns _turns = new(drawing, disturbances);
 
     // Whether this trial was chosen to get one long log, and has not got it yet.
     private bool _wantsLongLog;
 
+    /// <summary>Generates all rounds of the trial.</summary>
+    /// <remarks>The lab's part decides what can occur: commands (all parts but A), crashes (all but B), and snapshots (only D).</remarks>
     public void Draw()
     {
-        // Decide once per trial which rare ingredients it has. Drawing.Scale.Drawn tells whether it is a stress test, and in which
-        // dimension.
+        // Decide once per trial which rare ingredients it has. Drawing.Scale.Drawn is None, except in a stress test. In a stress test with
+        // Repetitions, some steps are repeated many times, so no step may propose long commands or many at once (AllowsBulk is false).
         int longTimesPercent = Steps.HasCommands ? Odds.Trial.WithLongTimes : Odds.Trial.WithLongTimesInPartA;
         Drawing.Rare = (
             Dice.Chance(longTimesPercent) ? Odds.Trial.LongTimeInSuchATrial : 0,
@@ -61,7 +68,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
     {
         var faults = Drawing.RandomFaults;
         faults.DrawStyle();
-        // Cuts and pauses are not allowed while the clocks are stopped. The Pivot gets a larger share of the remaining faults.
+        // Harms are the kinds of fault to choose from. Cuts and pauses are not allowed while the clocks are stopped. The Pivot gets a
+        // larger share of the faults.
         faults.Harms = [.. faults.Harms.Where(harm => harm is not (Harm.Cut or Harm.Pause))];
         (faults.PerMille, faults.Pivot) = (Dice.Pick(Odds.Style.RandomFaultsPerMille), Witness.Node);
         Drawing.Style = RoundStyle.Draw(Dice, Steps.HasCrashes);
@@ -71,8 +79,9 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         Steps.SnapshotEvery(bytes, Dice.Pick(Odds.Style.CommandsBetweenSnapshots));
     }
 
-    // The round whose probabilities are in Odds.Ballots. Both sides have the same log, so only the witness's memory of its vote keeps them
-    // from leading in the same term.
+    // The "Ballots" round. Both sides have the same log, so only the witness's memory of its vote keeps them from leading in the same term.
+    // RunInTheLeadersTerm asks for votes in a term that already has a leader. BetweenTurns may disturb and restart a server, usually the
+    // witness; its second argument is the preferred rival for a disturbance such as a vote request.
     private void CompeteForVote()
     {
         if (Steps.HasCommands && (Steps.HasSnapshots || Drawing.Leader is not null))
@@ -87,17 +96,18 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         _turns.RunInTheLeadersTerm(Sides.Active[0]);
     }
 
-    // The round whose probabilities are in Odds.Duel. The sides get different entries, and only the witness's log keeps one side from
-    // replacing what the other side has committed.
+    // The "Duel" round. The sides get different entries, and only the witness's log keeps one side from replacing what the other side has
+    // committed.
     private void CompeteWithEntries()
     {
         for (int left = Dice.Pick(Odds.Duel.Turns); left > 0; left--)
         {
             if (!_turns.Turn())
             {
-                // The active side lost, presumably because it lacks an entry. Reassign the sides so that the round can go on: a server that
-                // is behind becomes the witness, a server that is ahead joins the rest of the losing side as its usual candidate, and the
-                // remaining servers wait. After that turn, the next candidates lack only the newest entry.
+                // The active side lost, presumably because it lacks an entry. Reassign the servers so that the round can go on:
+                // - One of the losers becomes the witness.
+                // - A server that is ahead heads the active side, and so is its usual candidate. The other losers stay on that side.
+                // - The remaining servers wait.
                 var (behind, ahead) = (Sides.Active, Dice.Shuffled(Sides.Waiting.Append(Witness).Except(Sides.Active)));
                 Sides.Assign([behind[0], .. ahead.Take(1), .. behind.Skip(1), .. All.Except([.. ahead, .. behind]), .. ahead.Skip(1)]);
                 if (!_turns.Turn())
@@ -115,8 +125,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         _turns.Turn();
     }
 
-    // The round whose probabilities are in Odds.Lagging. One leader stays in office while the witness falls behind. The witness then gets
-    // the requests that it has missed, one type of request after another.
+    // One leader stays in office while the witness falls behind. The witness then gets the requests that it has missed, one type of request
+    // after another.
     private void LaggingWitness(bool isLastRound)
     {
         var leader = _turns.AnyLeader(Drawing.Leader ?? Sides.Active[0]);
@@ -206,8 +216,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         return HeldRequests(Witness, Messages.All.Count - messagesBefore);
     }
 
-    // The round whose probabilities are in Odds.Comeback. The witness is a former leader, whose uncommitted entries a successor replaces.
-    // Then either a commit depends on the witness, or the witness leads again.
+    // The witness is a former leader, whose uncommitted entries a successor replaces. Then either a commit depends on the witness, or the
+    // witness leads again.
     private void Comeback()
     {
         if (SyncLogs(without: null, hasCommand: Dice.Chance(Odds.Comeback.CommandFirst)) is not { } formerLeader)
@@ -226,7 +236,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             Messages.Deliver(request);
         }
 
-        // A successor wins without the former leader and its ally, and replaces the entries.
+        // A successor wins without the former leader and its ally, and replaces the entries. Before its heartbeat, the former leader may
+        // get the requests that were held for it (Backlog).
         if (!_turns.Win(leader, Cluster.Except([leader, formerLeader, .. allies])))
             return;
         if (Dice.Chance(Odds.Comeback.SuccessorProposes))
@@ -241,6 +252,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         // second case, it must not commit on the strength of match indexes or replies from its earlier term.
         if (Dice.Chance(All.Count > 4 ? Odds.Comeback.StaysFollowerInALargeGroup : Odds.Comeback.StaysFollower))
         {
+            // The successor is on the waiting side, but LetOtherSideTry expects the leader on the active side.
             Sides.Swap();
             LetOtherSideTry(leader, Odds.Comeback.Compact);
         }
@@ -253,8 +265,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         }
     }
 
-    // The round whose probabilities are in Odds.Rivals, modeled on figure 8 of the Raft paper. Two servers each get entries that no other
-    // server has. They are then elected alternately, and each spreads its entries to some of the other servers.
+    // Modeled on figure 8 of the Raft paper. Two servers each get entries that no other server has. They are then elected alternately, and
+    // each spreads its entries to some of the other servers.
     private void Rivals()
     {
         if (SyncLogs(without: null, hasCommand: true) is not { } leader)
@@ -287,7 +299,7 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
             _turns.Lead(leader, hasCommand: true);
         if (Steps.HasSnapshots && leader.Leads && Dice.Chance(compactPercent))
         {
-            // The witness learns what is committed, and restarts with nothing but a snapshot.
+            // The witness learns what is committed, takes a snapshot that leaves out no command, and restarts.
             Steps.TimeOut(leader, Sides.Quorum(leader));
             Steps.Snapshot(Witness, 0);
             Restart(Witness);
@@ -317,7 +329,8 @@ internal sealed class Rounds(Drawing drawing, Disturbances disturbances) : Moves
         return leader;
     }
 
-    // Proposes a command, and has DrawFill repeat that step many times with new commands.
+    // Proposes a command, and has DrawFill repeat that step many times with new commands. From then on, DrawFill also aims faults at calls
+    // that carry much data.
     private void LengthenLog(RaftServer leader, IReadOnlyList<RaftServer> reached)
     {
         _wantsLongLog = false;

@@ -5,7 +5,8 @@ namespace Labs.RaftLab.Tests;
 /// <para>Many Raft bugs need a precise order of elections and messages, which running timers rarely produce, and which the next heartbeat
 /// would repair. So these searches stop all clocks and hold all messages. Things happen only through steps such as "server 0 times out, and
 /// reaches server 2" (see <see cref="RaftSteps"/>). A trial's steps are recorded as its <i>plan</i>, which can be replayed.</para>
-/// <para>The safety rules are checked throughout. Progress is demanded only after the plan, when the clocks run again.</para>
+/// <para>The safety rules are checked throughout. Progress is demanded only after the plan, when the clocks run again. A subclass generates
+/// the steps in <c>Draw</c>, and demands progress in <c>FinishAsync</c>. The probabilities in <see cref="Odds"/> are in percent.</para>
 /// </remarks>
 internal abstract class StoppedClockSearch : PlanSearch
 {
@@ -21,23 +22,27 @@ internal abstract class StoppedClockSearch : PlanSearch
         // The final checks may run a scripted scenario, and some of those propose extra commands to force a snapshot. Turn that off unless
         // a step asks for it, because the extra commands would change the runs of saved plans.
         cluster.DemandsSnapshots = false;
+        // A call to a server that is down fails almost at once: NoRouteDelay is the range of the time that this takes.
         cluster.Profile = cluster.Reliable with { NoRouteDelay = new(TimeSpan.Zero, TimeSpan.FromMicroseconds(500)) };
         StopClocks();
         Scale.RepetitionsMax = Odds.Trial.RepetitionsMax;
         _steps = new RaftSteps(cluster, part, Steps, Messages, Time);
         Faults.Allow(Harm.Messages | Harm.Cut | Harm.Pause | (_steps.HasCrashes ? Harm.Crash : Harm.None), _all);
-        // Only the final checks need cuts and pauses. While the clocks are stopped, a server hears nothing anyway unless a step reaches it.
+        // Allow has declared the kinds of fault, and Permits vetoes single faults. Cut links and paused servers are only for the final
+        // checks. While the clocks are stopped, a server hears nothing anyway unless a step reaches it.
         Faults.Permits = (harm, _, _) => harm is not (Harm.Cut or Harm.Pause) || !Time.AreClocksStopped;
     }
 
-    /// <summary>Defines the <i>endings</i>, the extra checks of progress that some trials run after their plan, such as working while a
-    /// minority stays down. They suit only a group whose members never change.</summary>
-    /// <param name="checks">The scripted scenarios from which the ending <c>HealthyAgain</c> may pick one.</param>
-    /// <param name="healthyPercent">The share of the trials that have that ending, which checks the limits of a group without
-    /// faults.</param>
+    /// <summary>Defines the <i>endings</i>, the extra checks that some trials run after their plan.</summary>
+    /// <remarks>They demand progress while a minority stays unavailable, without any new command (<c>Quiet</c>), or while one server's
+    /// links stay slow or lossy. <c>HealthyAgain</c> demands that the recovered group is as fast, and sends as few messages, as a fresh
+    /// group. These endings suit only a group whose members never change.</remarks>
+    /// <param name="checks">The scripted scenarios from which <c>HealthyAgain</c> may pick one to run.</param>
+    /// <param name="healthyPercent">The share of the trials that end with <c>HealthyAgain</c>.</param>
     protected void DefineEndings(IReadOnlyList<HealthyCheck> checks, int healthyPercent)
     {
         SimulatedNode[] nodes = [.. _all.Select(server => server.Node)];
+        // The first lambda says whether these servers may stay away, and the second is the check.
         Endings.WithoutMinority(
             Odds.Ending.WithoutMinority,
             nodes,

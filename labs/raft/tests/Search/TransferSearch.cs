@@ -3,14 +3,17 @@ namespace Labs.RaftLab.Tests;
 /// <summary>The search (randomized test) for part F, which looks for leadership transfers that lose a command or give a term two
 /// leaders.</summary>
 /// <remarks>
-/// <para>To hand over, a leader sends its target an <i>order</i> to begin an election (<c>TimeoutNow</c> in Ongaro's dissertation). The
-/// order can arrive long after the leader has given up. So this class lets orders arrive at once, after further commits, or in a later
-/// term. The base class elects the leaders.</para>
-/// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, and can be delivered
-/// late. <c>Quorum(a, b)</c> picks the smallest majority for a, if possible without b.</para>
+/// <para>To hand over, a leader refuses commands, brings its target up to date, and sends the target an <i>order</i> to begin an election
+/// (<c>TimeoutNow</c> in Ongaro's dissertation). If it still leads after about an election timeout, it gives up and accepts commands again.
+/// This class lets orders arrive at once, after further commits, or in a later term. The cluster's invariants notice any damage.</para>
+/// <para>The base class elects one leader after another, and passes each to <see cref="Lead"/>. All clocks are stopped. Servers act only in
+/// <i>steps</i>, which are recorded for replay. The last argument of <c>Command</c>, <c>Transfer</c> and <c>Win</c> (an election) lists the
+/// servers that the step's messages reach. Other messages are held, and can be delivered late. <c>Quorum(a, b)</c> picks just enough other
+/// servers for a majority with a (now and then one too few), if possible without b.</para>
 /// </remarks>
 internal sealed class TransferSearch : HandoverSearch
 {
+    // The largest count that a saved _beatStep may have. It must be at least TransferOdds.HeartbeatsUntilGivingUp.
     private const int BeatsMax = 30;
 
     private readonly Action<RaftServer, int> _beatStep;
@@ -22,11 +25,14 @@ internal sealed class TransferSearch : HandoverSearch
     public TransferSearch(RaftCluster cluster)
         : base(cluster, 'F')
     {
+        // Calling the delegate records this sentence, and runs the method. Saved trials are replayed from it, so don't reword it.
         _beatStep = Steps.Define(
             "{} sends {} rounds of requests that reach no other server", StepWord.OneOf(_all), StepWord.Number(1, BeatsMax), Beat);
         // A coverage goal, which doesn't affect a trial's result.
         Sometimes("a request of a transfer is held, and its target is in a later term", _ => _orders.Exists(
             order => order[0].IsHeld && _all[order[0].To.Id].Term > _all[order[0].From.Id].Term));
+        // An applied command must be on the disks of a majority. Some trials get extra final checks (endings), and a few become stress
+        // tests (Scale.Allow, which must come last).
         cluster.DemandCopies(onDisk: true);
         DefineEndings(HealthyChecks.Of('F'), Odds.Ending.Healthy('F'));
         Scale.Allow(Dimensions.All, Odds.Trial.Large('F'));
@@ -48,7 +54,8 @@ internal sealed class TransferSearch : HandoverSearch
                 LetLeaderGiveUp(leader, target);
             if (_orders.Count > 0 && Dice.Chance(TransferOdds.OrderArrives))
                 DeliverOrder(Dice.Chance(TransferOdds.NewestOrder) ? _orders[^1] : Dice.Pick(_orders));
-            // Go on with whichever server leads now. Its commit makes any read index of an old leader stale.
+            // Go on with the leader of the highest term. Its commit makes any read index of a replaced leader stale, and AskOldLeaders asks
+            // for such an index if the solution implements reads.
             leader = Leader ?? leader;
             Command(leader, Quorum(leader, _cluster.Leaders));
             AskOldLeaders();
@@ -85,7 +92,7 @@ internal sealed class TransferSearch : HandoverSearch
         var target = _all[order[0].To.Id];
         order.ForEach(Messages.Deliver);
         if (Dice.Chance(TransferOdds.TargetRestarts))
-            Faults.Crash(target.Node, TimeSpan.Zero);
+            Faults.Crash(target.Node, TimeSpan.Zero); // It restarts at once.
         // The target's vote requests are still held, so another server may win the same term first.
         if (Dice.Chance(TransferOdds.RivalRuns) && _cluster.Except([target, .. _cluster.Leaders]) is { Count: > 0 } rivals)
         {
@@ -93,6 +100,7 @@ internal sealed class TransferSearch : HandoverSearch
             Win(rival, Quorum(rival, target));
         }
 
+        // Delivers the held messages between the target and these voters, and all messages that follow from them.
         Messages.DeliverAmong(RaftSteps.Nodes(target, Quorum(target, _cluster.Leaders)));
     }
 

@@ -3,12 +3,15 @@ namespace Labs.RaftLab.Tests;
 /// <summary>Generates the elections and commands of a random Raft test, with faults mixed in that tempt a server to miscount votes or
 /// copies.</summary>
 /// <remarks>
-/// <para>The servers are split into two sides, which both need one shared server, the <i>witness</i>, for a majority (see
-/// <see cref="Sides"/>). In a <i>turn</i>, the active side tries to elect a leader and to commit without the other side.</para>
+/// <para>The servers are split into two sides, which both need one shared server, the <i>witness</i>, for a majority.
+/// <c>Sides.Quorum(a)</c> is the rest of a's side plus the witness. In a <i>turn</i>, the active side tries to elect a leader and to commit
+/// without the waiting side.</para>
 /// <para>All clocks are stopped, and each step lists the servers that its messages reach. The other messages are held, and can be delivered
-/// late. So <c>Steps.TimeOut(server, [])</c> makes a server send requests that nobody gets yet.</para>
-/// <para>The order of the calls to <c>Dice</c> decides which steps a seed generates, so even swapping two conditions can change
-/// trials.</para>
+/// late. So <c>Steps.TimeOut(server, [])</c> makes a server send heartbeats or vote requests that nobody gets yet.
+/// <c>Messages.DeliverAmong</c> delivers the held messages within a group, and the messages that follow from them.</para>
+/// <para><c>Odds</c> has the fixed chances, in percent, and <c>Style</c> has those of the current round of the trial.
+/// <c>RoundStyle.Calm</c> stands for a round without faults. The order of the calls to <c>Dice</c> decides which steps a seed generates, so
+/// even swapping two conditions can change trials.</para>
 /// </remarks>
 internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(drawing)
 {
@@ -68,7 +71,8 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
             Steps.TimeOut(candidate, [inLaterTerm.Contains(Witness) ? Witness : Dice.Pick(inLaterTerm)]);
         }
 
-        // Sometimes begin an election, and deliver replies to earlier requests during it. They must not count as votes in the new term.
+        // Sometimes begin an election whose vote requests stay held (Stand), and deliver replies to earlier requests during it. They must
+        // not count as votes in the new term.
         if (!candidate.Leads && HasOldReplies(candidate)
             && Dice.Chance(Steps.HasCommands ? Odds.Election.OldRepliesFirst : Odds.Election.OldRepliesFirstInPartA))
         {
@@ -80,9 +84,12 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
             RetryWithMinority(candidate, [Dice.Pick(voters)]);
         if (candidate.Leads)
             return true;
-        // Sometimes let a rival run in the same term first and take some votes. The candidate then asks other voters instead.
+        // Sometimes let a rival, preferably from the waiting side, run in the same term first and take some votes. The candidate then asks
+        // other voters instead.
         if (Style != RoundStyle.Calm)
             voters = _contests.MaybeContest(candidate, voters, [.. Sides.Waiting.Union(All)]);
+        // MaybeCrashDuring always runs the step, and sometimes crashes the victim in the middle of it. Elect delivers messages only until
+        // the candidate has won, so the voters don't hear of the new leader.
         var victim = Dice.Chance(Odds.Election.WitnessMayCrash) ? Witness : candidate;
         disturbances.MaybeCrashDuring(victim, () => Steps.Elect(candidate, voters));
         return candidate.Leads;
@@ -125,6 +132,8 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
         Propose(leader, followers);
     }
 
+    // Three kinds of extra command: one that the leader's service will propose from inside its next Apply, long commands (whose chance is 0
+    // in most trials), and commands that reach nobody for now.
     private void MaybeProposeExtraCommands(RaftServer leader, IReadOnlyList<RaftServer> followers)
     {
         if (Dice.Chance(Odds.Leading.CommandInsideApply))
@@ -145,6 +154,7 @@ internal sealed class Turns(Drawing drawing, Disturbances disturbances) : Moves(
             Messages.DeliverReplies(server.Node);
     }
 
+    // Whether a reply is held for a call on which the server is still waiting.
     private bool HasOldReplies(RaftServer server) =>
         Messages.Held.Any(held => held.To == server.Node && held is { IsReply: true, IsAwaited: true });
 }
